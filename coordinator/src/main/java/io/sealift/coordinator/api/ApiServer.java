@@ -199,7 +199,8 @@ public final class ApiServer implements AutoCloseable {
     new ExportsResource(services.view(), commands, files).addTo(routes);
     KeyTrials keyTrials = new KeyTrials(new AgentKeyTrials(calls));
     JobLookup allJobs = new JobLookup(services.view(), services.archive(), jobs, services.clock());
-    new JobsResource(services.view(), allJobs, commands, services.dryRun(), keyTrials)
+    new JobsResource(
+            services.view(), services.operations(), allJobs, commands, services.dryRun(), keyTrials)
         .addTo(routes);
     new ImportsResource(services.view(), commands, offers, uploads, services.clock()).addTo(routes);
     new SnapshotsResource(services.view(), catalog, commands).addTo(routes);

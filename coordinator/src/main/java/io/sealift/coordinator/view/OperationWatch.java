@@ -1,22 +1,23 @@
 package io.sealift.coordinator.view;
 
+import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.copy.CopyJobId;
+import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Waits until operations have ended, according to this coordinator's view. Safe for use by many
- * threads.
+ * Waits until operations or jobs have ended, according to this coordinator's view. Safe for use by
+ * many threads.
  */
 public final class OperationWatch {
   private static final long PATIENCE_SECONDS = 8;
-  private final Map<CopyJobId, CompletableFuture<Operation>> waiting = new ConcurrentHashMap<>();
+  private final Map<CopyJobId, CompletableFuture<Entity>> waiting = new ConcurrentHashMap<>();
   private final ClusterView view;
 
   public OperationWatch(ClusterView view) {
@@ -25,24 +26,40 @@ public final class OperationWatch {
 
   /** Returns the operation when it has ended. Fails with a {@code TimeoutException} after 8 s. */
   public CompletionStage<Operation> ended(CopyJobId id) {
-    CompletableFuture<Operation> end =
+    return end(id, Operation.KIND).thenApply(Operation.class::cast);
+  }
+
+  /** Completes when the job has ended, or after this time at the latest. Never fails. */
+  public CompletionStage<Boolean> jobEnded(CopyJobId id, Duration patience) {
+    return end(id, CopyJob.KIND)
+        .handle((job, timeout) -> job != null)
+        .completeOnTimeout(false, patience.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private CompletableFuture<Entity> end(CopyJobId id, String kind) {
+    CompletableFuture<Entity> end =
         waiting.computeIfAbsent(
             id,
             unseen ->
-                new CompletableFuture<Operation>().orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS));
-    // The lookup follows the registration. So an operation that ends in between is not missed.
-    Optional<Operation> found = view.read(state -> state.operation(id));
-    found.ifPresent(this::seen);
-    return end.whenComplete((operation, problem) -> waiting.remove(id, end));
+                new CompletableFuture<Entity>().orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS));
+    // The lookup follows the registration. So an end in between is not missed.
+    view.read(state -> state.find(kind + id)).ifPresent(this::seen);
+    return end.whenComplete((entity, problem) -> waiting.remove(id, end));
   }
 
   /** Must be called for each entity that the view has read from the journal. */
   public void seen(Entity entity) {
     if (entity instanceof Operation operation && operation.state() != Operation.State.RUNNING) {
-      CompletableFuture<Operation> end = waiting.get(operation.operationId());
-      if (end != null) {
-        end.completeAsync(() -> operation);
-      }
+      complete(operation.operationId(), entity);
+    } else if (entity instanceof CopyJob job && job.state() != CopyJob.State.RUNNING) {
+      complete(job.jobId(), entity);
+    }
+  }
+
+  private void complete(CopyJobId id, Entity ended) {
+    CompletableFuture<Entity> end = waiting.get(id);
+    if (end != null) {
+      end.completeAsync(() -> ended);
     }
   }
 }

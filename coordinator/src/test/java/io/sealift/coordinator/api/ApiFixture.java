@@ -80,6 +80,7 @@ final class ApiFixture implements AutoCloseable {
 
   final ClusterView view = new ClusterView();
   final TestCluster cluster = new TestCluster(view);
+  final OperationWatch ends = new OperationWatch(view);
   final FakeEngine engine = new FakeEngine();
   final FakeArchive archive = new FakeArchive();
   final LiveAgents agents = new LiveAgents();
@@ -139,7 +140,7 @@ final class ApiFixture implements AutoCloseable {
                 tickets,
                 (state, account, request) -> dryRun.check(state, account, request),
                 CatalogPolicy.defaults(Set.of(TestCluster.EAST, TestCluster.WEST)),
-                new OperationWatch(view),
+                ends,
                 telemetry,
                 audits.audits(),
                 AuditReader.of(AuditSettings.into(auditFile(directory))),

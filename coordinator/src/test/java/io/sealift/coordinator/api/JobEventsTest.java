@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.copy.CopyJobId;
 import io.sealift.protocol.StrictJson;
 import io.sealift.signature.AccessKey;
 import java.io.BufferedReader;
@@ -24,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -80,6 +82,25 @@ final class JobEventsTest {
       assertThat(Duration.ofNanos(System.nanoTime() - start))
           .isBetween(Duration.ofSeconds(2), Duration.ofSeconds(10));
     }
+  }
+
+  @Test
+  void aWaitForAJobEndsWithTheJob() {
+    CopyJobId id = new CopyJobId("j-one");
+    CompletionStage<Boolean> ended = api.ends.jobEnded(id, Duration.ofHours(1));
+    assertThat(api.ends.jobEnded(id, Duration.ofMillis(1)).toCompletableFuture().join()).isFalse();
+
+    job(CopyJob.State.SUCCEEDED, new TargetState.Available(NOW, 0));
+    api.ends.seen(api.view.read(state -> state.job(id)).orElseThrow());
+
+    assertThat(ended.toCompletableFuture().join()).isTrue();
+  }
+
+  @Test
+  void onlyItsAccountWaitsForAJobAndOnlyBriefly() throws Exception {
+    assertThat(api.get("/v1/jobs/j-one?waitMillis=20").text()).contains("RUNNING");
+    assertThat(api.get(ApiFixture.BOB_KEY, "/v1/jobs/j-one?waitMillis=20").status()).isEqualTo(404);
+    assertThat(api.get("/v1/jobs/j-one?waitMillis=1001").text()).contains("must be 0 to 1000");
   }
 
   @Test

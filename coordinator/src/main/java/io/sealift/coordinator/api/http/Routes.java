@@ -69,7 +69,12 @@ public final class Routes {
 
   /** Adds a signed GET. Its query parameters are the components of these records. */
   public Routes get(String path, Function<Call, Response> endpoint, Class<?>... query) {
-    return add(HttpMethod.GET, path, Access.SIGNED, 0, parameters(query), atOnce(endpoint));
+    return getLater(path, atOnce(endpoint), query);
+  }
+
+  /** Adds a signed GET that may wait for its answer without a thread. */
+  public Routes getLater(String path, Endpoint endpoint, Class<?>... query) {
+    return add(HttpMethod.GET, path, Access.SIGNED, 0, parameters(query), endpoint);
   }
 
   /** Adds a signed DELETE. Its query parameters are the components of these records. */

@@ -19,14 +19,17 @@ import io.sealift.coordinator.view.JobLookup;
 import io.sealift.coordinator.view.JobQuery;
 import io.sealift.coordinator.view.JobReader;
 import io.sealift.coordinator.view.ListPage;
+import io.sealift.coordinator.view.OperationWatch;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.CopyRequest;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** {@code /v1/jobs}. */
@@ -54,15 +57,36 @@ public final class JobsResource {
    */
   private record JobLimit(Optional<Long> maxBytesPerSecond, Optional<Integer> priority) {}
 
+  /**
+   * @param waitMillis 0 to 1000; the longest wait for the end of a running job
+   */
+  record JobWait(Optional<Integer> waitMillis) {
+    private static final int MOST = 1_000;
+
+    JobWait {
+      if (waitMillis.filter(millis -> millis < 0 || millis > MOST).isPresent()) {
+        throw new IllegalArgumentException(
+            "waitMillis: must be 0 to 1000, not " + waitMillis.get());
+      }
+    }
+  }
+
   private final ClusterView view;
+  private final OperationWatch ends;
   private final JobLookup jobs;
   private final Commands commands;
   private final DryRun dryRun;
   private final KeyTrials keyTrials;
 
   public JobsResource(
-      ClusterView view, JobLookup jobs, Commands commands, DryRun dryRun, KeyTrials keyTrials) {
+      ClusterView view,
+      OperationWatch ends,
+      JobLookup jobs,
+      Commands commands,
+      DryRun dryRun,
+      KeyTrials keyTrials) {
     this.view = view;
+    this.ends = ends;
     this.jobs = jobs;
     this.commands = commands;
     this.dryRun = dryRun;
@@ -73,7 +97,7 @@ public final class JobsResource {
     routes
         .get("/v1/jobs", this::listJobs, JobQuery.class)
         .post("/v1/jobs", this::createJob)
-        .get("/v1/jobs/:jobId", this::getJob)
+        .getLater("/v1/jobs/:jobId", this::getJob, JobWait.class)
         .get("/v1/jobs/:jobId/events", this::followJob)
         .get("/v1/jobs/:jobId/timeline", this::showTimeline)
         .post("/v1/jobs/:jobId/cancel", controlJob(Action.CANCEL))
@@ -89,9 +113,15 @@ public final class JobsResource {
     return Response.ok(new JobsJson(found.shown(), found.total()));
   }
 
-  private Response getJob(Call call) {
+  private CompletionStage<Response> getJob(Call call) {
     CopyJobId id = call.id(ID, CopyJobId::new);
-    return Response.ok(job(call.account(), id));
+    int waitMillis = call.query(JobWait.class).waitMillis().orElse(0);
+    JobJson job = job(call.account(), id);
+    if (waitMillis == 0 || job.state() != CopyJob.State.RUNNING) {
+      return CompletableFuture.completedFuture(Response.ok(job));
+    }
+    return ends.jobEnded(id, Duration.ofMillis(waitMillis))
+        .thenApplyAsync(ended -> Response.ok(job(call.account(), id)));
   }
 
   /** Returns the history of a job's targets. */

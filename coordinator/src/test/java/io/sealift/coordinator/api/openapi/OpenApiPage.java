@@ -143,7 +143,7 @@ public final class OpenApiPage {
     String template = path.replaceAll(":(\\w+)", "{$1}");
     String method =
         switch (route) {
-          case "get", "open" -> "get";
+          case "get", "getLater", "open" -> "get";
           case "delete", "deleteForViewersToo" -> "delete";
           case "put" -> "put";
           default -> "post";

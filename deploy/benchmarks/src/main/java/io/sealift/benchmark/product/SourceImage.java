@@ -90,7 +90,7 @@ public final class SourceImage implements AutoCloseable {
   }
 
   private String state(String job) throws IOException, InterruptedException {
-    return cluster.client().get(job, Map.of()).path("state").asText();
+    return cluster.client().get(job, JobWatcher.UNTIL_END).path("state").asText();
   }
 
   /** Deletes the image. */

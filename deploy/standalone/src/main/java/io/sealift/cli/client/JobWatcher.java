@@ -20,6 +20,9 @@ public final class JobWatcher {
   /** How long a command waits for it before the work begins. */
   public static final Duration START_PATIENCE = Duration.ofSeconds(30);
 
+  /** The query for a job that is answered at the job's end, or in time for a progress bar. */
+  public static final Map<String, String> UNTIL_END = Map.of("waitMillis", "300");
+
   private static final long FIRST_PAUSE_MILLIS = 20;
   private static final long LAST_PAUSE_MILLIS = 300;
   private static final String RUNNING = "RUNNING";
@@ -35,14 +38,12 @@ public final class JobWatcher {
 
   /** Returns the job once it has ended. */
   public JsonNode untilEnd(ProgressDisplay display) throws IOException, InterruptedException {
-    Pauses pauses = new Pauses(FIRST_PAUSE_MILLIS, LAST_PAUSE_MILLIS);
     while (true) {
-      JsonNode job = current();
+      JsonNode job = client.get("/v1/jobs/" + jobId, UNTIL_END);
       show(job, display);
       if (hasEnded(job)) {
         return job;
       }
-      pauses.sleep();
     }
   }
 
