@@ -1,13 +1,11 @@
 package io.sealift.copy;
 
-import java.util.regex.Pattern;
-
 /**
  * The valid forms of ids. An id becomes part of a path or a topic name only in one of these forms.
  */
 final class IdFormat {
   private static final int MAX_RANDOM_PART = 32;
-  private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9-]{0,38}[a-z0-9])?");
+  private static final int MAX_NAME = 40;
 
   private IdFormat() {}
 
@@ -26,16 +24,30 @@ final class IdFormat {
       return false;
     }
     for (int i = start; i < value.length(); i++) {
-      char c = value.charAt(i);
-      if ((c < 'a' || c > 'z') && (c < '0' || c > '9')) {
+      if (!isLetterOrDigit(value.charAt(i))) {
         return false;
       }
     }
     return true;
   }
 
+  private static boolean isLetterOrDigit(char c) {
+    return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9');
+  }
+
+  private static boolean isName(String value) {
+    int last = value.length() - 1;
+    for (int i = 0; i <= last; i++) {
+      boolean isInnerHyphen = value.charAt(i) == '-' && i > 0 && i < last;
+      if (!isInnerHyphen && !isLetterOrDigit(value.charAt(i))) {
+        return false;
+      }
+    }
+    return last >= 0 && last < MAX_NAME;
+  }
+
   static void requireName(String kind, String value) {
-    if (!NAME.matcher(value).matches()) {
+    if (!isName(value)) {
       throw new IllegalArgumentException(
           kind + " must be 1 to 40 lower-case letters, digits or inner hyphens");
     }

@@ -84,7 +84,7 @@ public record TraceParent(String traceId, String spanId, boolean sampled) {
 
   @JsonValue
   public String header() {
-    return "%s-%s-%s-%s".formatted(VERSION, traceId, spanId, sampled ? "01" : "00");
+    return String.join("-", VERSION, traceId, spanId, sampled ? "01" : "00");
   }
 
   @Override

@@ -66,9 +66,14 @@ public final class KafkaSettings {
 
   private static final Map<String, Object> CLIENT =
       Map.of(
-          CommonClientConfigs.RECONNECT_BACKOFF_MS_CONFIG, 100L,
-          CommonClientConfigs.RECONNECT_BACKOFF_MAX_MS_CONFIG, 2_000L,
-          CommonClientConfigs.RETRY_BACKOFF_MS_CONFIG, 100L);
+          CommonClientConfigs.ENABLE_METRICS_PUSH_CONFIG,
+          false,
+          CommonClientConfigs.RECONNECT_BACKOFF_MS_CONFIG,
+          100L,
+          CommonClientConfigs.RECONNECT_BACKOFF_MAX_MS_CONFIG,
+          2_000L,
+          CommonClientConfigs.RETRY_BACKOFF_MS_CONFIG,
+          100L);
 
   private static final Map<String, Object> PRODUCER =
       Map.of(
@@ -258,7 +263,10 @@ public final class KafkaSettings {
 
   /** Properties of a producer that waits for all replicas and never writes a record twice. */
   public Map<String, Object> producer() {
-    return with(PRODUCER);
+    Map<String, Object> properties = with(PRODUCER);
+    // By default, each step of a job would wait 5 ms for further records.
+    properties.putIfAbsent(ProducerConfig.LINGER_MS_CONFIG, 0);
+    return properties;
   }
 
   /**
@@ -280,6 +288,8 @@ public final class KafkaSettings {
   public Map<String, Object> transactionalProducer(String transactionalId) {
     Map<String, Object> properties = producer();
     properties.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, transactionalId);
+    // A commit sends all records at once. Until then, they can fill batches.
+    properties.put(ProducerConfig.LINGER_MS_CONFIG, 5);
     return properties;
   }
 

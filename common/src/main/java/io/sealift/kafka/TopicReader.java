@@ -23,6 +23,7 @@ import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.WakeupException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +42,10 @@ import org.slf4j.LoggerFactory;
 public final class TopicReader implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(TopicReader.class);
   private static final Duration POLL = Duration.ofMillis(100);
+  // New records and closing end a poll at once. Short polls would only use the processor.
+  private static final Duration IDLE_POLL = Duration.ofSeconds(2);
+  private static final int RECORDS_PER_POLL = 5_000;
+  private static final int CHOSEN_BY_SYSTEM = -1;
   private static final long LOOK_NANOS = Duration.ofSeconds(5).toNanos();
   private static final long FIRST_BACKOFF_MILLIS = 100;
   private static final long LAST_BACKOFF_MILLIS = 3_000;
@@ -58,6 +63,8 @@ public final class TopicReader implements AutoCloseable {
   private final Queue<String> recreated = new ConcurrentLinkedQueue<>();
   private final Map<TopicPartition, Long> positions = new HashMap<>();
   private volatile @Nullable RuntimeException failure;
+  private volatile @Nullable LoneConsumer reading;
+  private volatile long progressedAtNanos = System.nanoTime();
 
   private TopicReader(
       KafkaSettings settings,
@@ -69,6 +76,10 @@ public final class TopicReader implements AutoCloseable {
     // The reader sets its start position itself. In any other case, a missing position means lost
     // records, which must be detected.
     consumerProperties.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none");
+    // The client sends the next fetch only when it has returned all records of the last one. With a
+    // large socket buffer, the answer then arrives while the handler works.
+    consumerProperties.putIfAbsent(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, RECORDS_PER_POLL);
+    consumerProperties.putIfAbsent(ConsumerConfig.RECEIVE_BUFFER_CONFIG, CHOSEN_BY_SYSTEM);
     this.health = health;
     this.part = "reading " + topics;
     this.topics = topics;
@@ -117,14 +128,22 @@ public final class TopicReader implements AutoCloseable {
   /**
    * Waits until all records that were in the topics when the reader started have been handled.
    *
-   * @throws TimeoutException if this takes longer than {@code patience}
+   * @throws TimeoutException if the reader handles no record for {@code patience}
    * @throws IllegalStateException if the reader stops earlier
    */
   public void awaitCaughtUp(Duration patience) throws InterruptedException, TimeoutException {
-    try {
-      caughtUp.get(patience.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (ExecutionException e) {
-      throw stopped();
+    while (true) {
+      long before = progressedAtNanos;
+      try {
+        caughtUp.get(patience.toMillis(), TimeUnit.MILLISECONDS);
+        return;
+      } catch (ExecutionException e) {
+        throw stopped();
+      } catch (TimeoutException e) {
+        if (progressedAtNanos == before) {
+          throw e;
+        }
+      }
     }
   }
 
@@ -156,6 +175,7 @@ public final class TopicReader implements AutoCloseable {
   @Override
   public void close() {
     closing.countDown();
+    Optional.ofNullable(reading).ifPresent(LoneConsumer::wakeup);
     try {
       thread.join();
     } catch (InterruptedException e) {
@@ -180,7 +200,10 @@ public final class TopicReader implements AutoCloseable {
     while (!isClosing() && failure == null) {
       Map<TopicPartition, Long> before = Map.copyOf(positions);
       try (LoneConsumer consumer = new LoneConsumer(consumerProperties)) {
+        reading = consumer;
         read(consumer);
+      } catch (WakeupException e) {
+        LOGGER.atDebug().addKeyValue("topics", topics).log("reader woken to stop or restart");
       } catch (OffsetOutOfRangeException e) {
         e.offsetOutOfRangePartitions().keySet().forEach(partition -> lost(partition.topic()));
       } catch (KafkaException e) {
@@ -221,7 +244,9 @@ public final class TopicReader implements AutoCloseable {
         lookAgain(consumer);
         lookedAt = System.nanoTime();
       }
-      ConsumerRecords<String, byte[]> records = fetches.poll(consumer, POLL);
+      ConsumerRecords<String, byte[]> records =
+          fetches.poll(consumer, caughtUp.isDone() ? IDLE_POLL : POLL);
+      handler.fetched(records);
       for (ConsumerRecord<String, byte[]> record : records) {
         if (isClosing() || !handled(record)) {
           return;
@@ -231,6 +256,7 @@ public final class TopicReader implements AutoCloseable {
       // records.
       positions.replaceAll((partition, position) -> consumer.position(partition));
       if (!records.isEmpty()) {
+        progressedAtNanos = System.nanoTime();
         health.resolved(part);
       }
     }

@@ -229,7 +229,7 @@ public final class Coordinator implements AutoCloseable {
    * Starts a coordinator. Returns when it serves its API.
    *
    * @throws IOException if its files or its port cannot be used
-   * @throws TimeoutException if reading the journal takes longer than five minutes
+   * @throws TimeoutException if Kafka delivers nothing of the journal for five minutes
    */
   public static Coordinator start(CoordinatorSettings settings, Telemetry telemetry)
       throws IOException, InterruptedException, TimeoutException {

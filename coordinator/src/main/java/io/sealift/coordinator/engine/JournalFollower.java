@@ -9,6 +9,7 @@ import io.sealift.protocol.MessageFormatException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -17,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.stream.StreamSupport;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -55,6 +57,7 @@ public final class JournalFollower implements RecordHandler {
   private final GenerationGate gate = new GenerationGate();
   private final Set<String> ignored = new HashSet<>();
   private final Map<String, String> unknown = new HashMap<>();
+  private ParallelDecoder decoder = ParallelDecoder.start(List.of());
 
   /** A record. The state and the view share its objects, also the key. */
   private record Change(String key, Optional<Entity> entity) {
@@ -91,6 +94,18 @@ public final class JournalFollower implements RecordHandler {
     } finally {
       lock.unlock();
     }
+  }
+
+  @Override
+  public void fetched(Iterable<ConsumerRecord<String, byte[]>> records) {
+    // If the engine is writing, these are probably its own records.
+    decoder =
+        ParallelDecoder.start(
+            lock.isLocked()
+                ? List.of()
+                : StreamSupport.stream(records.spliterator(), false)
+                    .filter(record -> !appended.containsKey(record.offset()))
+                    .toList());
   }
 
   @Override
@@ -143,7 +158,7 @@ public final class JournalFollower implements RecordHandler {
       return own;
     }
     try {
-      Change change = new Change(record.key(), JournalCodec.decode(record.value()));
+      Change change = new Change(record.key(), decoder.decode(record));
       unknown.remove(record.key());
       return change;
     } catch (MessageFormatException e) {

@@ -78,7 +78,7 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
     properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, PATIENCE.toMillis());
     properties.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, (int) PATIENCE.toMillis());
     properties.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, (int) PATIENCE.toMillis() / 2);
-    properties.put(ProducerConfig.LINGER_MS_CONFIG, 0);
+
     this.producer = SteadyClient.producer(properties);
     this.reader =
         TopicReader.since(

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -31,12 +32,17 @@ class JournalFollowerTest {
   private long offset;
 
   private void read(int generation, String key, byte @Nullable [] value) {
+    follower.handle(record(generation, key, value));
+  }
+
+  private ConsumerRecord<String, byte[]> record(
+      int generation, String key, byte @Nullable [] value) {
     ConsumerRecord<String, byte[]> record =
         new ConsumerRecord<>(Topics.JOURNAL, 0, offset++, key, value);
     record
         .headers()
         .add(JournalCodec.GENERATION_HEADER, JournalCodec.encode(new Generation(generation)));
-    follower.handle(record);
+    return record;
   }
 
   private void read(int generation, Entity entity) {
@@ -90,5 +96,24 @@ class JournalFollowerTest {
 
     read(1, GARBAGE.key(), null);
     assertThat(follower.state().entities()).isEmpty();
+  }
+
+  @Test
+  void aLargeBatchIsAppliedInItsOrderUpToADamagedRecord() {
+    List<Garbage> written =
+        IntStream.range(0, 1_000)
+            .mapToObj(i -> new Garbage(GARBAGE.region(), new SnapshotId("s-" + i)))
+            .toList();
+    List<ConsumerRecord<String, byte[]>> batch = new ArrayList<>();
+    for (Garbage each : written) {
+      batch.add(
+          record(1, each.key(), offset == 900 ? new byte[] {'{'} : JournalCodec.encode(each)));
+    }
+
+    follower.fetched(batch);
+
+    assertThatThrownBy(() -> batch.forEach(follower::handle))
+        .hasMessageContaining(written.get(900).key());
+    assertThat(seen).isEqualTo(written.subList(0, 900));
   }
 }

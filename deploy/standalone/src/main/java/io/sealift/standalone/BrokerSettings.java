@@ -59,6 +59,8 @@ final class BrokerSettings {
     settings.put("transaction.state.log.replication.factor", "1");
     settings.put("transaction.state.log.min.isr", "1");
     settings.put("transaction.state.log.num.partitions", "1");
+    // A transaction waits this long if the previous one is not complete yet. Kafka's default is 20.
+    settings.put("add.partitions.to.txn.retry.backoff.ms", "2");
     settings.put("share.coordinator.state.topic.replication.factor", "1");
     settings.put("share.coordinator.state.topic.min.isr", "1");
     settings.put("share.coordinator.state.topic.num.partitions", "1");

@@ -46,7 +46,7 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
     this.agentsTopic = Topics.agents(region);
     this.addressesTopic = Topics.addresses(region);
     Map<String, Object> properties = kafka.producer();
-    properties.put(ProducerConfig.LINGER_MS_CONFIG, 0);
+
     properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 10_000);
     properties.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, 10_000);
     properties.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, 30_000);

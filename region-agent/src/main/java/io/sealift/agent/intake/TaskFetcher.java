@@ -26,6 +26,8 @@ final class TaskFetcher implements Runnable {
   private static final Logger LOGGER = LoggerFactory.getLogger(TaskFetcher.class);
   // How often the thread checks whether it must stop. A new task or a free place ends a wait.
   private static final Duration POLL = Duration.ofMillis(200);
+  // As long as a broker waits for tasks. Each poll wakes two threads.
+  private static final Duration FETCH = Duration.ofMillis(500);
   private static final long RETRY_MILLIS = 500;
   private static final String PART = "taking tasks";
   private static final long TROUBLE_MILLIS = 2_000;
@@ -97,7 +99,7 @@ final class TaskFetcher implements Runnable {
       BrokerReachability brokers = new BrokerReachability(consumer);
       while (stopped.getCount() > 0 && !brokers.isLost()) {
         if (workers.awaitPlace(POLL)) {
-          clock.poll(() -> consumer.poll(POLL)).forEach(record -> handle(consumer, record));
+          clock.poll(() -> consumer.poll(FETCH)).forEach(record -> handle(consumer, record));
         } else {
           // The next poll carries the acknowledgement, but may come after the end of the lock.
           consumer.commitAsync();
