@@ -98,6 +98,10 @@ final class ImageRun {
       }
       cases.add(UserTransfers.importOf(cluster, image, small));
       cases.add(UserTransfers.exportOf(source, smallSource, work.resolve("exported.raw")));
+      if (kind == ImageKind.RANDOM) {
+        cases.add(
+            new LoopbackLimit(LoopbackLimit.Sender.SENDFILE, image.file(), image.sizeBytes()));
+      }
       List<Outcome> missing = addPeers(cases, List.of(Peer.OPENSSL), image, copies);
       return group(kind, image, "whole jobs", cases, missing);
     } finally {

@@ -1,9 +1,11 @@
 package io.sealift.benchmark;
 
+import io.sealift.benchmark.limit.LoopbackLimit;
 import io.sealift.benchmark.measure.Requirement;
 import io.sealift.benchmark.peer.Peer;
 import io.sealift.benchmark.product.AgentCopy;
 import io.sealift.benchmark.product.ApiCopy;
+import io.sealift.benchmark.product.UserTransfers;
 import io.sealift.benchmark.version.DebianVersion;
 import io.sealift.protocol.CopyMode;
 import java.util.List;
@@ -24,7 +26,14 @@ final class Requirements {
         new Requirement.Speed(resealed, Peer.RCLONE.label(), 6, Optional.empty()),
         new Requirement.Speed(resealed, Peer.RESTIC.label(), 10, Optional.empty()),
         new Requirement.Speed(
-            ApiCopy.nameOf(CopyMode.RESEALED), Peer.OPENSSL.label(), 1, Optional.of(2.0)));
+            ApiCopy.nameOf(CopyMode.RESEALED), Peer.OPENSSL.label(), 1, Optional.of(2.0)),
+        new Requirement.Speed(
+            ApiCopy.nameOf(CopyMode.RESEALED),
+            LoopbackLimit.nameOf(LoopbackLimit.Sender.SENDFILE),
+            0.5,
+            Optional.empty()),
+        new Requirement.Speed(UserTransfers.IMPORT, Peer.OPENSSL.label(), 1.5, Optional.empty()),
+        new Requirement.Speed(UserTransfers.EXPORT, Peer.OPENSSL.label(), 1.5, Optional.empty()));
   }
 
   /** For versions of a Debian disk, over a link of 100 Mbit/s. */

@@ -47,6 +47,11 @@ public final class LoopbackLimit implements Case {
 
   @Override
   public String name() {
+    return nameOf(sender);
+  }
+
+  /** Returns the name of this case, for the table. */
+  public static String nameOf(Sender sender) {
     return sender == Sender.BUFFER ? "loopback TCP, large buffers" : "loopback TCP, sendfile";
   }
 

@@ -11,6 +11,12 @@ import java.util.concurrent.TimeoutException;
 
 /** Transfers between a user's file and a region, with the command line. */
 public final class UserTransfers {
+  /** The name of an import in the table. */
+  public static final String IMPORT = "Sealift import";
+
+  /** The name of an export in the table. */
+  public static final String EXPORT = "Sealift export";
+
   /** With a third of them, the JIT compiler still takes a seventh of the time. */
   private static final int WARM_UPS = 40;
 
@@ -26,7 +32,7 @@ public final class UserTransfers {
     return new Case() {
       @Override
       public String name() {
-        return "Sealift import";
+        return IMPORT;
       }
 
       @Override
@@ -69,7 +75,7 @@ public final class UserTransfers {
     return new Case() {
       @Override
       public String name() {
-        return "Sealift export";
+        return EXPORT;
       }
 
       @Override

@@ -1,6 +1,7 @@
 package io.sealift.benchmark.scale;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -9,21 +10,30 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Runs a main class of this program in another process, with Java's options for servers. */
-final class ChildProcess {
+record ChildProcess(String name, Process process, Path resultFile) implements AutoCloseable {
   private static final String RESULT = "sealift.bench.result";
   private static final long PATIENCE_MINUTES = 15;
 
-  private ChildProcess() {}
+  private static final long POLL_MILLIS = 200;
 
   /** Returns the text that the class passed to {@link #finish}. */
-  static String run(Class<?> program, String heap, String... arguments)
+  static String run(Class<?> program, String options, String... arguments)
       throws IOException, InterruptedException, TimeoutException {
+    try (ChildProcess child = start(program, options, arguments)) {
+      return child.result();
+    }
+  }
+
+  /** Starts a process that runs until it is closed. */
+  static ChildProcess start(Class<?> program, String options, String... arguments)
+      throws IOException {
     Path result = Files.createTempFile("sealift-bench", ".txt");
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.add("-Xmx" + heap);
+    command.addAll(List.of(options.split(" ", -1)));
     command.add("-XX:+ExitOnOutOfMemoryError");
     // As in the launcher.
+    command.add("-XX:-UsePerfData");
     command.add("-XX:Tier4InvocationThreshold=60000");
     command.add("-XX:Tier4CompileThreshold=60000");
     command.add("-D%s=%s".formatted(RESULT, result));
@@ -36,24 +46,33 @@ final class ChildProcess {
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();
-    try {
-      if (!process.waitFor(PATIENCE_MINUTES, TimeUnit.MINUTES)) {
-        throw new TimeoutException(program.getSimpleName() + " did not end");
-      }
-      if (process.exitValue() != 0) {
-        throw new IOException(
-            "%s ended with %d".formatted(program.getSimpleName(), process.exitValue()));
-      }
-      return Files.readString(result);
-    } finally {
-      process.destroy();
-      Files.delete(result);
-    }
+    return new ChildProcess(program.getSimpleName(), process, result);
   }
 
-  /** Passes the result to the other process, and ends this one without waiting for its threads. */
+  /** Waits for the text that the class passes to {@link #finish}. */
+  String result() throws IOException, InterruptedException, TimeoutException {
+    long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(PATIENCE_MINUTES);
+    while (!Files.readString(resultFile).endsWith("\n")) {
+      if (process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+        throw new IOException("%s ended with %d".formatted(name, process.exitValue()));
+      }
+      if (System.nanoTime() - deadline > 0) {
+        throw new TimeoutException(name + " gave no result");
+      }
+    }
+    return Files.readString(resultFile).strip();
+  }
+
+  @Override
+  public void close() throws IOException {
+    process.destroyForcibly().onExit().join();
+    Files.delete(resultFile);
+  }
+
+  /** Passes the result to the parent process. Never returns, and ends with the parent. */
   static void finish(String result) throws IOException {
-    Files.writeString(Path.of(System.getProperty(RESULT)), result);
+    Files.writeString(Path.of(System.getProperty(RESULT)), result + "\n");
+    System.in.transferTo(OutputStream.nullOutputStream());
     Runtime.getRuntime().halt(0);
   }
 }

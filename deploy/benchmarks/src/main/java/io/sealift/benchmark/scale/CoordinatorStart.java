@@ -6,6 +6,7 @@ import io.sealift.cli.client.ClientSettings;
 import io.sealift.cli.client.RestClient;
 import io.sealift.coordinator.Coordinator;
 import io.sealift.coordinator.CoordinatorSettings;
+import io.sealift.copy.RandomIdSource;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.protocol.StrictJson;
 import io.sealift.telemetry.Telemetry;
@@ -38,32 +39,41 @@ final class CoordinatorStart {
   /** Needs the addresses of Kafka and the coordinator's data directory. */
   public static void main(String[] arguments)
       throws IOException, InterruptedException, TimeoutException {
-    CoordinatorSettings settings =
-        new CoordinatorSettings(
-            Optional.empty(),
-            Set.of(BenchCluster.SOURCE, BenchCluster.TARGET),
-            KafkaSettings.of(arguments[0]),
-            Path.of(arguments[1]),
-            HOST,
-            0,
-            1,
-            1,
-            1);
+    CoordinatorSettings settings = settings(arguments[0], Path.of(arguments[1]));
     long start = System.nanoTime();
     try (Telemetry telemetry = new Telemetry();
         Coordinator coordinator = Coordinator.start(settings, telemetry)) {
-      RestClient client =
-          new RestClient(
-              new ClientSettings(
-                  URI.create("http://%s:%d".formatted(HOST, coordinator.port())),
-                  coordinator.administratorKey()),
-              PATIENCE);
-      JsonNode group = StrictJson.mapper().createObjectNode().put("name", "bench");
-      JsonNode unused = client.post("/v1/resource-groups", group);
+      decide(coordinator);
       double seconds = (System.nanoTime() - start) / 1e9;
       System.gc();
       long heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
       ChildProcess.finish(StrictJson.mapper().writeValueAsString(new Start(seconds, heap)));
     }
+  }
+
+  static CoordinatorSettings settings(String kafka, Path directory) {
+    return new CoordinatorSettings(
+        Optional.empty(),
+        Set.of(BenchCluster.SOURCE, BenchCluster.TARGET),
+        KafkaSettings.of(kafka),
+        directory,
+        HOST,
+        0,
+        1,
+        1,
+        1);
+  }
+
+  /** Sends a request, and returns when the engine has decided it. */
+  static void decide(Coordinator coordinator) throws IOException, InterruptedException {
+    RestClient client =
+        new RestClient(
+            new ClientSettings(
+                URI.create("http://%s:%d".formatted(HOST, coordinator.port())),
+                coordinator.administratorKey()),
+            PATIENCE);
+    JsonNode group =
+        StrictJson.mapper().createObjectNode().put("name", "bench-" + new RandomIdSource().next());
+    JsonNode unused = client.post("/v1/resource-groups", group);
   }
 }

@@ -24,6 +24,7 @@ public final class ScaleRun {
   private static final String START = "coordinator start, s";
   private static final String HEAP = "its heap, GiB";
   private static final String PER_IMAGE = "heap for each image, KiB";
+  private static final String TAKEOVER = "a standby takes over, s";
   private static final String AT_REST = "agent at rest, % of a core";
   private static final String FIRST_TASK = "a new agent waits for work, s";
   private static final String TASKS = "decided tasks per second";
@@ -31,6 +32,10 @@ public final class ScaleRun {
 
   private static final double GIB = 1L << 30;
   private static final double KIB = 1L << 10;
+
+  /** The options that docs/operations/run.md recommends. */
+  private static final String LARGE_COORDINATOR =
+      "-Xmx8g -XX:+UseTransparentHugePages -XX:MaxTenuringThreshold=0";
 
   private final boolean quick;
   private final Consumer<String> progress;
@@ -66,6 +71,7 @@ public final class ScaleRun {
         new Requirement.Limit(START, true, 90),
         new Requirement.Limit(HEAP, true, 8),
         new Requirement.Limit(PER_IMAGE, true, 5),
+        new Requirement.Limit(TAKEOVER, true, 3),
         new Requirement.Limit(AT_REST, true, 1),
         new Requirement.Limit(FIRST_TASK, true, 5),
         new Requirement.Limit(TASKS, false, 5_000),
@@ -79,7 +85,7 @@ public final class ScaleRun {
         Decisions.Speed.parse(
             ChildProcess.run(
                 Decisions.class,
-                "4g",
+                "-Xmx4g",
                 Integer.toString(size(1_000)),
                 Integer.toString(size(100_000))));
     outcomes.add(new Outcome.Value(TASKS, speed.tasksPerSecond(), "tasks/s"));
@@ -96,29 +102,43 @@ public final class ScaleRun {
       KafkaSettings kafka = KafkaSettings.of(broker.bootstrapServers());
       JournalTemplate template = JournalTemplate.read(kafka);
       template.fill(kafka, images);
-      progress.accept("starting a coordinator");
-      CoordinatorStart.Start start =
-          CoordinatorStart.Start.parse(
-              ChildProcess.run(
-                  CoordinatorStart.class,
-                  "8g",
-                  broker.bootstrapServers(),
-                  cluster.resolve("coordinator").toString()));
-      outcomes.add(new Outcome.Value(START, start.seconds(), "s"));
-      outcomes.add(new Outcome.Value(HEAP, start.heapBytes() / GIB, "GiB"));
-      outcomes.add(new Outcome.Value(PER_IMAGE, start.heapBytes() / KIB / images, "KiB"));
+      measureCoordinators(
+          broker.bootstrapServers(), cluster.resolve("coordinator").toString(), images, outcomes);
       progress.accept("an agent at rest");
       Path region = cluster.resolve("regions").resolve(BenchCluster.SOURCE.value());
       AgentAtRest.fill(region, size(100_000));
       String percent =
-          ChildProcess.run(AgentAtRest.class, "384m", broker.bootstrapServers(), region.toString());
+          ChildProcess.run(
+              AgentAtRest.class, "-Xmx384m", broker.bootstrapServers(), region.toString());
       outcomes.add(new Outcome.Value(AT_REST, Double.parseDouble(percent), "%"));
       int agents = size(900);
       progress.accept("%d agents join a region".formatted(agents));
       String wait =
           ChildProcess.run(
-              AgentIntake.class, "3g", broker.bootstrapServers(), Integer.toString(agents));
+              AgentIntake.class, "-Xmx3g", broker.bootstrapServers(), Integer.toString(agents));
       outcomes.add(new Outcome.Value(FIRST_TASK, Double.parseDouble(wait), "s"));
+    }
+  }
+
+  private void measureCoordinators(
+      String kafka, String directory, int images, List<Outcome> outcomes)
+      throws IOException, InterruptedException, TimeoutException {
+    progress.accept("starting a coordinator");
+    try (ChildProcess owner =
+        ChildProcess.start(CoordinatorStart.class, LARGE_COORDINATOR, kafka, directory)) {
+      CoordinatorStart.Start start = CoordinatorStart.Start.parse(owner.result());
+      outcomes.add(new Outcome.Value(START, start.seconds(), "s"));
+      outcomes.add(new Outcome.Value(HEAP, start.heapBytes() / GIB, "GiB"));
+      outcomes.add(new Outcome.Value(PER_IMAGE, start.heapBytes() / KIB / images, "KiB"));
+      progress.accept("a standby takes over");
+      String seconds =
+          ChildProcess.run(
+              Takeover.class,
+              LARGE_COORDINATOR,
+              kafka,
+              directory,
+              Long.toString(owner.process().pid()));
+      outcomes.add(new Outcome.Value(TAKEOVER, Double.parseDouble(seconds), "s"));
     }
   }
 
