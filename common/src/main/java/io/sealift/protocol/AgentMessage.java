@@ -27,6 +27,12 @@ public sealed interface AgentMessage extends RegionMessage {
   /** For other agents, an agent that misses two of these registrations is probably gone. */
   int ADDRESS_SILENCE_SECONDS = ADDRESS_SECONDS * 5 / 2;
 
+  /**
+   * An agent runs this many attempts with a rate limit in addition to its slots. They mostly wait,
+   * so they need memory but little processor time.
+   */
+  int LIMITED_BESIDE_SLOTS = 3;
+
   AgentId agentId();
 
   /**

@@ -84,7 +84,7 @@ public final class RegionAgent implements AutoCloseable {
             settings.kafka(),
             group,
             services.runner()::run,
-            services.slots(),
+            new TaskConsumer.Capacity(services.slots(), services.directives()::isLimited),
             health,
             telemetry.registry());
     this.heartbeat =

@@ -11,6 +11,7 @@ import io.sealift.copy.FailureCode;
 import io.sealift.copy.IdSource;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.AgentMessage;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -98,19 +99,26 @@ final class Dispatcher {
 
   /**
    * Targets with a rate limit use at most half of the slots together. They are slow, and would
-   * otherwise block the other targets.
+   * otherwise block the other targets. Agents also run some of their tasks without a slot, so that
+   * slow targets do not wait for each other.
    */
   private void fillWindow(RegionId region) {
     int slots = roster.slots(region, changes.time());
-    int window = slots * Policy.WINDOW_PER_SLOT - state().work().dispatchedSegments(region);
-    for (; window > 0 && room > 0; window--, room--) {
-      Optional<TargetId> next = state().segmentQueue().next(region, Math.max(1, slots / 2));
+    int beside = roster.agents(region, changes.time()) * AgentMessage.LIMITED_BESIDE_SLOTS;
+    for (; room > 0 && inWindow(region, beside) < slots * Policy.WINDOW_PER_SLOT; room--) {
+      Optional<TargetId> next = state().segmentQueue().next(region, Math.max(1, slots / 2), beside);
       if (next.isEmpty()) {
         return;
       }
       SegmentRef ref = state().work().pending(next.get()).first();
       lifecycle.start(next.get(), new CopyTask.Segment(ref.snapshotId(), ref.segment()));
     }
+  }
+
+  /** Returns how many published segments need a slot. */
+  private int inWindow(RegionId region, int besideSlots) {
+    return state().work().dispatchedSegments(region)
+        - Math.min(besideSlots, state().segmentQueue().limitedTasks(region));
   }
 
   private void deleteGarbage() {

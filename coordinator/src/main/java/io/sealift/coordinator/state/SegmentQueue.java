@@ -6,6 +6,7 @@ import io.sealift.copy.RegionId;
 import io.sealift.protocol.CopyMode;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +60,18 @@ public final class SegmentQueue {
     }
   }
 
+  /** The kind of a target's next task. Each kind has its own queue. */
+  private enum Kind {
+    FREE,
+    FIRST_LIMITED,
+    FURTHER_LIMITED
+  }
+
+  private static <T extends Comparable<T>> NavigableSet<T> queue(
+      Map<Kind, NavigableSet<T>> queues, Kind kind) {
+    return queues.computeIfAbsent(kind, unused -> new TreeSet<>());
+  }
+
   /** A target that is being created, as it was when this index last looked at it. */
   private record Creating(
       AccountId account, boolean isLimited, boolean isQueued, Candidate candidate) {
@@ -66,37 +80,41 @@ public final class SegmentQueue {
       return new Creating(target.account(), false, false, candidate);
     }
 
+    Kind kind() {
+      if (!isLimited) {
+        return Kind.FREE;
+      }
+      return candidate.tasks() == 0 ? Kind.FIRST_LIMITED : Kind.FURTHER_LIMITED;
+    }
+
     Creating withoutSegments() {
       return new Creating(account, isLimited, false, candidate);
     }
   }
 
   private static final class Account {
-    final NavigableSet<Candidate> free = new TreeSet<>();
-    final NavigableSet<Candidate> limited = new TreeSet<>();
+    final Map<Kind, NavigableSet<Candidate>> queues = new EnumMap<>(Kind.class);
     int tasks;
 
-    Stream<Rank> rank(NavigableSet<Candidate> queue) {
-      return queue.isEmpty() ? Stream.empty() : Stream.of(new Rank(tasks, queue.first()));
+    void forEachRank(BiConsumer<Kind, Rank> action) {
+      queues.forEach((kind, queue) -> action.accept(kind, new Rank(tasks, queue.first())));
     }
   }
 
   private static final class Region {
     final Map<AccountId, Account> accounts = new HashMap<>();
-    final NavigableSet<Rank> free = new TreeSet<>();
-    final NavigableSet<Rank> limited = new TreeSet<>();
+    final Map<Kind, NavigableSet<Rank>> ranks = new EnumMap<>(Kind.class);
     final NavigableSet<CopyJobId> limitedJobs = new TreeSet<>();
     int limitedTasks;
 
     void replace(@Nullable Creating before, @Nullable Creating after) {
       AccountId id = (after == null ? Objects.requireNonNull(before) : after).account();
       Account account = accounts.computeIfAbsent(id, key -> new Account());
-      account.rank(account.free).forEach(free::remove);
-      account.rank(account.limited).forEach(limited::remove);
+      account.forEachRank((kind, rank) -> queue(ranks, kind).remove(rank));
       if (before != null) {
         count(account, before, -before.candidate().tasks());
         limitedJobs.remove(before.candidate().id().jobId());
-        queue(account, before).remove(before.candidate());
+        Groups.remove(account.queues, before.kind(), before.candidate());
       }
       if (after != null) {
         count(account, after, after.candidate().tasks());
@@ -104,12 +122,11 @@ public final class SegmentQueue {
           limitedJobs.add(after.candidate().id().jobId());
         }
         if (after.isQueued()) {
-          queue(account, after).add(after.candidate());
+          queue(account.queues, after.kind()).add(after.candidate());
         }
       }
-      account.rank(account.free).forEach(free::add);
-      account.rank(account.limited).forEach(limited::add);
-      if (account.tasks == 0 && account.free.isEmpty() && account.limited.isEmpty()) {
+      account.forEachRank((kind, rank) -> queue(ranks, kind).add(rank));
+      if (account.tasks == 0 && account.queues.isEmpty()) {
         accounts.remove(id);
       }
     }
@@ -119,14 +136,16 @@ public final class SegmentQueue {
       limitedTasks += target.isLimited() ? tasks : 0;
     }
 
-    private static NavigableSet<Candidate> queue(Account account, Creating target) {
-      return target.isLimited() ? account.limited : account.free;
-    }
-
-    Optional<TargetId> next(int mostLimited) {
-      Stream<NavigableSet<Rank>> queues =
-          limitedTasks < mostLimited ? Stream.of(free, limited) : Stream.of(free);
-      return queues
+    Optional<TargetId> next(int mostLimited, int besideSlots) {
+      return Stream.of(Kind.values())
+          .filter(
+              kind ->
+                  switch (kind) {
+                    case FREE -> true;
+                    case FIRST_LIMITED -> limitedTasks - besideSlots < mostLimited;
+                    case FURTHER_LIMITED -> limitedTasks < mostLimited;
+                  })
+          .map(kind -> queue(ranks, kind))
           .filter(queue -> !queue.isEmpty())
           .map(NavigableSet::first)
           .min(Comparator.naturalOrder())
@@ -202,12 +221,13 @@ public final class SegmentQueue {
    * segment.
    *
    * @param mostLimited how many tasks the targets with a rate limit may have together
+   * @param besideSlots how many more they may have, but only as the first task of a target
    */
-  public Optional<TargetId> next(RegionId region, int mostLimited) {
+  public Optional<TargetId> next(RegionId region, int mostLimited, int besideSlots) {
     lookAgain();
     @Nullable Region queue = regions.get(region);
     while (queue != null) {
-      Optional<TargetId> next = queue.next(mostLimited);
+      Optional<TargetId> next = queue.next(mostLimited, besideSlots);
       if (next.isEmpty() || !state.work().pending(next.get()).isEmpty()) {
         return next;
       }
@@ -215,6 +235,13 @@ public final class SegmentQueue {
       replace(next.get(), Objects.requireNonNull(creating.get(next.get())).withoutSegments());
     }
     return Optional.empty();
+  }
+
+  /** Returns how many tasks the region's targets with a rate limit have. */
+  public int limitedTasks(RegionId region) {
+    lookAgain();
+    @Nullable Region queue = regions.get(region);
+    return queue == null ? 0 : queue.limitedTasks;
   }
 
   /** Returns the jobs with a rate limit that copy to the region now, ordered by id. */

@@ -177,6 +177,19 @@ class DispatchTest {
   }
 
   @Test
+  void aSlowTargetDoesNotStopOthersWithARateLimit() {
+    cluster.agents(SOUTH, 2, 2);
+    List<TargetCopy> slow =
+        IntStream.range(0, 5)
+            .mapToObj(i -> creating(ACME, "t" + i, 9 - i, Optional.of(4L << 20)))
+            .toList();
+    TargetCopy free = creating(BOLD, "t", 0, Optional.empty());
+
+    assertThat(slow).map(this::segmentsOf).containsExactly(1L, 1L, 1L, 1L, 0L);
+    assertThat(segmentsOf(free)).isEqualTo(3);
+  }
+
+  @Test
   void aTaskThatNobodyStartsIsPublishedAgainOnceASlotIsFree() {
     cluster.agents(SOUTH, 1, 0);
     creating(ACME, "t", 5, Optional.empty());

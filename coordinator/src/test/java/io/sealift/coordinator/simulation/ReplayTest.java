@@ -179,8 +179,9 @@ class ReplayTest {
 
   private static List<Object> queues(ClusterState state, RegionId region) {
     return List.of(
-        state.segmentQueue().next(region, 0),
-        state.segmentQueue().next(region, Integer.MAX_VALUE),
+        state.segmentQueue().next(region, 0, 0),
+        state.segmentQueue().next(region, 0, Integer.MAX_VALUE),
+        state.segmentQueue().next(region, Integer.MAX_VALUE, 0),
         state.segmentQueue().limitedJobs(region),
         state.files().next(region),
         state.files().working(region),

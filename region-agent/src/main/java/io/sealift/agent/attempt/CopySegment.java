@@ -81,9 +81,8 @@ record CopySegment(AttemptTools tools) {
     return new SegmentPull.Wanted(source, task.snapshot().geometry(), receipt, ticket);
   }
 
-  // An attempt needs a copy slot to move bytes and to borrow buffers. The file is synced after
-  // that:
-  // syncing takes no processor time, and another attempt can move bytes meanwhile.
+  // An attempt needs a copy slot to move bytes and to borrow buffers. It syncs the file after that,
+  // so another attempt can use the processor meanwhile.
   private Copied inTurn(
       AttemptContext context,
       TaskMessage.CopySegment task,
@@ -98,7 +97,7 @@ record CopySegment(AttemptTools tools) {
     // blocks.
     boolean hasTurn = !link.isLong();
     if (hasTurn) {
-      tools.copySlots().begin(context);
+      tools.copySlots().begin(task.head().jobId(), context);
     }
     timer.lap(StageTimer.Stage.TURN);
     try (SegmentPull pull = new SegmentPull(tools, context, wanted, timer);
@@ -118,7 +117,7 @@ record CopySegment(AttemptTools tools) {
       return new Copied(receipt, pull.receivedBytes());
     } finally {
       if (hasTurn) {
-        tools.copySlots().end();
+        tools.copySlots().end(task.head().jobId());
       }
     }
   }

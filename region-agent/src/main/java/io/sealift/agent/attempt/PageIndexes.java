@@ -59,7 +59,7 @@ public final class PageIndexes {
    * @param pages the number of pages that hold data
    */
   PageIndex of(Use use, long pages, Filling filling, StopSignal stop) throws FailureException {
-    turn.begin(stop);
+    turn.begin(use.job(), stop);
     try {
       @Nullable Kept known = kept.get(use);
       if (known == null) {
@@ -74,7 +74,7 @@ public final class PageIndexes {
       known.usedAtNanos = System.nanoTime();
       return known.index;
     } finally {
-      turn.end();
+      turn.end(use.job());
     }
   }
 

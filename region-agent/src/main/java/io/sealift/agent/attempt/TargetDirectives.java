@@ -50,8 +50,12 @@ public final class TargetDirectives {
    * because the limit also holds between attempts.
    */
   public void attemptEnded(CopyJobId job) {
-    rateLimiters.computeIfPresent(
-        job, (id, rateLimiter) -> of(id).maxBytesPerSecond().isPresent() ? rateLimiter : null);
+    rateLimiters.computeIfPresent(job, (id, rateLimiter) -> isLimited(id) ? rateLimiter : null);
+  }
+
+  /** Whether the job's target has a rate limit now. */
+  public boolean isLimited(CopyJobId job) {
+    return of(job).maxBytesPerSecond().isPresent();
   }
 
   public TargetDirective of(CopyJobId job) {

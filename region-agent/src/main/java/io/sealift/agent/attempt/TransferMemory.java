@@ -1,6 +1,7 @@
 package io.sealift.agent.attempt;
 
 import io.sealift.agent.snapshot.PackedBlocks;
+import io.sealift.protocol.AgentMessage;
 
 /**
  * Divides an agent's heap among its transfers. Each kind of work has its own share, so that none
@@ -33,6 +34,9 @@ public record TransferMemory(long heapBytes, int wantedSlots) {
 
   /** A search reads blocks of the older version, sealed and opened. Its ciphers need two more. */
   private static final int SEARCH_BYTES = 4 * BLOCK_BYTES;
+
+  /** Attempts with a rate limit, and one that is ready to start or runs on a long link. */
+  private static final int BESIDE_SLOTS = AgentMessage.LIMITED_BESIDE_SLOTS + 1;
 
   private static final int MAX_USER_TRANSFERS = 48;
 
@@ -75,12 +79,12 @@ public record TransferMemory(long heapBytes, int wantedSlots) {
   /** The wanted slots, or fewer if the heap is too small for them. */
   public int slots() {
     long attempts = copies() * 7 / 8 / (ATTEMPT_BYTES + FORMS * BLOCK_BYTES);
-    return (int) Math.max(1, Math.min(wantedSlots, attempts - 1));
+    return (int) Math.max(1, Math.min(wantedSlots, attempts - BESIDE_SLOTS));
   }
 
-  /** One attempt more than there are slots is ready to start, and runs on a long link. */
-  int attempts() {
-    return slots() + 1;
+  /** The most attempts that run at once. */
+  public int attempts() {
+    return slots() + BESIDE_SLOTS;
   }
 
   /** The connections of long links beside the first ones of the attempts. */

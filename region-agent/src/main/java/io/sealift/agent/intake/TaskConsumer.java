@@ -1,11 +1,14 @@
 package io.sealift.agent.intake;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.sealift.agent.attempt.CopySlots;
 import io.sealift.agent.attempt.ReportFailedException;
+import io.sealift.copy.CopyJobId;
 import io.sealift.copy.TraceParent;
 import io.sealift.kafka.KafkaHealth;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.TraceHeader;
+import io.sealift.protocol.AgentMessage;
 import io.sealift.protocol.TaskMessage;
 import io.sealift.telemetry.TraceScope;
 import io.sealift.telemetry.Traces;
@@ -14,9 +17,9 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,10 +37,11 @@ public final class TaskConsumer implements AutoCloseable {
   private static final Duration HAND_BACK_PATIENCE = Duration.ofSeconds(30);
   private static final int AHEAD = 1;
   private final Work work;
+  private final int slots;
   private final TaskReader reader;
   private final Traces traces = new Traces();
   private final CountDownLatch stopped = new CountDownLatch(1);
-  private final Semaphore places;
+  private final CopySlots places;
   private final ExecutorService workers;
   private final Thread fetcher;
 
@@ -48,21 +52,30 @@ public final class TaskConsumer implements AutoCloseable {
     void run(TaskMessage task, TraceParent trace) throws ReportFailedException;
   }
 
+  /**
+   * How many tasks may run at once.
+   *
+   * @param isLimited whether a job has a rate limit now. Some of these tasks need no slot
+   */
+  public record Capacity(int slots, Predicate<CopyJobId> isLimited) {}
+
   /** Creates a consumer. The group must be configured before the consumer starts. */
   public TaskConsumer(
       KafkaSettings kafka,
       ShareGroup group,
       Work work,
-      int slots,
+      Capacity capacity,
       KafkaHealth health,
       MeterRegistry meters) {
     this.work = work;
+    this.slots = capacity.slots();
     this.reader = new TaskReader(group.region(), meters);
-    this.places = new Semaphore(slots + AHEAD);
+    this.places =
+        new CopySlots(
+            capacity.slots() + AHEAD, AgentMessage.LIMITED_BESIDE_SLOTS, capacity.isLimited());
     AtomicInteger number = new AtomicInteger();
     this.workers =
-        Executors.newFixedThreadPool(
-            slots + AHEAD, task -> new Thread(task, "slot-" + number.getAndIncrement()));
+        Executors.newCachedThreadPool(task -> new Thread(task, "slot-" + number.getAndIncrement()));
     this.fetcher =
         new Thread(new TaskFetcher(kafka, group, new Places(), stopped, health), "task-fetcher");
   }
@@ -71,9 +84,10 @@ public final class TaskConsumer implements AutoCloseable {
     fetcher.start();
   }
 
-  /** Number of slots that would take a task now. */
+  /** Number of idle slots. Tasks beside the slots count as busy, but leave one slot free. */
   public int freeSlots() {
-    return stopped.getCount() == 0 ? 0 : Math.max(0, places.availablePermits() - AHEAD);
+    boolean takesTasks = stopped.getCount() > 0 && places.free() > AHEAD;
+    return takesTasks ? Math.max(1, slots - places.held()) : 0;
   }
 
   /** Takes no more tasks. Running tasks continue. */
@@ -114,11 +128,7 @@ public final class TaskConsumer implements AutoCloseable {
   private final class Places implements TaskFetcher.Workers {
     @Override
     public boolean awaitPlace(Duration patience) throws InterruptedException {
-      boolean free = places.tryAcquire(patience.toMillis(), TimeUnit.MILLISECONDS);
-      if (free) {
-        places.release();
-      }
-      return free;
+      return places.awaitFree(patience);
     }
 
     @Override
@@ -127,7 +137,7 @@ public final class TaskConsumer implements AutoCloseable {
       Optional<TaskMessage> task = TraceScope.within(trace, () -> reader.read(record));
       task.ifPresent(
           taken -> {
-            places.acquireUninterruptibly();
+            places.take(taken.head().jobId());
             workers.execute(() -> TraceScope.run(trace, () -> run(taken, trace)));
           });
       return task.isPresent();
@@ -144,7 +154,7 @@ public final class TaskConsumer implements AutoCloseable {
           .setCause(e)
           .log("result not reported; the engine publishes the task again");
     } finally {
-      places.release();
+      places.end(task.head().jobId());
     }
   }
 }

@@ -4,16 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.agent.transfer.StopSignal;
+import io.sealift.copy.CopyJobId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class CopySlotsTest {
+  private static final CopyJobId JOB = new CopyJobId("j-1");
   private static final StopSignal CANCELLED =
       () -> {
         throw new FailureException(FailureCode.CANCELLED, "the target was cancelled");
@@ -32,11 +35,11 @@ class CopySlotsTest {
             attempts.submit(
                 () -> {
                   for (int round = 0; round < 1_000; round++) {
-                    slots.begin(StopSignal.NONE);
+                    slots.begin(JOB, StopSignal.NONE);
                     most.accumulateAndGet(moving.incrementAndGet(), Math::max);
                     Thread.onSpinWait();
                     moving.decrementAndGet();
-                    slots.end();
+                    slots.end(JOB);
                   }
                   return null;
                 });
@@ -53,11 +56,37 @@ class CopySlotsTest {
   @Test
   void anAttemptThatIsCancelledWhileItWaitsLeavesTheTurnsAsTheyWere() throws Exception {
     CopySlots slots = new CopySlots(1);
-    slots.begin(StopSignal.NONE);
-    assertThatThrownBy(() -> slots.begin(CANCELLED)).hasMessage("the target was cancelled");
-    slots.end();
+    slots.begin(JOB, StopSignal.NONE);
+    assertThatThrownBy(() -> slots.begin(JOB, CANCELLED)).hasMessage("the target was cancelled");
+    slots.end(JOB);
 
-    slots.begin(CANCELLED); // Is free, and so does not wait.
-    assertThatThrownBy(() -> slots.begin(CANCELLED)).isInstanceOf(FailureException.class);
+    slots.begin(JOB, CANCELLED); // Is free, and so does not wait.
+    assertThatThrownBy(() -> slots.begin(JOB, CANCELLED)).isInstanceOf(FailureException.class);
+  }
+
+  @Test
+  void threeAttemptsWithARateLimitNeedNoSlot() throws Exception {
+    CopySlots slots = new CopySlots(2, 3, JOB::equals);
+    for (int i = 0; i < 3; i++) {
+      slots.begin(JOB, CANCELLED);
+    }
+    assertThat(slots.free()).isEqualTo(2);
+
+    slots.begin(JOB, CANCELLED);
+    assertThat(slots.free()).isEqualTo(1);
+  }
+
+  @Test
+  void aLimitThatIsSetLaterFreesTheSlotUntilItIsRemoved() throws Exception {
+    AtomicBoolean limited = new AtomicBoolean();
+    CopySlots slots = new CopySlots(1, 3, job -> limited.get());
+    slots.begin(JOB, CANCELLED);
+    assertThat(slots.free()).isZero();
+
+    limited.set(true);
+    assertThat(slots.free()).isEqualTo(1);
+
+    limited.set(false);
+    assertThat(slots.free()).isZero();
   }
 }

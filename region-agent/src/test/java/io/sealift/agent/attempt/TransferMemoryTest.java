@@ -11,14 +11,14 @@ class TransferMemoryTest {
   @ParameterizedTest
   @CsvSource({
     // heap in MiB, wanted slots; slots, further connections, KiB of a part, transfers of users
-    "128, 1, 1, 10, 512, 4",
-    "192, 2, 2, 15, 512, 6",
-    "192, 16, 6, 3, 512, 6",
-    "256, 2, 2, 23, 512, 8",
-    "512, 2, 2, 32, 4096, 18",
-    "512, 16, 16, 13, 512, 18",
-    "1024, 16, 16, 32, 1867, 37",
-    "4096, 64, 64, 32, 2756, 48",
+    "128, 1, 1, 1, 512, 4",
+    "192, 2, 2, 6, 512, 6",
+    "192, 16, 3, 3, 512, 6",
+    "256, 2, 2, 14, 512, 8",
+    "512, 2, 2, 32, 1706, 18",
+    "512, 16, 14, 10, 512, 18",
+    "1024, 16, 16, 32, 1433, 37",
+    "4096, 64, 64, 32, 2590, 48",
   })
   void theLargestTransfersTogetherFitIntoTheirSharesOfTheHeap(
       long heap, int wanted, int slots, int further, int partKib, int users) {
@@ -30,7 +30,7 @@ class TransferMemoryTest {
     assertThat(memory.userTransfers()).isEqualTo(users);
     long attempt = TransferMemory.ATTEMPT_BYTES + (long) TransferMemory.FORMS * memory.partBytes();
     long connection = (long) TransferMemory.FORMS * TransferMemory.BLOCK_BYTES;
-    assertThat((slots + 1) * attempt + further * connection).isLessThanOrEqualTo(memory.copies());
+    assertThat((slots + 4) * attempt + further * connection).isLessThanOrEqualTo(memory.copies());
     assertThat((long) users * TransferMemory.USER_BYTES).isLessThanOrEqualTo(memory.users());
     long indexes = memory.pageIndexes() + memory.searchIndexes();
     assertThat(memory.copies() + memory.answers() + memory.users() + indexes)

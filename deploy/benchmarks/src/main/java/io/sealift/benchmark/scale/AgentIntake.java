@@ -33,7 +33,10 @@ import org.apache.kafka.clients.producer.RecordMetadata;
  */
 final class AgentIntake {
   private static final RegionId REGION = BenchCluster.TARGET;
-  private static final int TASKS_PER_AGENT = 3;
+  private static final int SLOTS = 16;
+
+  /** An agent takes one task more than it has slots. Some tasks remain for the last agent. */
+  private static final int TASKS_PER_AGENT = SLOTS + 2;
 
   /** Agents that join each second. All of them share this machine. */
   private static final int JOINING = 25;
@@ -69,7 +72,7 @@ final class AgentIntake {
                 }
                 await(end);
               },
-              1,
+              new TaskConsumer.Capacity(SLOTS, job -> false),
               new KafkaHealth(new SimpleMeterRegistry()),
               new SimpleMeterRegistry());
       consumer.start();
