@@ -146,6 +146,11 @@ public final class MemoryJournal {
     }
   }
 
+  /** Returns the generation of the newest owner. */
+  public Generation generation() {
+    return reader.current();
+  }
+
   /** Whether a newer owner has claimed, so that this one's appends are refused. */
   public boolean isFenced(Generation writer) {
     return writer.compareTo(reader.current()) < 0;

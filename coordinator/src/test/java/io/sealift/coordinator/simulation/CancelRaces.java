@@ -4,7 +4,6 @@ import io.sealift.coordinator.command.CatalogCommand.CancelCopy;
 import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.Entity;
-import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
@@ -62,11 +61,7 @@ final class CancelRaces {
     TargetState now = state(target.id());
     if (outcome.subject().isPresent()) {
       cancelled++;
-      boolean image =
-          cluster
-              .model
-              .all(Image.class, Image.KIND)
-              .anyMatch(each -> target.imageId().equals(Optional.of(each.imageId())));
+      boolean image = target.imageId().flatMap(cluster.model.view::image).isPresent();
       require(now instanceof TargetState.Cancelled && !image, "cancelled, and yet", now);
     } else if (outcome.refusal().orElseThrow().message().equals(TOO_LATE)) {
       require(now instanceof TargetState.Available, "done, and yet", now);
@@ -74,13 +69,7 @@ final class CancelRaces {
   }
 
   private TargetState state(TargetId id) {
-    return cluster
-        .model
-        .all(TargetCopy.class, TargetCopy.KIND)
-        .filter(target -> target.id().equals(id))
-        .map(TargetCopy::state)
-        .findFirst()
-        .orElseThrow();
+    return cluster.model.view.target(id).orElseThrow().state();
   }
 
   private static void require(boolean holds, String told, TargetState state) {

@@ -4,6 +4,7 @@ import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.engine.MemoryJournal;
 import io.sealift.coordinator.job.Policy;
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Entity;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.IdSource;
 import io.sealift.copy.RegionId;
@@ -33,6 +34,7 @@ final class Cluster {
    * @param actMillis time between two actions of users
    * @param inputs most inputs that a coordinator decides at once while there are faults
    * @param waiting further targets, which wait most of the time
+   * @param images further images, which no user touches
    */
   record Size(
       List<RegionId> regions,
@@ -40,7 +42,8 @@ final class Cluster {
       int running,
       int actMillis,
       int inputs,
-      int waiting) {
+      int waiting,
+      int images) {
     static final Size USUAL =
         new Size(
             List.of(new RegionId("north-1"), new RegionId("south-1"), new RegionId("west-1")),
@@ -48,6 +51,7 @@ final class Cluster {
             2,
             600,
             6,
+            0,
             0);
   }
 
@@ -58,6 +62,7 @@ final class Cluster {
   final MemoryJournal journal;
   final ReferenceModel model;
   final CancelRaces races;
+  final SimulatedCrowd crowd;
   final OlderVersionReads olderVersions = new OlderVersionReads(this);
   final List<Input> commands = new ArrayList<>();
   final List<ReportMessage> reports = new ArrayList<>();
@@ -103,7 +108,7 @@ final class Cluster {
       scheduler.every(20_000, () -> sweep(region));
     }
     SimulatedUsers unused = new SimulatedUsers(this);
-    SimulatedCrowd crowd = new SimulatedCrowd(this);
+    crowd = new SimulatedCrowd(this);
     scheduler.every(1_000, crowd::act);
     scheduler.every(500, this::elect);
     scheduler.every(1_000, this::hurt);
@@ -141,6 +146,12 @@ final class Cluster {
       throw new AssertionError("R32: never quiet: " + problems);
     }
     model.requireWhole();
+  }
+
+  /** Adds records while no coordinator runs, as the restore of a backup does. */
+  void restore(Map<String, Optional<Entity>> records) {
+    coordinators.forEach(coordinator -> coordinator.crash(1));
+    journal.land(journal.generation(), records);
   }
 
   Optional<ClusterState> ownersState() {

@@ -1,5 +1,8 @@
 package io.sealift.coordinator.simulation;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.coordinator.state.Image;
 import io.sealift.copy.RegionId;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -9,8 +12,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Clusters of 30 regions and 990 agents under faults. For more of them: {@code
- * -Dsealift.simulation.large=N}; with more targets that wait: {@code
- * -Dsealift.simulation.waiting=100000}.
+ * -Dsealift.simulation.large=N}; at full size: {@code -Dsealift.simulation.waiting=100000
+ * -Dsealift.simulation.images=1000000}.
  */
 class LargeSimulationTest {
   private static final List<RegionId> REGIONS =
@@ -18,7 +21,13 @@ class LargeSimulationTest {
 
   private static final Cluster.Size LARGE =
       new Cluster.Size(
-          REGIONS, 33, 5, 15, 1_000, Integer.getInteger("sealift.simulation.waiting", 2_000));
+          REGIONS,
+          33,
+          5,
+          15,
+          1_000,
+          Integer.getInteger("sealift.simulation.waiting", 2_000),
+          Integer.getInteger("sealift.simulation.images", 10_000));
 
   static LongStream seeds() {
     return LongStream.range(0, Long.getLong("sealift.simulation.large", 1L));
@@ -27,6 +36,14 @@ class LargeSimulationTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void everyPromiseIsKeptInALargeCluster(long seed) {
-    CancelRaces unused = CopySimulationTest.run(new Cluster(seed, LARGE), seed);
+    Cluster cluster = new Cluster(seed, LARGE);
+    CancelRaces unused = CopySimulationTest.run(cluster, seed);
+
+    // Faults can delay the crowd until the end. The first seed must reach the size.
+    if (seed == 0) {
+      assertThat(cluster.crowd.openTargets).isGreaterThan(LARGE.waiting() * 3 / 4);
+      assertThat(cluster.model.view.all(Image.class, Image.KIND).size())
+          .isGreaterThan(LARGE.images());
+    }
   }
 }

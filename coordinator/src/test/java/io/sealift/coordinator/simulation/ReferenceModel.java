@@ -47,7 +47,7 @@ final class ReferenceModel {
           "cancelled", Set.of());
 
   private final Cluster cluster;
-  private final ClusterState view = new ClusterState();
+  final ClusterState view = new ClusterState();
   final StoreAudit audit;
   private final Map<SnapshotId, NavigableMap<Integer, String>> plain = new HashMap<>();
   private final Map<SnapshotId, PreparedSnapshot> prepared = new HashMap<>();
@@ -172,7 +172,9 @@ final class ReferenceModel {
     require(!isFinal && !(before.orElse(null) instanceof CopyJob), "R2: removed", key);
     if (before.isPresent() && before.get() instanceof SealedSegment sealed) {
       boolean isUseless =
-          find(sealed.snapshotId()).map(owner -> owner.committed().isPresent()).orElse(true);
+          view.snapshot(sealed.snapshotId())
+              .map(owner -> owner.committed().isPresent())
+              .orElse(true);
       require(isUseless, "R11: a named segment was dropped", key);
     }
   }
@@ -195,7 +197,7 @@ final class ReferenceModel {
           after);
     }
     if (after.state() instanceof TargetState.Available) {
-      if (after.snapshots().stream().anyMatch(id -> find(id).isEmpty())) {
+      if (after.snapshots().stream().anyMatch(id -> view.snapshot(id).isEmpty())) {
         return; // Made and deleted in one batch.
       }
       after.snapshots().forEach(audit::requireWhole);
@@ -217,7 +219,7 @@ final class ReferenceModel {
     long open = 0;
     for (var region : job.targets()) {
       TargetState state =
-          view.find(TargetCopy.class, TargetCopy.KIND + new TargetId(job.jobId(), region))
+          view.target(new TargetId(job.jobId(), region))
               .orElseThrow(() -> new AssertionError("R1: no target " + region + " of " + job))
               .state();
       available += state instanceof TargetState.Available ? 1 : 0;
@@ -345,12 +347,14 @@ final class ReferenceModel {
     audit.requireOwnKeys(prepared);
   }
 
-  private Optional<Snapshot> find(SnapshotId id) {
-    return view.find(Snapshot.class, Snapshot.KIND + id);
-  }
-
+  /** Returns the entities of a kind, except for the images that no user touches. */
   <E extends Entity> Stream<E> all(Class<E> type, String kind) {
-    return view.all(type, kind).stream();
+    return view
+        .entities()
+        .subMap(kind, kind + (type == Image.class ? SimulatedCrowd.LIBRARY : "~"))
+        .values()
+        .stream()
+        .map(type::cast);
   }
 
   List<RegionId> regions(CopyJobId job) {
@@ -366,7 +370,7 @@ final class ReferenceModel {
   }
 
   Snapshot snapshot(SnapshotId id) {
-    return find(id).orElseThrow(() -> new AssertionError("no snapshot " + id));
+    return view.snapshot(id).orElseThrow(() -> new AssertionError("no snapshot " + id));
   }
 
   PreparedSnapshot prepared(SnapshotId id) {

@@ -7,6 +7,7 @@ import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.command.ImportRequest;
 import io.sealift.coordinator.rules.CreateImageRules;
 import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile.Traits;
 import io.sealift.copy.AccountId;
@@ -15,6 +16,7 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.CopyRequest;
 import io.sealift.protocol.CopyTargetRequest;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,13 +28,20 @@ import java.util.stream.IntStream;
  */
 final class SimulatedCrowd {
   private static final AccountId CROWD = new AccountId("crowd");
+
+  /** The start of the ids of the further images. They follow all other ids. */
+  static final String LIBRARY = ImageId.PREFIX + "zzzzzzzz";
+
   private static final int TARGETS_PER_JOB = 5;
-  private static final int JOBS_AT_ONCE = 1_000;
+  private static final int JOBS_AT_ONCE = 2_000;
   private final Cluster cluster;
   private final int jobs;
   private int made;
   private int copied;
   private boolean cancelled;
+
+  /** The largest number of unfinished targets so far. */
+  int openTargets;
 
   SimulatedCrowd(Cluster cluster) {
     this.cluster = cluster;
@@ -67,9 +76,11 @@ final class SimulatedCrowd {
 
   /** Makes images of one disk, and copies each of them to other regions. */
   void act() {
+    openTargets = Math.max(openTargets, cluster.model.openTargets().size());
     if (!cluster.faulty()) {
       if (!cancelled) {
         cancelled = true;
+
         cluster
             .model
             .all(CopyJob.class, CopyJob.KIND)
@@ -82,15 +93,17 @@ final class SimulatedCrowd {
       }
       return;
     }
-    // These images were requested a second ago. The copies of missing ones are refused.
-    while (copied < made) {
+    while (copied < made && cluster.model.view.image(image(copied)).isPresent()) {
       copy(copied++);
     }
-    disk()
+    imported()
         .ifPresent(
-            disk -> {
+            image -> {
+              if (made == 0) {
+                addLibrary(image);
+              }
               for (int i = 0; i < JOBS_AT_ONCE && made < jobs; i++) {
-                make(disk, made++);
+                make(image.snapshots().get(0), made++);
               }
             });
   }
@@ -99,7 +112,28 @@ final class SimulatedCrowd {
     return CreateImageRules.idOf(CROWD, "make-" + number);
   }
 
-  private Optional<SnapshotId> disk() {
+  /** Adds the further images. They share one disk, and belong to 100 accounts. */
+  private void addLibrary(Image model) {
+    Map<String, Optional<Entity>> records = new LinkedHashMap<>();
+    for (int i = 0; i < cluster.size.images(); i++) {
+      Image image =
+          new Image(
+              new ImageId(LIBRARY + i),
+              model.region(),
+              new AccountId("library-" + i % 100),
+              model.attributes(),
+              model.status(),
+              model.keyReference(),
+              model.snapshots(),
+              model.jobId(),
+              model.source(),
+              model.createdAt().plusNanos(i));
+      records.put(image.key(), Optional.of(image));
+    }
+    cluster.restore(records);
+  }
+
+  private Optional<Image> imported() {
     return made >= jobs
         ? Optional.empty()
         : cluster
@@ -107,8 +141,7 @@ final class SimulatedCrowd {
             .all(Image.class, Image.KIND)
             .filter(image -> image.account().equals(CROWD))
             .filter(image -> image.status() == Image.Status.AVAILABLE)
-            .findFirst()
-            .map(image -> image.snapshots().get(0));
+            .findFirst();
   }
 
   private void make(SnapshotId disk, int number) {

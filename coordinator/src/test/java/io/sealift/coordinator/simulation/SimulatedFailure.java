@@ -16,7 +16,7 @@ final class SimulatedFailure extends Exception {
   final FailureCode code;
 
   SimulatedFailure(FailureCode code) {
-    super(code.name());
+    super(code.name(), null, false, false); // Millions of stack traces would take minutes.
     this.code = code;
   }
 }
