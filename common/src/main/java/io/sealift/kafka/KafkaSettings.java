@@ -289,7 +289,8 @@ public final class KafkaSettings {
     Map<String, Object> properties = producer();
     properties.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, transactionalId);
     // A commit sends all records at once. Until then, they can fill batches.
-    properties.put(ProducerConfig.LINGER_MS_CONFIG, 5);
+    properties.put(
+        ProducerConfig.LINGER_MS_CONFIG, extra.getOrDefault(ProducerConfig.LINGER_MS_CONFIG, "5"));
     return properties;
   }
 

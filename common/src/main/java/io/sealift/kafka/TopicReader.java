@@ -128,7 +128,7 @@ public final class TopicReader implements AutoCloseable {
   /**
    * Waits until all records that were in the topics when the reader started have been handled.
    *
-   * @throws TimeoutException if the reader handles no record for {@code patience}
+   * @throws TimeoutException if the reader handles no record in one period of {@code patience}
    * @throws IllegalStateException if the reader stops earlier
    */
   public void awaitCaughtUp(Duration patience) throws InterruptedException, TimeoutException {
@@ -160,6 +160,7 @@ public final class TopicReader implements AutoCloseable {
   public void recreated(String topic) {
     if (topics.includes(topic)) {
       recreated.add(topic);
+      Optional.ofNullable(reading).ifPresent(LoneConsumer::wakeup);
     }
   }
 

@@ -1,8 +1,6 @@
 package io.sealift.coordinator.job;
 
-import io.sealift.coordinator.state.AcceptedRequest;
 import io.sealift.coordinator.state.ClusterState;
-import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Stack;
 import java.time.Duration;
@@ -40,16 +38,13 @@ public final class EngineTime {
   public static EngineTime after(ClusterState state, Instant wallClock, long nanos) {
     Stream<Instant> tasks =
         state.all(CopyTask.class, CopyTask.KIND).stream().map(CopyTask::phaseSince);
-    Stream<Instant> outcomes =
-        state.all(CommandOutcome.class, CommandOutcome.KIND).stream().map(CommandOutcome::at);
-    Stream<Instant> requests =
-        state.all(AcceptedRequest.class, AcceptedRequest.KIND).stream().map(AcceptedRequest::at);
+
     Stream<Instant> stacks =
-        state.all(Stack.class, Stack.KIND).stream()
+        state.expiry().watchedStacks().stream()
             .flatMap(stack -> stack.change().stream())
             .map(Stack.Change::at);
     Instant newest =
-        Stream.of(tasks, outcomes, requests, stacks)
+        Stream.of(tasks, state.expiry().newest().stream(), stacks)
             .flatMap(times -> times)
             .max(Instant::compareTo)
             .orElse(wallClock);

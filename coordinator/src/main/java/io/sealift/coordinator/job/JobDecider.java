@@ -215,7 +215,9 @@ public final class JobDecider {
     TaskClock clock = new TaskClock(changes, policy, roster, liveness, ids, now);
     List<Decision> due = new ArrayList<>(clock.checks());
     if (lastExpiry.plus(EXPIRY_INTERVAL).isBefore(changes.time())) {
-      lastExpiry = changes.time();
+      if (!clock.isBehind()) {
+        lastExpiry = changes.time();
+      }
       due.addAll(clock.expiries());
     }
     due.addAll(new Dispatcher(changes, policy, roster, ids, now, turn++).dispatches());

@@ -1,9 +1,6 @@
 package io.sealift.coordinator.job;
 
 import io.sealift.coordinator.state.ClusterState;
-import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.ImageIndex.Relation;
-import io.sealift.coordinator.state.ImageIndex.Stage;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.copy.KeyReference;
@@ -11,11 +8,8 @@ import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.KeyState;
 import io.sealift.protocol.ReportMessage.KeyChanged;
 import java.time.Instant;
-import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * Applies an agent's report about a key: updates the key, and ends the copies that can no longer
@@ -48,7 +42,10 @@ record KeyReports(Changes changes, TargetLifecycle lifecycle, TargetRights right
       return;
     }
     boolean another = known.filter(before -> !isSame(before, key)).isPresent();
-    if (another || (known.isEmpty() && asked.isEmpty() && ownKeys(key) >= MOST_OWN_KEYS)) {
+    if (another
+        || (known.isEmpty()
+            && asked.isEmpty()
+            && state().references().ownKeys(key.region()) >= MOST_OWN_KEYS)) {
       changes.fence();
       return;
     }
@@ -76,12 +73,6 @@ record KeyReports(Changes changes, TargetLifecycle lifecycle, TargetRights right
     changes.put(new RegionKey(known.get().withVersionsOf(key)));
   }
 
-  private long ownKeys(KeyDescription key) {
-    return state().all(RegionKey.class, RegionKey.KIND).stream()
-        .filter(one -> isSame(one.description(), key))
-        .count();
-  }
-
   /** Whether both keys have the same region and owner. These never change. */
   private static boolean isSame(KeyDescription one, KeyDescription other) {
     return one.region().equals(other.region()) && one.owner().equals(other.owner());
@@ -91,28 +82,9 @@ record KeyReports(Changes changes, TargetLifecycle lifecycle, TargetRights right
   private String withdraw(KeyDescription key) {
     KeyReference reference = KeyReference.of(key.keyId());
     int ended = rights.endLost(lifecycle, reference);
-    long closed =
-        images(key)
-            .filter(image -> image.status() == Image.Status.AVAILABLE)
-            .filter(image -> image.keyReference().equals(reference))
-            .count();
+    long closed = state().counts().availableImages(reference);
     return "%d running copies were stopped, %d images cannot be used until the key is enabled"
         .formatted(ended, closed);
-  }
-
-  /** Returns the images that the key may encrypt. Only its owner can use a user's key. */
-  private Stream<Image> images(KeyDescription key) {
-    return key.owner()
-        .map(
-            owner ->
-                state()
-                    .images()
-                    .seenBy(owner, key.region(), Set.of(Relation.OWN), EnumSet.allOf(Stage.class))
-                    .stream())
-        .orElseGet(
-            () ->
-                state().all(Image.class, Image.KIND).stream()
-                    .filter(image -> image.region().equals(key.region())));
   }
 
   private static String words(KeyState state) {

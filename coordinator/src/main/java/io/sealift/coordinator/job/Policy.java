@@ -53,6 +53,9 @@ public record Policy(
   /** So that the first decisions after a long pause are not late. */
   static final int ARCHIVED_AT_ONCE = 100;
 
+  /** The most outcomes and request tokens that one decision removes. */
+  static final int EXPIRED_AT_ONCE = 1_000;
+
   /** How long a stack is shown after it was deleted. */
   static final Duration STACK_RETENTION = Duration.ofMinutes(15);
 

@@ -108,11 +108,6 @@ record StackDecider(Changes changes, Policy policy, JobFactory jobs, TargetLifec
     return stack.stackId();
   }
 
-  /** Whether the job belongs to a stack. */
-  boolean needs(CopyJobId job) {
-    return state().find(Stack.KIND + StackRules.idOf(job)).isPresent();
-  }
-
   private CopyJob job(Stack stack) {
     return state().job(stack.jobId()).orElseThrow();
   }
@@ -152,17 +147,9 @@ record StackDecider(Changes changes, Policy policy, JobFactory jobs, TargetLifec
    * deleted, cancels copies that exceed the timeout, and rolls back after a failed copy.
    */
   List<Decision> expiries() {
-    return List.copyOf(state().all(Stack.class, Stack.KIND)).stream()
-        .filter(stack -> stack.isDeleted() || !isComplete(stack))
+    return state().expiry().watchedStacks().stream()
         .map(stack -> Decision.repeated(stack.key(), () -> expire(stack)))
         .toList();
-  }
-
-  private boolean isComplete(Stack stack) {
-    return state()
-        .job(stack.jobId())
-        .filter(job -> job.state() == CopyJob.State.SUCCEEDED)
-        .isPresent();
   }
 
   private void expire(Stack stack) {

@@ -1,12 +1,13 @@
 package io.sealift.coordinator.job;
 
 import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
-import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.ReferenceIndex;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
@@ -16,7 +17,6 @@ import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.CopyMode;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 /**
  * Checks whether the account of a target still has all rights that the target needs. {@link
  * CopyAdmission} checks a new copy. This class checks again when a waiting target starts, when its
- * user resumes or retries it, and for all open targets when a right is withdrawn.
+ * user resumes or retries it, and for the affected targets when a right is withdrawn.
  */
 record TargetRights(ClusterState state, CatalogPolicy policy) {
   /** The reason why a target must not continue. */
@@ -36,28 +36,22 @@ record TargetRights(ClusterState state, CatalogPolicy policy) {
    * @param weakened the entities that lost a right, as they were before
    */
   void endLost(TargetLifecycle lifecycle, List<Entity> weakened) {
-    // Images are deleted often. Only their own copies are checked.
-    if (weakened.stream().allMatch(e -> e instanceof Image || e instanceof ImageProfile)) {
-      int unused = endLost(lifecycle, weakened.stream().flatMap(this::copies).distinct().toList());
-    } else {
-      int unused = endLost(lifecycle);
+    int unused = endLost(lifecycle, weakened.stream().flatMap(this::affected));
+    for (Entity entity : weakened) {
+      if (entity instanceof Account account && isDisabled(account.accountId())) {
+        state.references().exportsOf(account.accountId()).toList().forEach(lifecycle::cancel);
+      }
     }
   }
 
-  private Stream<TargetCopy> copies(Entity entity) {
-    if (entity instanceof Image image) {
-      Stream<SnapshotId> deleted =
-          image.snapshots().stream().filter(id -> state.snapshot(id).isEmpty());
-      return Stream.concat(
-          state.sources().copiesOf(image.imageId()).stream(),
-          deleted.flatMap(id -> state.sources().copiesOf(id).stream()));
-    }
-    return state.sources().copiesOf(((ImageProfile) entity).imageId()).stream();
+  /** Ends the targets that need this key and must not use it any more. Returns their number. */
+  int endLost(TargetLifecycle lifecycle, KeyReference key) {
+    return endLost(lifecycle, state.references().targetsOf(key));
   }
 
-  private int endLost(TargetLifecycle lifecycle, Collection<TargetCopy> targets) {
+  private int endLost(TargetLifecycle lifecycle, Stream<TargetCopy> targets) {
     int ended = 0;
-    for (TargetCopy target : targets) {
+    for (TargetCopy target : targets.distinct().toList()) {
       Optional<Loss> loss = loss(target);
       if (loss.isPresent()) {
         lifecycle.fail(target, loss.get().code(), loss.get().reason());
@@ -67,33 +61,22 @@ record TargetRights(ClusterState state, CatalogPolicy policy) {
     return ended;
   }
 
-  /**
-   * Ends all targets and exports that have lost a right they need. Returns the number of ended
-   * targets.
-   */
-  int endLost(TargetLifecycle lifecycle) {
-    int ended = endLost(lifecycle, state.work().openTargets());
-    for (Operation export : List.copyOf(state.work().runningExports())) {
-      if (isDisabled(export.account())) {
-        lifecycle.cancel(export);
-      }
+  private Stream<TargetCopy> affected(Entity weakened) {
+    ReferenceIndex references = state.references();
+    if (weakened instanceof Image image) {
+      Stream<SnapshotId> deleted =
+          image.snapshots().stream().filter(id -> state.snapshot(id).isEmpty());
+      return Stream.concat(
+          references.copiesOf(image.imageId()), deleted.flatMap(references::copiesOf));
     }
-    return ended;
-  }
-
-  /** Ends the targets that need this key and must not use it any more. Returns their number. */
-  int endLost(TargetLifecycle lifecycle, KeyReference key) {
-    return endLost(
-        lifecycle,
-        state.work().openTargets().stream().filter(target -> needs(target, key)).toList());
-  }
-
-  private boolean needs(TargetCopy target, KeyReference key) {
-    return target.keyReference().equals(key)
-        || state.job(target.jobId()).stream()
-            .flatMap(job -> job.sourceSnapshots().stream())
-            .flatMap(id -> state.snapshot(id).stream())
-            .anyMatch(source -> source.keyReference().equals(key));
+    if (weakened instanceof ImageProfile profile) {
+      return references.copiesOf(profile.imageId());
+    }
+    if (weakened instanceof RegionKey key) {
+      return references.targetsOf(KeyReference.of(key.description().keyId()));
+    }
+    AccountId account = ((Account) weakened).accountId();
+    return isDisabled(account) ? references.targetsOf(account) : Stream.empty();
   }
 
   /** Returns the first missing right, or empty if the target may continue. */

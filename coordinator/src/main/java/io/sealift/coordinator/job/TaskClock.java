@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Decides the changes that depend only on time: publishes parked and silent tasks again, and
@@ -145,14 +146,9 @@ final class TaskClock {
     state()
         .expiry()
         .endedBefore(now.minus(policy.archiveAfter()))
-        .filter(this::mayLeave)
         .limit(Policy.ARCHIVED_AT_ONCE)
         .forEach(key -> expiries.add(Decision.repeated(key, () -> archive(key))));
     return expiries;
-  }
-
-  private boolean mayLeave(String key) {
-    return state().find(CopyJob.class, key).filter(job -> stacks.needs(job.jobId())).isEmpty();
   }
 
   private void archive(String key) {
@@ -170,13 +166,19 @@ final class TaskClock {
   }
 
   private void expire() {
-    state()
-        .expiry()
-        .outcomesBefore(changes.time().minus(Policy.OUTCOME_RETENTION))
-        .forEach(changes::remove);
-    state()
-        .expiry()
-        .requestsBefore(changes.time().minus(Policy.REQUEST_RETENTION))
-        .forEach(changes::remove);
+    expired().forEach(changes::remove);
+  }
+
+  /** Whether expired records may remain after {@link #expiries}. */
+  boolean isBehind() {
+    return expired().size() == Policy.EXPIRED_AT_ONCE;
+  }
+
+  private List<String> expired() {
+    return Stream.concat(
+            state().expiry().outcomesBefore(changes.time().minus(Policy.OUTCOME_RETENTION)),
+            state().expiry().requestsBefore(changes.time().minus(Policy.REQUEST_RETENTION)))
+        .limit(Policy.EXPIRED_AT_ONCE)
+        .toList();
   }
 }

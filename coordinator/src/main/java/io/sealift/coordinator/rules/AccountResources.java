@@ -172,8 +172,9 @@ public record AccountResources(ClusterState state, AccountId account) {
 
   /** Returns a running copy of the image to this region, or to any region if none is given. */
   Optional<TargetCopy> copyOf(ImageId imageId, Optional<RegionId> target) {
-    return state.sources().copiesOf(imageId).stream()
-        .filter(open -> open.account().equals(account))
+    return state
+        .references()
+        .copiesOf(imageId, account)
         .filter(open -> target.isEmpty() || target.get().equals(open.region()))
         .findFirst();
   }
@@ -192,10 +193,9 @@ public record AccountResources(ClusterState state, AccountId account) {
    * first. Copies by other accounts do not prevent the deletion; they fail.
    */
   void requireNotCopied(String field, SnapshotId snapshotId) {
-    for (TargetCopy open : state.sources().copiesOf(snapshotId)) {
-      if (open.account().equals(account)) {
-        throw new RefusedException(Reason.SNAPSHOT_BEING_COPIED, field, open.jobId());
-      }
+    Optional<TargetCopy> open = state.references().copiesOf(snapshotId, account).findFirst();
+    if (open.isPresent()) {
+      throw new RefusedException(Reason.SNAPSHOT_BEING_COPIED, field, open.get().jobId());
     }
   }
 }

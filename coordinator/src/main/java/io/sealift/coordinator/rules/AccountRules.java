@@ -12,15 +12,11 @@ import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Account.Role;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
 import io.sealift.coordinator.state.ClusterState;
-import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ResourceGroup;
-import io.sealift.coordinator.state.SnapshotProfile;
-import io.sealift.coordinator.state.Stack;
 import io.sealift.copy.AccountId;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** The rules for accounts, access keys and resource groups. */
@@ -116,19 +112,7 @@ public final class AccountRules {
     if (state.find(key).isEmpty()) {
       throw RefusedException.notFound("resourceGroupId", "there is no such group");
     }
-    Optional<String> group = Optional.of(request.groupId());
-    AccountResources owned = new AccountResources(state, caller);
-    boolean used =
-        state.all(Image.class, Image.KIND).stream()
-                .filter(image -> image.account().equals(caller))
-                .anyMatch(image -> image.attributes().resourceGroup().equals(group))
-            || state.all(SnapshotProfile.class, SnapshotProfile.KIND).stream()
-                .filter(profile -> profile.resourceGroup().equals(group))
-                .anyMatch(profile -> owned.snapshot(profile.snapshotId().value()).isPresent())
-            || state.all(Stack.class, Stack.KIND).stream()
-                .filter(stack -> stack.account().equals(caller) && !stack.isDeleted())
-                .anyMatch(stack -> stack.resourceGroup().equals(group));
-    if (used) {
+    if (state.references().hasMembers(caller, request.groupId())) {
       throw RefusedException.conflict("resourceGroupId", "the group is not empty");
     }
     return new CatalogChange(request.groupId(), List.of(), List.of(key));

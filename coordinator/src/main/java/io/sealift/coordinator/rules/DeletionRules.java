@@ -56,7 +56,7 @@ public final class DeletionRules {
             copy -> {
               throw new RefusedException(Reason.IMAGE_BEING_COPIED, "imageId", id, copy.jobId());
             });
-    if (ExportRules.isExported(state, id)) {
+    if (state.references().isExported(id)) {
       throw new RefusedException(Reason.IMAGE_BEING_EXPORTED, "imageId", id);
     }
     if (!ImageProfile.of(state, id).shares().isEmpty()) {

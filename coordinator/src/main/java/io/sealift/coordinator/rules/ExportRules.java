@@ -8,7 +8,6 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.copy.AccountId;
-import io.sealift.copy.ImageId;
 import io.sealift.protocol.ExportPlan;
 import java.util.List;
 import java.util.Optional;
@@ -58,15 +57,8 @@ public final class ExportRules {
     if (disks.size() != image.snapshots().size() || disks.size() > MAX_DISKS || tooLarge) {
       throw new RefusedException(Reason.NOT_EXPORTABLE, "imageId");
     }
-    if (isExported(state, image.imageId())) {
+    if (state.references().isExported(image.imageId())) {
       throw new RefusedException(Reason.IMAGE_BEING_EXPORTED, "imageId", image.imageId());
     }
-  }
-
-  static boolean isExported(ClusterState state, ImageId imageId) {
-    return state.work().runningExports().stream()
-        .map(Operation::kind)
-        .anyMatch(
-            kind -> kind instanceof Operation.Export export && export.imageId().equals(imageId));
   }
 }

@@ -30,12 +30,7 @@ public final class StackRules {
       ClusterState state, CatalogPolicy policy, AccountId account, StackRequest request) {
     requireWellFormed(request);
     FieldRules.region("region", request.copy().region(), policy.regions());
-    boolean taken =
-        state.all(Stack.class, Stack.KIND).stream()
-            .filter(stack -> stack.account().equals(account) && !stack.isDeleted())
-            .filter(stack -> stack.region().value().equals(request.copy().region()))
-            .anyMatch(stack -> stack.name().equals(request.name()));
-    if (taken) {
+    if (state.references().hasStack(account, request.copy().region(), request.name())) {
       throw new RefusedException(Reason.STACK_EXISTS, "StackName", request.name());
     }
     new AccountResources(state, account).requireGroup("ResourceGroupId", request.resourceGroup());

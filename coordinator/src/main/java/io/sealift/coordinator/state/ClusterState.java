@@ -26,7 +26,7 @@ public final class ClusterState {
   private final FileIndex files = new FileIndex(this);
   private final GarbageIndex garbage = new GarbageIndex(this);
   private final ExpiryIndex expiry = new ExpiryIndex(this);
-  private final SourceIndex sources = new SourceIndex(this);
+  private final ReferenceIndex references = new ReferenceIndex(this);
   private final SnapshotIndex snapshots = new SnapshotIndex(this);
   private final ImageIndex images = new ImageIndex(this);
   private final StateCounts counts = new StateCounts();
@@ -43,7 +43,7 @@ public final class ClusterState {
     files.changed(before, entity);
     garbage.changed(before, entity);
     expiry.changed(before, entity);
-    sources.changed(before, entity);
+    references.changed(key, before, entity);
     snapshots.changed(before, entity);
     images.changed(before, entity);
     counts.changed(before, entity);
@@ -164,8 +164,8 @@ public final class ClusterState {
     return expiry;
   }
 
-  public SourceIndex sources() {
-    return sources;
+  public ReferenceIndex references() {
+    return references;
   }
 
   public SnapshotIndex snapshots() {

@@ -1,22 +1,32 @@
 package io.sealift.coordinator.state;
 
+import io.sealift.copy.CopyJobId;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Derived index: the outcomes of commands, the request tokens, and the ended jobs and operations,
- * the oldest first.
+ * the oldest first. Also the stacks that may need a decision.
  */
 public final class ExpiryIndex {
   private final ClusterState state;
   private final NavigableSet<Timed<String>> outcomes = new TreeSet<>();
   private final NavigableSet<Timed<String>> requests = new TreeSet<>();
   private final NavigableSet<Timed<String>> ended = new TreeSet<>();
+
+  /** The request tokens of running jobs, which do not expire. */
+  private final NavigableSet<Timed<String>> heldRequests = new TreeSet<>();
+
+  private final Map<CopyJobId, Stack> stacks = new HashMap<>();
+  private final Map<CopyJobId, Stack> watchedStacks = new TreeMap<>();
 
   ExpiryIndex(ClusterState state) {
     this.state = state;
@@ -27,13 +37,57 @@ public final class ExpiryIndex {
       outcomes.remove(timed(outcome));
     } else if (before instanceof AcceptedRequest request) {
       requests.remove(timed(request));
+      heldRequests.remove(timed(request));
+    } else if (before instanceof Stack stack) {
+      stacks.remove(stack.jobId());
+      watchedStacks.remove(stack.jobId());
+      state.job(stack.jobId()).flatMap(ExpiryIndex::end).ifPresent(ended::add);
     }
     end(before).ifPresent(ended::remove);
     end(after).ifPresent(ended::add);
     if (after instanceof CommandOutcome outcome) {
       outcomes.add(timed(outcome));
     } else if (after instanceof AcceptedRequest request) {
-      requests.add(timed(request));
+      place(request);
+    } else if (after instanceof Stack stack) {
+      stacks.put(stack.jobId(), stack);
+      place(stack);
+    }
+    if ((after == null ? before : after) instanceof CopyJob job) {
+      Optional.ofNullable(stacks.get(job.jobId())).ifPresent(this::place);
+      if (isRunning(before) != isRunning(after)) {
+        state
+            .find(AcceptedRequest.class, AcceptedRequest.key(job.account(), job.requestToken()))
+            .ifPresent(this::place);
+      }
+    }
+  }
+
+  private static boolean isRunning(@Nullable Entity entity) {
+    return entity instanceof CopyJob job && job.state() == CopyJob.State.RUNNING;
+  }
+
+  private Optional<CopyJob> runningJob(AcceptedRequest request) {
+    return state.job(request.jobId()).filter(ExpiryIndex::isRunning);
+  }
+
+  private void place(AcceptedRequest request) {
+    boolean isHeld =
+        runningJob(request).filter(job -> job.requestToken().equals(request.token())).isPresent();
+    (isHeld ? requests : heldRequests).remove(timed(request));
+    (isHeld ? heldRequests : requests).add(timed(request));
+  }
+
+  private void place(Stack stack) {
+    Optional<CopyJob> job = state.job(stack.jobId());
+    job.flatMap(ExpiryIndex::end).ifPresent(ended::remove);
+    boolean mayRollBack =
+        stack.rollback().equals(Optional.of(Stack.Rollback.ON_FAILURE))
+            && job.filter(found -> found.state() != CopyJob.State.SUCCEEDED).isPresent();
+    if (stack.isDeleted() || job.map(ExpiryIndex::isRunning).orElse(true) || mayRollBack) {
+      watchedStacks.put(stack.jobId(), stack);
+    } else {
+      watchedStacks.remove(stack.jobId());
     }
   }
 
@@ -55,28 +109,37 @@ public final class ExpiryIndex {
   }
 
   /** Returns the keys of the outcomes that are older than this time. */
-  public List<String> outcomesBefore(Instant time) {
-    return before(outcomes, time).toList();
+  public Stream<String> outcomesBefore(Instant time) {
+    return before(outcomes, time);
   }
 
   /**
    * Returns the keys of the request tokens that are older than this time, except of running jobs.
    */
-  public List<String> requestsBefore(Instant time) {
-    return before(requests, time).filter(key -> !isRunning(key)).toList();
+  public Stream<String> requestsBefore(Instant time) {
+    // A few jobs have a second token, which is not among the held ones.
+    return before(requests, time)
+        .filter(key -> state.find(AcceptedRequest.class, key).flatMap(this::runningJob).isEmpty());
   }
 
-  /** Returns the keys of the jobs and operations that ended before this time. */
+  /**
+   * Returns the keys of the jobs and operations that ended before this time. A stack keeps its job.
+   */
   public Stream<String> endedBefore(Instant time) {
     return before(ended, time);
   }
 
-  private boolean isRunning(String request) {
-    return state
-        .find(AcceptedRequest.class, request)
-        .flatMap(found -> state.job(found.jobId()))
-        .filter(job -> job.state() == CopyJob.State.RUNNING)
-        .isPresent();
+  /** Returns the stacks that are deleted, are being created, or wait for a rollback. */
+  public List<Stack> watchedStacks() {
+    return List.copyOf(watchedStacks.values());
+  }
+
+  /** Returns the time of the newest outcome or request token. */
+  public Optional<Instant> newest() {
+    return Stream.of(outcomes, requests, heldRequests)
+        .filter(times -> !times.isEmpty())
+        .map(times -> times.last().at())
+        .max(Instant::compareTo);
   }
 
   private static Stream<String> before(NavigableSet<Timed<String>> keys, Instant time) {

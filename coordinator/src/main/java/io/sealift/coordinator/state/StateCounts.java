@@ -1,5 +1,6 @@
 package io.sealift.coordinator.state;
 
+import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -8,10 +9,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Derived index: how many jobs, and how many targets of each region, are in each state. */
+/**
+ * Derived index: how many jobs, and how many targets of each region, are in each state. Also counts
+ * the available images of each key.
+ */
 public final class StateCounts {
   private final Map<CopyJob.State, Long> jobs = new EnumMap<>(CopyJob.State.class);
   private final Map<RegionId, Map<Class<?>, Long>> targets = new TreeMap<>();
+  private final Map<KeyReference, Long> images = new HashMap<>();
 
   void changed(@Nullable Entity before, @Nullable Entity after) {
     count(before, -1);
@@ -21,6 +26,8 @@ public final class StateCounts {
   private void count(@Nullable Entity entity, long more) {
     if (entity instanceof CopyJob job) {
       jobs.merge(job.state(), more, StateCounts::sum);
+    } else if (entity instanceof Image image && image.status() == Image.Status.AVAILABLE) {
+      images.merge(image.keyReference(), more, StateCounts::sum);
     } else if (entity instanceof TargetCopy target) {
       targets
           .computeIfAbsent(target.region(), region -> new HashMap<>())
@@ -40,5 +47,9 @@ public final class StateCounts {
   /** Returns the numbers of targets by region and type of state. */
   public Map<RegionId, Map<Class<?>, Long>> targets() {
     return Collections.unmodifiableMap(targets);
+  }
+
+  public long availableImages(KeyReference key) {
+    return images.getOrDefault(key, 0L);
   }
 }

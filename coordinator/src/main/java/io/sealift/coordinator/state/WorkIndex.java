@@ -36,7 +36,7 @@ public final class WorkIndex {
   private final TreeMap<TargetId, TreeMap<TaskId, CopyTask>> tasks = new TreeMap<>();
   private final Map<SegmentRef, TaskId> tasksBySegment = new HashMap<>();
   private final TreeMap<RegionId, Integer> dispatchedSegments = new TreeMap<>();
-  private final TreeMap<TargetId, Operation> exports = new TreeMap<>();
+
   private final TreeMap<TargetId, Operation> rebuilds = new TreeMap<>();
   private final Map<KeyId, TargetId> keyChanges = new HashMap<>();
 
@@ -66,7 +66,7 @@ public final class WorkIndex {
   private void operationChanged(@Nullable Operation before, @Nullable Operation after) {
     if (before != null) {
       TargetId id = new TargetId(before.operationId(), before.region());
-      exports.remove(id);
+
       rebuilds.remove(id);
       if (before.kind() instanceof Operation.KeyChange change) {
         keyChanges.remove(change.keyId(), id);
@@ -74,9 +74,7 @@ public final class WorkIndex {
     }
     if (after != null && after.state() == Operation.State.RUNNING) {
       TargetId id = new TargetId(after.operationId(), after.region());
-      if (after.kind() instanceof Operation.Export) {
-        exports.put(id, after);
-      } else if (after.kind() instanceof Operation.Rebuild) {
+      if (after.kind() instanceof Operation.Rebuild) {
         rebuilds.put(id, after);
       } else if (after.kind() instanceof Operation.KeyChange change) {
         keyChanges.put(change.keyId(), id);
@@ -228,10 +226,6 @@ public final class WorkIndex {
 
   public Optional<TaskId> taskFor(SegmentRef ref) {
     return Optional.ofNullable(tasksBySegment.get(ref));
-  }
-
-  public Collection<Operation> runningExports() {
-    return Collections.unmodifiableCollection(exports.values());
   }
 
   public boolean isRebuilding(RegionId region) {

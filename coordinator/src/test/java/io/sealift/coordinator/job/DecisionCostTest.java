@@ -18,9 +18,11 @@ import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.ImageId;
+import io.sealift.copy.KeyId;
 import io.sealift.copy.RequestToken;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.TaskMessage;
+import io.sealift.protocol.TaskMessage.KeyAction;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
@@ -144,6 +146,12 @@ class DecisionCostTest {
       cluster.fail(cluster.take(TaskMessage.CopySegment.class), FailureCode.STORE_FAILED);
     }
 
+    void disableKey() {
+      KeyId key = cluster.key(ACME, TestCluster.WEST);
+      cluster.done(ACME, new Command.ChangeKey(key.value(), KeyAction.DISABLE, Optional.empty()));
+      cluster.perform(cluster.take(TaskMessage.ChangeKey.class));
+    }
+
     void deleteImage(Image image) {
       cluster.done(
           ACME,
@@ -165,6 +173,7 @@ class DecisionCostTest {
         decision("a copy is requested", size -> size.submit(size.image())),
         decision("a segment is copied", Size::copySegment),
         decision("a segment fails", Size::failSegment),
+        decision("a key is disabled", Size::disableKey),
         decision("an image is deleted", size -> size.deleteImage(size.image())));
   }
 

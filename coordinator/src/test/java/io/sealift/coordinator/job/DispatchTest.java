@@ -301,4 +301,17 @@ class DispatchTest {
     assertThat(Directives.expired(cluster.last))
         .contains(new CopyJobId(outcome.subject().orElseThrow()));
   }
+
+  @Test
+  void manyOutcomesExpireInSeveralDecisionsWithoutAPause() {
+    for (int i = 0; i < Policy.EXPIRED_AT_ONCE + 5; i++) {
+      cluster.control(new CopyJobId("j-none"), Action.CANCEL);
+    }
+
+    cluster.pass(Duration.ofMinutes(11));
+    assertThat(cluster.state.byPrefix(CommandOutcome.KIND)).hasSize(5);
+
+    cluster.pass(Duration.ofMillis(1));
+    assertThat(cluster.state.byPrefix(CommandOutcome.KIND)).isEmpty();
+  }
 }

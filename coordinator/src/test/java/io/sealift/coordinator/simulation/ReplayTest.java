@@ -15,6 +15,7 @@ import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.SegmentRef;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import java.time.Duration;
 import java.time.Instant;
@@ -157,7 +158,18 @@ class ReplayTest {
     }
     for (Snapshot snapshot : live.all(Snapshot.class, Snapshot.KIND)) {
       var id = snapshot.snapshotId();
-      assertThat(replayed.sources().copiesOf(id)).as(where).isEqualTo(live.sources().copiesOf(id));
+      assertThat(replayed.references().copiesOf(id))
+          .as(where)
+          .containsExactlyElementsOf(live.references().copiesOf(id).toList());
+      var needing =
+          live.work().openTargets().stream()
+              .filter(target -> needs(live, target, snapshot.keyReference()))
+              .toList();
+      for (ClusterState state : List.of(live, replayed)) {
+        assertThat(state.references().targetsOf(snapshot.keyReference()))
+            .as(where)
+            .containsExactlyInAnyOrderElementsOf(needing);
+      }
       assertThat(replayed.snapshots().copiesInRegion(id))
           .as(where)
           .containsExactlyElementsOf(live.snapshots().copiesInRegion(id).toList());
@@ -168,13 +180,22 @@ class ReplayTest {
     }
   }
 
+  private static boolean needs(ClusterState state, TargetCopy target, KeyReference key) {
+    return target.keyReference().equals(key)
+        || state.job(target.jobId()).orElseThrow().sourceSnapshots().stream()
+            .flatMap(id -> state.snapshot(id).stream())
+            .anyMatch(source -> source.keyReference().equals(key));
+  }
+
   private static List<Object> queues(ClusterState state) {
     return List.of(
         state.queue().next(2),
         state.tasks().due(Instant.MAX),
         state.tasks().publishedSince(Instant.MIN),
-        state.expiry().outcomesBefore(Instant.MAX),
-        state.expiry().requestsBefore(Instant.MAX));
+        state.expiry().outcomesBefore(Instant.MAX).toList(),
+        state.expiry().requestsBefore(Instant.MAX).toList(),
+        state.expiry().endedBefore(Instant.MAX).toList(),
+        state.expiry().newest());
   }
 
   private static List<Object> queues(ClusterState state, RegionId region) {

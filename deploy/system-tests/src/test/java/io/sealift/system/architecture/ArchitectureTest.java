@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** The rules of ARCHITECTURE.md's modules, on all classes of all modules. */
@@ -71,6 +72,34 @@ class ArchitectureTest {
         .anyMatch(name -> name.startsWith("io.sealift.coordinator"))
         .anyMatch(name -> name.startsWith("io.sealift.standalone"))
         .noneMatch(name -> name.startsWith("io.sealift.system"));
+  }
+
+  /** A scan may allocate nothing, so {@code DecisionCostTest} would not see it. */
+  @Test
+  void onlyRareDecisionsVisitAllEntitiesOfAKind() {
+    Set<String> scans =
+        Set.of("ClusterState.all", "ClusterState.entities", "WorkIndex.openTargets");
+
+    assertThat(
+            ALL.stream()
+                .filter(type -> type.getPackageName().matches("io.sealift.coordinator.(job|rules)"))
+                .flatMap(type -> type.getMethodCallsFromSelf().stream())
+                .filter(
+                    call ->
+                        scans.contains(
+                            call.getTargetOwner().getSimpleName() + "." + call.getName()))
+                .map(
+                    call ->
+                        call.getOriginOwner().getSimpleName() + "." + call.getOrigin().getName()))
+        .containsOnly(
+            "AccountRules.changeKey", // Accounts, until it finds an administrator.
+            "EngineTime.after", // Tasks, once at a takeover.
+            "StoreDecider.accept", // Regions, once for each new one.
+            // Repairs by an administrator.
+            "Rebuilding.allowed",
+            "StoreReplacement.loseSnapshots",
+            "StoreReplacement.loseImages",
+            "StoreReplacement.endCopies");
   }
 
   @Test

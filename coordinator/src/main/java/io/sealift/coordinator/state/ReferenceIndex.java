@@ -1,0 +1,167 @@
+package io.sealift.coordinator.state;
+
+import io.sealift.copy.AccountId;
+import io.sealift.copy.ComparableId;
+import io.sealift.copy.ImageId;
+import io.sealift.copy.KeyReference;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.SnapshotId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Derived index: the entities that depend on an image, a snapshot, a key, an account or a name.
+ * With it, a decision about one of them visits only the entities that it affects.
+ */
+public final class ReferenceIndex {
+  private record Source(ComparableId<?> id) {}
+
+  private record OwnSource(AccountId account, ComparableId<?> id) {}
+
+  private record Exported(ImageId image) {}
+
+  private record Group(AccountId account, String id) {}
+
+  /** A snapshot's profile does not name its account. */
+  private record SnapshotGroup(String id) {}
+
+  private record StackName(AccountId account, String region, String name) {}
+
+  private record OwnKeys(RegionId region) {}
+
+  private final ClusterState state;
+
+  /** The keys of the entities that have each reference. */
+  private final Map<Object, Set<String>> referrers = new HashMap<>();
+
+  ReferenceIndex(ClusterState state) {
+    this.state = state;
+  }
+
+  void changed(String key, @Nullable Entity before, @Nullable Entity after) {
+    references(before, reference -> Groups.remove(referrers, reference, key));
+    references(after, reference -> add(reference, key));
+    updateSources(before);
+    updateSources(after);
+  }
+
+  private void add(Object reference, String key) {
+    referrers.computeIfAbsent(reference, unused -> new TreeSet<>()).add(key);
+  }
+
+  private void references(@Nullable Entity entity, Consumer<Object> each) {
+    if (entity instanceof CopyJob job && job.state() == CopyJob.State.RUNNING) {
+      Stream.<ComparableId<?>>concat(job.sourceImage().stream(), job.sourceSnapshots().stream())
+          .forEach(id -> List.of(new Source(id), new OwnSource(job.account(), id)).forEach(each));
+    } else if (entity instanceof TargetCopy target && !target.state().isEnd()) {
+      List.of(target.account(), target.keyReference()).forEach(each);
+    } else if (entity instanceof Snapshot snapshot && isCopied(snapshot.snapshotId())) {
+      each.accept(snapshot.keyReference());
+    } else if (entity instanceof Operation operation
+        && operation.state() == Operation.State.RUNNING
+        && operation.kind() instanceof Operation.Export export) {
+      List.of(operation.account(), new Exported(export.imageId())).forEach(each);
+    } else {
+      memberships(entity, each);
+    }
+  }
+
+  private static void memberships(@Nullable Entity entity, Consumer<Object> each) {
+    if (entity instanceof Image image) {
+      image.attributes().resourceGroup().map(id -> new Group(image.account(), id)).ifPresent(each);
+    } else if (entity instanceof SnapshotProfile profile) {
+      profile.resourceGroup().map(SnapshotGroup::new).ifPresent(each);
+    } else if (entity instanceof Stack stack && !stack.isDeleted()) {
+      stack.resourceGroup().map(id -> new Group(stack.account(), id)).ifPresent(each);
+      each.accept(new StackName(stack.account(), stack.region().value(), stack.name()));
+    } else if (entity instanceof RegionKey key && key.description().owner().isEmpty()) {
+      each.accept(new OwnKeys(key.description().region()));
+    }
+  }
+
+  /** A snapshot refers to its key only while it is copied. A replay may read its job first. */
+  private void updateSources(@Nullable Entity entity) {
+    if (entity instanceof CopyJob job && job.state() == CopyJob.State.RUNNING) {
+      job.sourceSnapshots().forEach(id -> state.snapshot(id).ifPresent(this::updateSource));
+    }
+  }
+
+  private void updateSource(Snapshot source) {
+    if (isCopied(source.snapshotId())) {
+      add(source.keyReference(), source.key());
+    } else {
+      Groups.remove(referrers, source.keyReference(), source.key());
+    }
+  }
+
+  private boolean isCopied(SnapshotId id) {
+    return referrers.containsKey(new Source(id));
+  }
+
+  private <E extends Entity> Stream<E> referring(Class<E> type, Object reference) {
+    return referrers.getOrDefault(reference, Set.of()).stream()
+        .flatMap(key -> state.find(type, key).stream());
+  }
+
+  private Stream<TargetCopy> openTargets(Object source) {
+    return referring(CopyJob.class, source)
+        .flatMap(job -> state.targets(job).stream())
+        .filter(target -> !target.state().isEnd());
+  }
+
+  /** Returns the open targets that copy an image or a snapshot, ordered by job. */
+  public Stream<TargetCopy> copiesOf(ComparableId<?> source) {
+    return openTargets(new Source(source));
+  }
+
+  /** Returns the account's open targets that copy an image or a snapshot, ordered by job. */
+  public Stream<TargetCopy> copiesOf(ComparableId<?> source, AccountId account) {
+    return openTargets(new OwnSource(account, source));
+  }
+
+  /** Returns the account's open targets. */
+  public Stream<TargetCopy> targetsOf(AccountId account) {
+    return referring(TargetCopy.class, account);
+  }
+
+  /** Returns the open targets that have this key, or a source with this key. */
+  public Stream<TargetCopy> targetsOf(KeyReference key) {
+    return Stream.concat(
+            referring(TargetCopy.class, key),
+            referring(Snapshot.class, key).flatMap(source -> copiesOf(source.snapshotId())))
+        .distinct();
+  }
+
+  /** Returns the account's running exports. */
+  public Stream<Operation> exportsOf(AccountId account) {
+    return referring(Operation.class, account);
+  }
+
+  public boolean isExported(ImageId image) {
+    return referrers.containsKey(new Exported(image));
+  }
+
+  /** Whether an image, a snapshot or a stack of the account is in this resource group. */
+  public boolean hasMembers(AccountId account, String group) {
+    return referrers.containsKey(new Group(account, group))
+        || referring(SnapshotProfile.class, new SnapshotGroup(group))
+            .flatMap(profile -> state.snapshot(profile.snapshotId()).stream())
+            .anyMatch(snapshot -> snapshot.account().equals(account));
+  }
+
+  /** Whether a stack has this name. Deleted stacks do not count. */
+  public boolean hasStack(AccountId account, String region, String name) {
+    return referrers.containsKey(new StackName(account, region, name));
+  }
+
+  /** Returns the number of keys that belong to the region itself. */
+  public int ownKeys(RegionId region) {
+    return referrers.getOrDefault(new OwnKeys(region), Set.of()).size();
+  }
+}
