@@ -10,10 +10,14 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.ImageProfile.Standing;
 import io.sealift.coordinator.state.ImageProfile.Traits;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.KeyReference;
+import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.CopyRequest;
 import io.sealift.protocol.StrictJson;
+import io.sealift.protocol.Transfer;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.List;
@@ -25,9 +29,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The same copy through every interface gives the same image, or the same refusal. */
 final class SameWishTest {
+  private static final SnapshotId OLD_DISK = new SnapshotId("s-old");
   private static final Traits WINDOWS =
       new Traits(
           Optional.of("servers"),
@@ -50,7 +56,12 @@ final class SameWishTest {
   }
 
   /** What differs between copies. An empty text is not sent. */
-  private record Wish(String imageId, String region, String encrypt, String keyId) {
+  private record Wish(
+      String imageId, String region, String encrypt, String keyId, String baseId, String transfer) {
+    Wish(String imageId, String region, String encrypt, String keyId) {
+      this(imageId, region, encrypt, keyId, "", "");
+    }
+
     String json() {
       String target =
           field("region", region)
@@ -58,9 +69,10 @@ final class SameWishTest {
               + field("description", "a copy")
               + (encrypt.isEmpty() ? "" : "\"encrypt\":%s,".formatted(encrypt))
               + field("keyId", keyId)
+              + field("baseId", baseId)
               + "\"tags\":{\"team\":\"web\"}";
       return "{\"requestToken\":\"t-1\",\"region\":\"east\",%s\"targets\":[{%s}]}"
-          .formatted(field("imageId", imageId), target);
+          .formatted(field("imageId", imageId) + field("transfer", transfer), target);
     }
 
     private static String field(String name, String value) {
@@ -96,67 +108,75 @@ final class SameWishTest {
     api.close();
   }
 
-  private void send(Way way, Wish wish) throws Exception {
-    Reply unused =
-        switch (way) {
-          case REST -> api.post("/v1/jobs", wish.json());
-          case KAFKA -> {
-            CopyRequest request = StrictJson.mapper().readValue(wish.json(), CopyRequest.class);
-            last = engine.decide(TestCluster.ALICE, new SubmitCopy(request));
-            yield new Reply(200, Map.of(), "");
-          }
-          case COPY_IMAGE ->
-              rpc.getSigned(
-                  "CopyImage",
-                  "RegionId",
-                  "east",
-                  "ImageId",
-                  wish.imageId(),
-                  "DestinationRegionId",
-                  wish.region(),
-                  "DestinationImageName",
-                  "copied",
-                  "DestinationDescription",
-                  "a copy",
-                  "Encrypted",
-                  wish.encrypt(),
-                  "KMSKeyId",
-                  wish.keyId(),
-                  "Tag.1.Key",
-                  "team",
-                  "Tag.1.Value",
-                  "web");
-          case STACK ->
-              rpc.ros(
-                  "CreateStack",
-                  "RegionId",
-                  "east",
-                  "StackName",
-                  "copies",
-                  "TemplateId",
-                  "copy-images",
-                  "Parameters.1.ParameterKey",
-                  "ImageId",
-                  "Parameters.1.ParameterValue",
-                  wish.imageId(),
-                  "Parameters.2.ParameterKey",
-                  "DestinationImageName",
-                  "Parameters.2.ParameterValue",
-                  "copied",
-                  "Parameters.3.ParameterKey",
-                  "DestinationDescription",
-                  "Parameters.3.ParameterValue",
-                  "a copy",
-                  "Parameters.4.ParameterKey",
-                  "Destinations",
-                  "Parameters.4.ParameterValue",
-                  "[{\"DestinationRegionId\":\"%s\",\"Encrypted\":\"%s\",\"KMSKeyId\":\"%s\"}]"
-                      .formatted(wish.region(), wish.encrypt(), wish.keyId()),
-                  "Parameters.5.ParameterKey",
-                  "Tag",
-                  "Parameters.5.ParameterValue",
-                  "[{\"Key\":\"team\",\"Value\":\"web\"}]");
-        };
+  private Reply send(Way way, Wish wish) throws Exception {
+    return switch (way) {
+      case REST -> api.post("/v1/jobs", wish.json());
+      case KAFKA -> {
+        CopyRequest request = StrictJson.mapper().readValue(wish.json(), CopyRequest.class);
+        last = engine.decide(TestCluster.ALICE, new SubmitCopy(request));
+        yield new Reply(200, Map.of(), "");
+      }
+      case COPY_IMAGE ->
+          rpc.getSigned(
+              "CopyImage",
+              "RegionId",
+              "east",
+              "ImageId",
+              wish.imageId(),
+              "DestinationRegionId",
+              wish.region(),
+              "DestinationImageName",
+              "copied",
+              "DestinationDescription",
+              "a copy",
+              "Encrypted",
+              wish.encrypt(),
+              "KMSKeyId",
+              wish.keyId(),
+              "BaseImageId",
+              wish.baseId(),
+              "Transfer",
+              wish.transfer(),
+              "Tag.1.Key",
+              "team",
+              "Tag.1.Value",
+              "web");
+      case STACK ->
+          rpc.ros(
+              "CreateStack",
+              "RegionId",
+              "east",
+              "StackName",
+              "copies",
+              "TemplateId",
+              "copy-images",
+              "Parameters.1.ParameterKey",
+              "ImageId",
+              "Parameters.1.ParameterValue",
+              wish.imageId(),
+              "Parameters.2.ParameterKey",
+              "DestinationImageName",
+              "Parameters.2.ParameterValue",
+              "copied",
+              "Parameters.3.ParameterKey",
+              "DestinationDescription",
+              "Parameters.3.ParameterValue",
+              "a copy",
+              "Parameters.4.ParameterKey",
+              "Destinations",
+              "Parameters.4.ParameterValue",
+              "[{\"DestinationRegionId\":\"%s\",\"Encrypted\":\"%s\",\"KMSKeyId\":\"%s\","
+                      .formatted(wish.region(), wish.encrypt(), wish.keyId())
+                  + "\"BaseImageId\":\"%s\"}]".formatted(wish.baseId()),
+              "Parameters.5.ParameterKey",
+              "Tag",
+              "Parameters.5.ParameterValue",
+              "[{\"Key\":\"team\",\"Value\":\"web\"}]",
+              "Parameters.6.ParameterKey",
+              "Transfer",
+              "Parameters.6.ParameterValue",
+              wish.transfer());
+    };
   }
 
   private Copied copied() {
@@ -212,5 +232,95 @@ final class SameWishTest {
       assertThat(last.refusal().orElseThrow().reason()).as("%s", way).isEqualTo(reason);
       assertThat(engine.takeBack()).as("%s", way).isEmpty();
     }
+  }
+
+  /** Puts the image m-old with the disk s-old into the west. */
+  private void olderVersion() {
+    Snapshot like = api.view.read(state -> state.snapshot("s-alone").orElseThrow());
+    api.cluster.put(
+        new Snapshot(
+            OLD_DISK,
+            TestCluster.WEST,
+            like.account(),
+            "old",
+            like.geometry(),
+            like.keyReference(),
+            like.status(),
+            like.jobId(),
+            Optional.empty(),
+            like.prepared(),
+            Optional.empty(),
+            0,
+            like.committed(),
+            like.createdAt()));
+    api.cluster.put(
+        new Image(
+            new ImageId("m-old"),
+            TestCluster.WEST,
+            like.account(),
+            new Image.Attributes("old", Optional.empty(), Optional.empty(), Map.of()),
+            Image.Status.AVAILABLE,
+            like.keyReference(),
+            List.of(OLD_DISK),
+            like.jobId(),
+            Optional.empty(),
+            like.createdAt()));
+  }
+
+  private void assertCompactCopyOntoOlderVersion() {
+    assertThat(last.refusal()).isEmpty();
+    api.view.visit(
+        state -> {
+          TargetCopy target =
+              state.work().openTargets().stream()
+                  .filter(open -> open.region().equals(TestCluster.WEST))
+                  .findFirst()
+                  .orElseThrow();
+          assertThat(target.transfer()).isEqualTo(Transfer.COMPACT);
+          assertThat(state.snapshot(target.snapshots().get(0)).flatMap(Snapshot::base))
+              .contains(OLD_DISK);
+        });
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aRequestNamesTheOlderVersionAndTheTransfer(Way way) throws Exception {
+    olderVersion();
+
+    send(way, new Wish("m-1", "west", "", "", "m-old", "compact"));
+
+    assertCompactCopyOntoOlderVersion();
+  }
+
+  @Test
+  void copySnapshotNamesThemToo() throws Exception {
+    olderVersion();
+
+    rpc.getSigned(
+        "CopySnapshot",
+        "RegionId",
+        "east",
+        "SnapshotId",
+        "s-alone",
+        "DestinationRegionId",
+        "west",
+        "DestinationSnapshotName",
+        "copied",
+        "DestinationSnapshotDescription",
+        "a copy",
+        "BaseSnapshotId",
+        "s-old",
+        "Transfer",
+        "compact");
+
+    assertCompactCopyOntoOlderVersion();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"COPY_IMAGE,InvalidParameter", "STACK,StackValidationFailed"})
+  void theErrorForAMissingOlderVersionDoesNotBlameTheSource(Way way, String code) throws Exception {
+    Reply reply = send(way, new Wish("m-1", "west", "", "", "m-none", ""));
+
+    assertThat(reply.text()).contains(code, "BaseImageId: must be yours");
   }
 }

@@ -39,6 +39,7 @@ record CopyImageActions(EcsServices services) {
                 "Tag.N.value",
                 "DryRun",
                 "ClientToken")
+            .added("BaseImageId", "Transfer")
             .refused(
                 "EncryptAlgorithm",
                 400,
@@ -69,11 +70,11 @@ record CopyImageActions(EcsServices services) {
                     given.text("ResourceGroupId"),
                     Optional.of(EcsServices.tags(given)),
                     Optional.empty(),
-                    Optional.empty())),
+                    given.text("BaseImageId"))),
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            Optional.empty());
+            given.text("Transfer"));
     Set<CopyOption> options = EnumSet.allOf(CopyOption.class);
     if (given.flag("DryRun").orElse(false)) {
       throw services.dryRun(

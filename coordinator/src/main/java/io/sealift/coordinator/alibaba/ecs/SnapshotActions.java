@@ -84,6 +84,7 @@ record SnapshotActions(EcsServices services) {
                 "DestinationSnapshotDescription")
             .honoured(
                 "RetentionDays", "Encrypted", "KMSKeyId", "Tag.N.Key", "Tag.N.Value", "ClientToken")
+            .added("BaseSnapshotId", "Transfer")
             .unsupported(
                 "ResourceGroupId",
                 "DestinationStorageLocationArn",
@@ -174,11 +175,11 @@ record SnapshotActions(EcsServices services) {
                     Optional.empty(),
                     Optional.of(EcsServices.tags(given)),
                     retention(given),
-                    Optional.empty())),
+                    given.text("BaseSnapshotId"))),
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            Optional.empty());
+            given.text("Transfer"));
     return services
         .commands()
         .send(

@@ -47,7 +47,10 @@ final class CopyImagesTemplate {
           "DestinationDescription",
           "ResourceGroupId",
           "Tag",
+          "Transfer",
           "Destinations");
+  private static final List<String> DESTINATION_FIELDS =
+      List.of("DestinationRegionId", "Encrypted", "KMSKeyId", "BaseImageId");
 
   private CopyImagesTemplate() {}
 
@@ -67,7 +70,7 @@ final class CopyImagesTemplate {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            Optional.empty()),
+            optional(parameters, "Transfer")),
         stackTags(given),
         given.text("ResourceGroupId"),
         given.number("TimeoutInMinutes", Integer.MIN_VALUE, Integer.MAX_VALUE),
@@ -177,23 +180,27 @@ final class CopyImagesTemplate {
     for (JsonNode each : list) {
       if (!each.isObject()
           || !each.path("DestinationRegionId").isTextual()
-          || !Set.of("DestinationRegionId", "Encrypted", "KMSKeyId").containsAll(names(each))) {
+          || !DESTINATION_FIELDS.containsAll(names(each))) {
         throw invalid(
-            "Destinations: each must be an object of DestinationRegionId, Encrypted and KMSKeyId");
+            "Destinations: each must be an object of " + String.join(", ", DESTINATION_FIELDS));
       }
       targets.add(
           new CopyTargetRequest(
               each.path("DestinationRegionId").asText(),
               flag(each.path("Encrypted")),
-              Optional.of(each.path("KMSKeyId").asText("")).filter(key -> !key.isEmpty()),
+              text(each.path("KMSKeyId")),
               Optional.of(name),
               description,
               group,
               Optional.of(tags),
               Optional.empty(),
-              Optional.empty()));
+              text(each.path("BaseImageId"))));
     }
     return targets;
+  }
+
+  private static Optional<String> text(JsonNode node) {
+    return Optional.of(node.asText("")).filter(text -> !text.isEmpty());
   }
 
   private static Set<String> names(JsonNode object) {

@@ -22,6 +22,9 @@ public final class ActionSpec {
   /** The note on the owner parameters, which old clients send with every request. */
   static final String LEGACY = "legacy";
 
+  /** The note on parameters that Alibaba Cloud does not have. */
+  static final String ADDED = "added";
+
   /** The body limit of most actions, in bytes. */
   static final int BODY_BYTES = 64 << 10;
 
@@ -86,6 +89,14 @@ public final class ActionSpec {
   public ActionSpec honoured(String... names) {
     for (String each : names) {
       add(new ParameterRule(each, new Honoured(Need.OPTIONAL), ""));
+    }
+    return this;
+  }
+
+  /** Adds optional parameters that only Sealift has. */
+  public ActionSpec added(String... names) {
+    for (String each : names) {
+      add(new ParameterRule(each, new Honoured(Need.OPTIONAL), ADDED));
     }
     return this;
   }

@@ -37,6 +37,15 @@ public final class DocumentedErrors {
   private DocumentedErrors() {}
 
   public static RpcException of(Product product, String action, Refusal refusal) {
+    if (refusal.field().endsWith(".baseId")) {
+      // The documented errors about an image or a snapshot would blame the source.
+      String parameter = action.equals("CopySnapshot") ? "BaseSnapshotId" : "BaseImageId";
+      String text =
+          refusal.reason() == Reason.INVALID
+              ? refusal.text()
+              : "must be yours, available, and in the destination region";
+      return of(product, action, Refusal.of(Reason.INVALID, parameter, text));
+    }
     return Stream.of(action, product.name(), OTHERS)
         .map(actions -> TABLE.get(actions + "/" + refusal.reason()))
         .flatMap(found -> Optional.ofNullable(found).stream())

@@ -18,6 +18,7 @@ public final class CompatibilityPage {
       Generated from the registered actions.
 
       - *Required* and *optional* parameters work as documented by Alibaba Cloud.
+      - *Added* parameters are optional, and [only Sealift has them](ecs-api.md#differences-and-details).
       - *Ignored* parameters change nothing. The reason is in parentheses.
       - *Refused* parameters cause the error that follows them.
       - All other parameters cause 400 `UnsupportedParameter`.
@@ -57,7 +58,8 @@ public final class CompatibilityPage {
   private static String section(ActionSpec spec) {
     StringBuilder section = new StringBuilder("\n### %s%n%n".formatted(spec.name()));
     line(section, "required", spec, rule -> isHonoured(rule, Need.REQUIRED));
-    line(section, "optional", spec, rule -> isHonoured(rule, Need.OPTIONAL));
+    line(section, "optional", spec, rule -> isHonoured(rule, Need.OPTIONAL) && !isAdded(rule));
+    line(section, "added", spec, CompatibilityPage::isAdded);
     for (ParameterRule rule : spec.rules()) {
       if (rule.treatment() instanceof Ignored && !rule.note().equals(ActionSpec.LEGACY)) {
         section.append("- ignored: `%s` (%s)%n".formatted(rule.name(), rule.note()));
@@ -87,5 +89,9 @@ public final class CompatibilityPage {
 
   private static boolean isHonoured(ParameterRule rule, Need need) {
     return rule.treatment() instanceof Honoured honoured && honoured.need() == need;
+  }
+
+  private static boolean isAdded(ParameterRule rule) {
+    return rule.note().equals(ActionSpec.ADDED);
   }
 }
