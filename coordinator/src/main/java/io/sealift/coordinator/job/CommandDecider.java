@@ -49,12 +49,12 @@ final class CommandDecider {
   private final TargetLifecycle lifecycle;
   private final JobFactory jobs;
 
-  CommandDecider(Changes changes, Policy policy, IdSource ids, Instant now) {
+  CommandDecider(Changes changes, Policy policy, TaskLiveness liveness, IdSource ids, Instant now) {
     this.changes = changes;
     this.policy = policy;
     this.ids = ids;
     this.now = now;
-    this.lifecycle = new TargetLifecycle(changes, ids, now);
+    this.lifecycle = new TargetLifecycle(changes, liveness::bytesDone, ids, now);
     this.jobs = new JobFactory(changes, ids, now);
   }
 

@@ -34,8 +34,8 @@ import java.util.stream.Stream;
 /**
  * Makes all decisions of the engine. It takes an input and the time, and adds the resulting changes
  * to {@link Changes}. Ids come from the given source. The data that it keeps outside the state,
- * such as the last reports of agents, affects only when tasks are published, never their outcome.
- * Confined to the engine's thread.
+ * such as the last reports of agents, affects only when tasks are published and the last progress
+ * of a target, never an outcome. Confined to the engine's thread.
  */
 public final class JobDecider {
   private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(10);
@@ -61,7 +61,7 @@ public final class JobDecider {
   }
 
   public void command(Changes changes, CommandMessage message, Instant now) {
-    new CommandDecider(changes, policy, ids, now).decide(message);
+    new CommandDecider(changes, policy, liveness, ids, now).decide(message);
   }
 
   /** The result of a copy request from Kafka. */
@@ -88,7 +88,7 @@ public final class JobDecider {
       Instant now) {
     Changes.Mark mark = changes.mark();
     try {
-      CommandDecider decider = new CommandDecider(changes, policy, ids, now);
+      CommandDecider decider = new CommandDecider(changes, policy, liveness, ids, now);
       boolean before = changes.state().find(requestKey(account, request)).isPresent();
       CopyJobId id = decider.copy(account, new Command.SubmitCopy(request));
       CopyJob job = changes.state().job(id).orElseThrow();

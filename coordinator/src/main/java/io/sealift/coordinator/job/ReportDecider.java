@@ -44,7 +44,7 @@ final class ReportDecider {
     this.policy = policy;
     this.liveness = liveness;
     this.now = now;
-    this.lifecycle = new TargetLifecycle(changes, ids, now);
+    this.lifecycle = new TargetLifecycle(changes, liveness::bytesDone, ids, now);
   }
 
   void decide(ReportMessage message) {

@@ -26,6 +26,7 @@ import io.sealift.protocol.CopyMode;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
 
 /**
  * Changes the state of a target, and everything that depends on it: image, tasks, job, garbage and
@@ -34,10 +35,18 @@ import java.util.Optional;
 final class TargetLifecycle {
   private final Changes changes;
   private final JobEvents events;
+  private final ToLongFunction<TaskId> reportedBytes;
   private final IdSource ids;
   private final Instant now;
 
+  /** For callers that end only targets without running tasks. */
   TargetLifecycle(Changes changes, IdSource ids, Instant now) {
+    this(changes, task -> 0, ids, now);
+  }
+
+  TargetLifecycle(
+      Changes changes, ToLongFunction<TaskId> reportedBytes, IdSource ids, Instant now) {
+    this.reportedBytes = reportedBytes;
     this.changes = changes;
     this.events = new JobEvents(ids);
     this.ids = ids;
@@ -121,10 +130,7 @@ final class TargetLifecycle {
   }
 
   void fail(TargetCopy target, FailureCode code, String reason) {
-    end(
-        target,
-        new TargetState.CreateFailed(
-            now, code, reason, state().segments().plainBytes(target.snapshots())));
+    end(target, new TargetState.CreateFailed(now, code, reason, bytesDone(target)));
     target
         .imageId()
         .flatMap(state()::image)
@@ -133,9 +139,14 @@ final class TargetLifecycle {
   }
 
   void cancel(TargetCopy target) {
-    end(target, new TargetState.Cancelled(now, state().segments().plainBytes(target.snapshots())));
+    end(target, new TargetState.Cancelled(now, bytesDone(target)));
     target.imageId().ifPresent(this::forget);
     evaluateJob(target.jobId());
+  }
+
+  /** Includes unfinished segments, because users have already seen them as progress. */
+  private long bytesDone(TargetCopy target) {
+    return state().work().bytesDone(target, reportedBytes);
   }
 
   /** Cancels an export. Agents delete the files that they have written so far. */

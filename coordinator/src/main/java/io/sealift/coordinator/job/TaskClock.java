@@ -45,7 +45,7 @@ final class TaskClock {
     this.roster = roster;
     this.liveness = liveness;
     this.reports = new ReportDecider(changes, policy, liveness, ids, now);
-    this.lifecycle = new TargetLifecycle(changes, ids, now);
+    this.lifecycle = new TargetLifecycle(changes, liveness::bytesDone, ids, now);
     this.stacks = new StackDecider(changes, policy, new JobFactory(changes, ids, now), lifecycle);
   }
 

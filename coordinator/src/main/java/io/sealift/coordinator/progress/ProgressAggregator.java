@@ -3,7 +3,6 @@ package io.sealift.coordinator.progress;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Operation;
-import io.sealift.coordinator.state.SegmentRef;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
@@ -43,6 +42,7 @@ public final class ProgressAggregator {
     StageTimes times = StageTimes.NONE;
     int round;
     long shownBytes;
+    Map<SnapshotId, Long> shownDisks = Map.of();
 
     TargetTrace trace() {
       return new TargetTrace(times, rates.rates());
@@ -98,13 +98,16 @@ public final class ProgressAggregator {
    * slightly too high.
    */
   public synchronized Map<SnapshotId, Long> diskBytes(ClusterState state, TargetCopy target) {
-    Map<TaskId, Long> mostBytes = mostBytes(entries.get(target.id()));
+    @Nullable Entry entry = entries.get(target.id());
+    Map<TaskId, Long> mostBytes = mostBytes(entry);
     Map<SnapshotId, Long> running = new HashMap<>();
     if (!mostBytes.isEmpty()) {
       for (CopyTask task : state.work().tasksOf(target.id())) {
         if (task.work() instanceof CopyTask.Segment segment) {
           running.merge(
-              segment.snapshotId(), runningBytes(state, task, segment, mostBytes), Long::sum);
+              segment.snapshotId(),
+              Math.min(mostBytes.getOrDefault(task.taskId(), 0L), state.work().openBytes(segment)),
+              Long::sum);
         }
       }
     }
@@ -112,26 +115,32 @@ public final class ProgressAggregator {
     for (SnapshotId id : target.snapshots()) {
       done.put(id, state.segments().plainBytes(id) + running.getOrDefault(id, 0L));
     }
+    if (entry != null) {
+      Map<SnapshotId, Long> before = entry.shownDisks;
+      done.replaceAll((id, bytes) -> Math.max(bytes, before.getOrDefault(id, 0L)));
+      entry.shownDisks = Map.copyOf(done);
+    }
     return done;
   }
 
   public synchronized TargetProgress of(ClusterState state, TargetCopy target, Instant now) {
-    long sealed = sealedBytes(state, target);
+    long journaled = journaledBytes(state, target);
     if (target.state() instanceof TargetState.Available) {
       // How much of an import holds data is known only at its end.
-      long total = target.mode() == CopyMode.IMPORTED && sealed > 0 ? sealed : target.bytesTotal();
+      long total =
+          target.mode() == CopyMode.IMPORTED && journaled > 0 ? journaled : target.bytesTotal();
       return new TargetProgress(100, total, total, Optional.empty(), Optional.empty());
     }
     long total = target.bytesTotal();
-    if (target.state() instanceof TargetState.CreateFailed
-        || target.state() instanceof TargetState.Cancelled) {
-      // Unfinished segments do not count, so every coordinator shows the same.
-      return new TargetProgress(
-          percent(sealed, total), total, sealed, Optional.empty(), Optional.empty());
-    }
     @Nullable Entry entry = entries.get(target.id());
-    long bytes = Math.min(total, sealed + runningBytes(state, target, entry));
-    if (bytes > 0) {
+    Map<TaskId, Long> mostBytes = mostBytes(entry);
+    boolean hasEnded = target.state().isEnd();
+    long bytes =
+        hasEnded
+            ? journaled
+            : state.work().bytesDone(target, task -> mostBytes.getOrDefault(task, 0L));
+    // This coordinator may have shown more than the engine knew when it ended the target.
+    if (bytes > 0 && !hasEnded) {
       entry = entries.computeIfAbsent(target.id(), key -> new Entry());
       bytes = shown(entry, target.round(), bytes);
     } else if (entry != null) {
@@ -168,7 +177,7 @@ public final class ProgressAggregator {
     return entry.shownBytes;
   }
 
-  private static long sealedBytes(ClusterState state, TargetCopy target) {
+  private static long journaledBytes(ClusterState state, TargetCopy target) {
     if (target.state() instanceof TargetState.Cancelled cancelled) {
       return cancelled.bytesDone();
     }
@@ -176,30 +185,6 @@ public final class ProgressAggregator {
       return failed.bytesDone();
     }
     return state.segments().plainBytes(target.snapshots());
-  }
-
-  private static long runningBytes(ClusterState state, TargetCopy target, @Nullable Entry entry) {
-    Map<TaskId, Long> mostBytes = mostBytes(entry);
-    if (mostBytes.isEmpty()) {
-      return 0;
-    }
-    long sum = 0;
-    for (CopyTask task : state.work().tasksOf(target.id())) {
-      if (task.work() instanceof CopyTask.Segment segment) {
-        sum += runningBytes(state, task, segment, mostBytes);
-      } else if (task.work() instanceof CopyTask.ReadFiles) {
-        // This number includes zeros and the segments that are already finished.
-        long read = mostBytes.getOrDefault(task.taskId(), 0L);
-        sum += Math.max(0, read - state.segments().plainBytes(target.snapshots()));
-      }
-    }
-    return sum;
-  }
-
-  private static long runningBytes(
-      ClusterState state, CopyTask task, CopyTask.Segment segment, Map<TaskId, Long> mostBytes) {
-    SegmentRef ref = new SegmentRef(segment.snapshotId(), segment.segment());
-    return Math.min(mostBytes.getOrDefault(task.taskId(), 0L), openBytes(state, ref));
   }
 
   /** Returns the most bytes that any attempt at each task has reported. */
@@ -212,16 +197,6 @@ public final class ProgressAggregator {
           .forEach(track -> mostBytes.merge(track.taskId(), track.mostBytes(), Math::max));
     }
     return mostBytes;
-  }
-
-  /** Returns the most plain bytes that the segment can add when it is finished. */
-  private static long openBytes(ClusterState state, SegmentRef ref) {
-    return state.segments().of(ref.snapshotId()).containsKey(ref.segment())
-        ? 0
-        : state
-            .snapshot(ref.snapshotId())
-            .map(snapshot -> snapshot.geometry().segmentLength(ref.segment()))
-            .orElse(0L);
   }
 
   /**

@@ -67,7 +67,7 @@ public sealed interface TargetState {
    * Ended without a copy.
    *
    * @param reason one line for the user
-   * @param bytesDone plain bytes finished before the failure. They are deleted, but the reported
+   * @param bytesDone plain bytes copied before the failure. They are deleted, but the reported
    *     progress must never decrease.
    */
   record CreateFailed(Instant since, FailureCode code, String reason, long bytesDone)
@@ -76,7 +76,7 @@ public sealed interface TargetState {
   /**
    * Cancelled by the user.
    *
-   * @param bytesDone plain bytes finished before that
+   * @param bytesDone plain bytes copied before that
    */
   record Cancelled(Instant since, long bytesDone) implements TargetState {}
 }

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -222,6 +223,36 @@ public final class WorkIndex {
     return ofTarget == null
         ? Collections.emptyList()
         : Collections.unmodifiableCollection(ofTarget.values());
+  }
+
+  /**
+   * Returns the progress of an open target in plain bytes: its finished and its unfinished
+   * segments.
+   *
+   * @param reported how many bytes agents have reported for a task
+   */
+  public long bytesDone(TargetCopy target, ToLongFunction<TaskId> reported) {
+    long sum = state.segments().plainBytes(target.snapshots());
+    for (CopyTask task : tasksOf(target.id())) {
+      long bytes = reported.applyAsLong(task.taskId());
+      if (bytes > 0 && task.work() instanceof CopyTask.Segment segment) {
+        sum += Math.min(bytes, openBytes(segment));
+      } else if (task.work() instanceof CopyTask.ReadFiles) {
+        // This number includes zeros and the segments that are already finished.
+        sum = Math.max(sum, bytes);
+      }
+    }
+    return Math.min(target.bytesTotal(), sum);
+  }
+
+  /** Returns the most plain bytes that the segment can add when it is finished. */
+  public long openBytes(CopyTask.Segment work) {
+    return state.segments().of(work.snapshotId()).containsKey(work.segment())
+        ? 0
+        : state
+            .snapshot(work.snapshotId())
+            .map(snapshot -> snapshot.geometry().segmentLength(work.segment()))
+            .orElse(0L);
   }
 
   public Optional<TaskId> taskFor(SegmentRef ref) {

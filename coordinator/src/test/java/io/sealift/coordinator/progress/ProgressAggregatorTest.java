@@ -99,15 +99,26 @@ final class ProgressAggregatorTest extends OneTarget {
   }
 
   @Test
-  void anUnfinishedSegmentOfAFailedTargetDoesNotCount() {
+  void theProgressOfAFailedTargetDoesNotGoDown() {
     dispatch(0);
     say(running(0, "a-1", 1000, NOW));
     assertThat(progress(NOW).bytesDone()).isEqualTo(1000);
     put(
         target(
             new TargetState.CreateFailed(NOW, FailureCode.NO_SPACE, "full", 0), CopyMode.VERBATIM));
-    assertThat(progress(NOW).bytesDone()).isZero();
-    assertThat(progress(NOW).percent()).isZero();
+    assertThat(progress(NOW).bytesDone()).isEqualTo(1000);
+  }
+
+  @Test
+  void theProgressOfADiskDoesNotGoDownWhenItsTaskIsGone() {
+    TargetCopy target = target(new TargetState.Creating(NOW), CopyMode.VERBATIM);
+    dispatch(0);
+    say(running(0, "a-1", 1000, NOW));
+    assertThat(aggregator.diskBytes(state, target)).containsEntry(TARGET, 1000L);
+
+    state.apply(CopyTask.KIND + "t-0", null);
+
+    assertThat(aggregator.diskBytes(state, target)).containsEntry(TARGET, 1000L);
   }
 
   @Test

@@ -43,12 +43,9 @@ final class JobMonitor {
       }
       String state = current.path("state").asText();
       int progress = current.path("progress").asInt();
-      // Unfinished segments no longer count when a target fails or is cancelled.
-      boolean ends = ENDS.contains(state) && !ENDS.contains(old.path("state").asText());
       boolean back =
-          !ends
-              && (progress < old.path("progress").asInt()
-                  || current.path("bytesDone").asLong() < old.path("bytesDone").asLong());
+          progress < old.path("progress").asInt()
+              || current.path("bytesDone").asLong() < old.path("bytesDone").asLong();
       boolean revived =
           ENDS.contains(old.path("state").asText()) && !old.path("state").asText().equals(state);
       boolean early = progress == WHOLE && !state.equals("AVAILABLE");
