@@ -64,6 +64,17 @@ record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource clock) im
             .map(planned -> new OlderVersions(state).planned(account, plan, planned))
             .orElse(List.of());
     PastCopies past = new PastCopies(state, account, plan.sourceRegion(), region, !bases.isEmpty());
+    long growth = growth(state, plan, bases);
+    Optional<Long> transferred =
+        past.transferredFor(plan.bytes() - growth).map(bytes -> bytes + growth);
+    Optional<Long> all = Optional.of(plan.bytes());
+    // A first copy transfers everything, unless earlier ones were compressed.
+    Optional<Long> seconds =
+        longer(
+            past.secondsFor(plan.bytes()),
+            transferred
+                .or(() -> all.filter(bytes -> bases.isEmpty()))
+                .flatMap(bytes -> secondsToTransfer(past, plan, bytes)));
     return new PlannedTarget(
         region,
         plan.bytes(),
@@ -71,8 +82,9 @@ record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource clock) im
         target.map(CopyPlan.Target::mode),
         target.map(CopyPlan.Target::keyReference).filter(key -> !key.equals(KeyReference.STORAGE)),
         bases.stream().findFirst().map(disk -> owner(state, plan, disk)),
-        past.transferredFor(plan.bytes()),
-        seconds(past, plan, bases.isEmpty()),
+        transferred,
+        seconds,
+        secondsToTransfer(past, plan, plan.bytes()).map(full -> Math.max(full, seconds.orElse(0L))),
         free,
         Optional.empty(),
         Optional.ofNullable(survey.refused().get(region))
@@ -84,20 +96,20 @@ record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource clock) im
                         .map(bytes -> tooSmall("targets[" + number + "].region", region, bytes))));
   }
 
-  /**
-   * Earlier copies may have had no rate limit, or another one. A first copy transfers everything. A
-   * new version transfers less, but how much is known only after a similar copy has ended.
-   */
-  private static Optional<Long> seconds(PastCopies past, CopyPlan plan, boolean isFirst) {
-    Optional<Long> transferred =
-        past.transferredFor(plan.bytes())
-            .or(() -> Optional.of(plan.bytes()).filter(all -> isFirst));
-    Optional<Long> atLimit =
-        plan.maxBytesPerSecond()
-            .flatMap(rate -> transferred.map(bytes -> (long) Math.ceil((double) bytes / rate)));
-    return Stream.of(past.secondsFor(plan.bytes()), atLimit)
-        .flatMap(Optional::stream)
-        .max(Comparator.naturalOrder());
+  /** Returns how much more data the source has than its older version. That data is new. */
+  private static long growth(ClusterState state, CopyPlan plan, List<SnapshotId> bases) {
+    return bases.isEmpty() ? 0 : Math.max(0, plan.bytes() - state.segments().plainBytes(bases));
+  }
+
+  /** Earlier copies may have had no rate limit, or another one. */
+  private static Optional<Long> secondsToTransfer(PastCopies past, CopyPlan plan, long bytes) {
+    return longer(
+        past.secondsToTransfer(bytes),
+        plan.maxBytesPerSecond().map(rate -> (long) Math.ceil((double) bytes / rate)));
+  }
+
+  private static Optional<Long> longer(Optional<Long> one, Optional<Long> other) {
+    return Stream.concat(one.stream(), other.stream()).max(Comparator.naturalOrder());
   }
 
   /** Returns the id of the disk's image, or of the disk if a snapshot is copied. */

@@ -60,9 +60,18 @@ class AdmissionDryRunTest {
   }
 
   private static Snapshot snapshot(KeyReference key, long plainBytes) {
+    return snapshot(SOURCE, EAST, key, plainBytes, Optional.empty());
+  }
+
+  private static Snapshot snapshot(
+      SnapshotId id,
+      RegionId region,
+      KeyReference key,
+      long plainBytes,
+      Optional<SnapshotId> base) {
     return new Snapshot(
-        SOURCE,
-        EAST,
+        id,
+        region,
         ALICE,
         "disk",
         SnapshotGeometry.ofSize(1 << 20),
@@ -71,10 +80,9 @@ class AdmissionDryRunTest {
         new CopyJobId("j-1"),
         Optional.empty(),
         Optional.empty(),
-        Optional.empty(),
+        base,
         0,
-        Optional.of(
-            new CommittedSnapshot(SOURCE, "0".repeat(64), "80", plainBytes, plainBytes + 100)),
+        Optional.of(new CommittedSnapshot(id, "0".repeat(64), "80", plainBytes, plainBytes + 100)),
         NOW);
   }
 
@@ -192,7 +200,7 @@ class AdmissionDryRunTest {
   }
 
   /** A copy into the west that took 10 s and received half of its bytes. */
-  private void earlierCopy(long bytes) {
+  private void earlierCopy(long bytes, SnapshotId... disks) {
     put(
         new TargetCopy(
             new CopyJobId("j-2"),
@@ -201,7 +209,7 @@ class AdmissionDryRunTest {
             CopyMode.VERBATIM,
             KeyReference.STORAGE,
             Optional.empty(),
-            List.of(),
+            List.of(disks),
             new TargetState.Available(NOW, bytes / 2),
             bytes,
             0,
@@ -220,5 +228,30 @@ class AdmissionDryRunTest {
     earlierCopy(bytes);
     assertThat(secondsAt(1 << 16)).contains(50L);
     assertThat(secondsAt(Long.MAX_VALUE)).contains(10L);
+  }
+
+  /** Plans a new version of a disk that had 1,000 bytes. */
+  private PlannedTarget newVersion(long bytes) {
+    SnapshotId older = new SnapshotId("s-older");
+    put(snapshot(older, WEST, KeyReference.STORAGE, 1_000, Optional.of(new SnapshotId("s-0"))));
+    earlierCopy(1_000, older);
+    put(snapshot(KeyReference.STORAGE, bytes));
+    return planned(to(WEST, Optional.empty())).get(0);
+  }
+
+  @Test
+  void aNewVersionAlsoGetsTheTimeForAllOfItsData() {
+    PlannedTarget target = newVersion(1_000);
+
+    assertThat(target.estimatedSeconds()).contains(10L);
+    assertThat(target.estimatedFullSeconds()).contains(20L);
+  }
+
+  @Test
+  void allGrowthSinceTheOlderVersionIsExpectedToCross() {
+    PlannedTarget target = newVersion(5_000);
+
+    assertThat(target.estimatedTransferBytes()).contains(500L + 4_000);
+    assertThat(target.estimatedSeconds()).contains(90L);
   }
 }

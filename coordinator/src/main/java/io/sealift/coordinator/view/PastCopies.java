@@ -70,14 +70,15 @@ public final class PastCopies {
   }
 
   /**
-   * Returns how many bytes a copy of this many plain bytes transfers. The last similar copy
-   * transferred the same share. Empty if there is none.
+   * Returns how many bytes a copy of this many plain bytes transfers. The similar copies together
+   * transferred the same share. Empty if there are none.
    */
   public Optional<Long> transferredFor(long bytes) {
-    return similar.stream()
-        .findFirst()
-        .map(copy -> (double) transferred(copy) / copy.bytesTotal())
-        .map(share -> Math.min(bytes, (long) Math.ceil(bytes * share)));
+    double transferred = similar.stream().mapToDouble(PastCopies::transferred).sum();
+    double total = similar.stream().mapToDouble(TargetCopy::bytesTotal).sum();
+    return similar.isEmpty()
+        ? Optional.empty()
+        : Optional.of(Math.min(bytes, (long) Math.ceil(bytes * transferred / total)));
   }
 
   /**
@@ -87,10 +88,17 @@ public final class PastCopies {
    */
   public Optional<Long> secondsFor(long bytes) {
     // Another kind of copy says only how fast the link is.
-    double rate =
-        similar.isEmpty()
-            ? fastest(last, PastCopies::transferred)
-            : fastest(similar, TargetCopy::bytesTotal);
+    return similar.isEmpty()
+        ? secondsToTransfer(bytes)
+        : seconds(bytes, fastest(similar, TargetCopy::bytesTotal));
+  }
+
+  /** Returns how many seconds the link needs for this many bytes. Empty if it carried none yet. */
+  public Optional<Long> secondsToTransfer(long bytes) {
+    return seconds(bytes, fastest(last, PastCopies::transferred));
+  }
+
+  private static Optional<Long> seconds(long bytes, double rate) {
     return rate == 0 ? Optional.empty() : Optional.of((long) Math.ceil(bytes / rate / MILLIS));
   }
 

@@ -33,6 +33,7 @@ final class DryRunTest extends WithApi {
             Optional.of("m-old"),
             Optional.of(5L),
             Optional.of(4L),
+            Optional.of(14L),
             Optional.of(50L),
             Optional.empty(),
             problem);
@@ -52,7 +53,7 @@ final class DryRunTest extends WithApi {
             """
             {"dryRun":true,"targets":[{"region":"east","bytes":17,"queuePlace":3,\
             "mode":"RESEALED","keyId":"alias/acs/ecs","baseId":"m-old","estimatedTransferBytes":5,\
-            "estimatedSeconds":4,"storeFreeBytes":50,\
+            "estimatedSeconds":4,"estimatedFullSeconds":14,"storeFreeBytes":50,\
             "keyCheck":"UNANSWERED"}]}\
             """);
     assertThat(api.engine.sent()).isEmpty();

@@ -195,4 +195,13 @@ class PastCopiesTest {
 
     assertThat(secondsFor(2_000)).hasValue(1L);
   }
+
+  @Test
+  void oneCheapCopyDoesNotDecideTheEstimate() {
+    copied("alice", "east", CopyMode.VERBATIM, 1_000, 0, new TargetState.Available(at(10), 800));
+    copied(1_000, 20, 21);
+
+    assertThat(new PastCopies(state, ALICE, NORTH, EAST, false).transferredFor(1_000))
+        .hasValue(400L);
+  }
 }

@@ -248,7 +248,8 @@ class CommandLineTest {
             200,
             """
             {"dryRun":true,"targets":[{"region":"b","bytes":2097152,"queuePlace":0},\
-            {"region":"c","bytes":2097152,"queuePlace":0,"estimatedTransferBytes":1048576}]}\
+            {"region":"c","bytes":2097152,"queuePlace":0,"estimatedTransferBytes":1048576,\
+            "estimatedSeconds":4,"estimatedFullSeconds":9}]}\
             """));
 
     CliRun run =
@@ -257,7 +258,10 @@ class CommandLineTest {
     assertThat(run.out().lines())
         .satisfiesExactly(
             first -> assertThat(first).startsWith("b: 2.0 MiB (at most 2.0 MiB to send), "),
-            second -> assertThat(second).startsWith("c: 2.0 MiB (about 1.0 MiB to send), "));
+            second ->
+                assertThat(second)
+                    .startsWith("c: 2.0 MiB (about 1.0 MiB to send, at most 2.0 MiB), ")
+                    .contains("about 4 s, 9 s if all data is sent"));
   }
 
   @ParameterizedTest

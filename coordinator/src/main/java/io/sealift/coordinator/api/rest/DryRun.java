@@ -33,15 +33,18 @@ public interface DryRun {
   /**
    * The plan for one target.
    *
-   * @param bytes plain bytes of the blocks that contain data
+   * @param bytes plain bytes of the blocks that contain data; the most data that the region will
+   *     receive
    * @param queuePlace 0 if the target would start at once, 1 if it would be next in its region
    * @param mode absent if the target would be refused
    * @param keyId absent for the region's default key
    * @param baseId the older version in the region: an image or, for the copy of a snapshot, a
    *     snapshot. Its equal blocks are not transferred
-   * @param estimatedTransferBytes how many bytes the region will receive; absent if it cannot be
-   *     estimated
+   * @param estimatedTransferBytes how many bytes the region will probably receive; absent if it
+   *     cannot be estimated
    * @param estimatedSeconds duration after the start; absent if it cannot be estimated
+   * @param estimatedFullSeconds duration if the region must receive all bytes; absent if it cannot
+   *     be estimated
    * @param storeFreeBytes free space in the region's store; absent if no agent runs there
    * @param keyCheck absent if the key was not tried
    * @param problem the problem to fix before the target can be created
@@ -56,6 +59,7 @@ public interface DryRun {
       Optional<String> baseId,
       Optional<Long> estimatedTransferBytes,
       Optional<Long> estimatedSeconds,
+      Optional<Long> estimatedFullSeconds,
       Optional<Long> storeFreeBytes,
       Optional<KeyCheck> keyCheck,
       Optional<Problem> problem) {
@@ -69,6 +73,7 @@ public interface DryRun {
           baseId,
           estimatedTransferBytes,
           estimatedSeconds,
+          estimatedFullSeconds,
           storeFreeBytes,
           Optional.of(check),
           found);

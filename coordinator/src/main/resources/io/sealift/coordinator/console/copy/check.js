@@ -20,7 +20,7 @@ function lineOf(parts) {
   const sum = (field) => parts.reduce((total, part) => total + (part[field] || 0), 0);
   const [{ storeFreeBytes: free }] = parts;
   const isKnown = parts.every(({ estimatedTransferBytes }) => estimatedTransferBytes !== undefined);
-  const data = isKnown ? t('plan.send', { bytes: bytes(sum('bytes')), sent: bytes(sum('estimatedTransferBytes')) }) : t('plan.send.most', { bytes: bytes(sum('bytes')) });
+  const data = isKnown && sum('estimatedTransferBytes') < sum('bytes') ? t('plan.send', { bytes: bytes(sum('bytes')), sent: bytes(sum('estimatedTransferBytes')) }) : t('plan.send.most', { bytes: bytes(sum('bytes')) });
   const bad = parts.find(({ problem }) => problem);
   if (bad) return { tone: 'bad', text: problemText(bad.problem) };
   if (free !== undefined && parts.length > 1 && sum('bytes') > free) return { tone: 'bad', text: t('problem.NO_SPACE') };
@@ -34,6 +34,7 @@ function lineOf(parts) {
       parts.every(({ keyCheck }) => keyCheck === 'WORKS') && t('plan.key.WORKS'),
       t('plan.free', { bytes: bytes(free) }),
       sum('estimatedSeconds') > 0 && t('plan.time.about', { time: duration(sum('estimatedSeconds')) }),
+      sum('estimatedFullSeconds') > sum('estimatedSeconds') && t('plan.time.full', { time: duration(sum('estimatedFullSeconds')) }),
       place > 0 && t('plan.place', { n: place }),
     ].filter(Boolean).join(' · '),
   };

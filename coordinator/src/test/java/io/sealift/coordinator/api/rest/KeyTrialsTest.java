@@ -45,6 +45,7 @@ class KeyTrialsTest {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         problem);
   }
 

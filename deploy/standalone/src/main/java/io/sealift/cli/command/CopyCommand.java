@@ -110,22 +110,30 @@ public final class CopyCommand extends FollowingCommand {
           .translate("%s: %s".formatted(problem.path("field").asText(), message));
     }
     int place = target.path("queuePlace").asInt();
-    JsonNode size = target.path("bytes");
-    return "%s (%s %s to send)%s, %s%s, %s key%s"
+    long size = target.path("bytes").asLong();
+    long expected = target.path("estimatedTransferBytes").asLong(size);
+    return "%s (%s)%s, %s%s, %s key%s"
         .formatted(
-            Amounts.bytes(size.asLong()),
-            target.has("estimatedTransferBytes") ? "about" : "at most",
-            Amounts.bytes(target.path("estimatedTransferBytes").asLong(size.asLong())),
+            Amounts.bytes(size),
+            expected < size
+                ? "about %s to send, at most %s"
+                    .formatted(Amounts.bytes(expected), Amounts.bytes(size))
+                : "at most %s to send".formatted(Amounts.bytes(size)),
             target.has("storeFreeBytes")
                 ? " of %s free".formatted(Amounts.bytes(target.path("storeFreeBytes").asLong()))
                 : "",
             place == 0 ? "starts now" : "waits at place " + place,
-            target.has("estimatedSeconds")
-                ? ", about " + Amounts.duration(target.path("estimatedSeconds").asLong())
-                : "",
+            time(target),
             target.path("keyId").asText("default"),
             target.path("keyCheck").asText().equals("WORKS")
                 ? " works"
                 : " not checked: no agent answers there");
+  }
+
+  private static String time(JsonNode target) {
+    long expected = target.path("estimatedSeconds").asLong();
+    long full = target.path("estimatedFullSeconds").asLong();
+    return (target.has("estimatedSeconds") ? ", about " + Amounts.duration(expected) : "")
+        + (full > expected ? ", %s if all data is sent".formatted(Amounts.duration(full)) : "");
   }
 }

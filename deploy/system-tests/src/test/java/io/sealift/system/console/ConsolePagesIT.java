@@ -130,6 +130,7 @@ class ConsolePagesIT {
     Locator go = user.button("Copy to 5 regions");
     assertThat(go).isEnabled();
     assertThat(user.choice("ap-osaka")).containsText("Key works · 3.7 TiB free · about 1 min");
+    assertThat(user.choice("ap-osaka")).containsText("15 min if all data is sent");
     assertThat(user.choice("eu-zurich")).containsText("No agent is running");
     assertThat(bottom(go)).isLessThan(ConsoleUser.HEIGHT);
     for (Locator choice : user.page().locator("[data-target]").all()) {
