@@ -34,8 +34,8 @@ public final class SegmentTransfer {
       Optional<String> sealedKey,
       Optional<Fingerprints> held,
       Optional<Boolean> packed) {
-    public static Start sealed(String key) {
-      return new Start(Optional.empty(), Optional.of(key), Optional.empty(), Optional.empty());
+    public static Start sealed(String key, Optional<Fingerprints> held) {
+      return new Start(Optional.empty(), Optional.of(key), held, Optional.empty());
     }
 
     // Omits the key, which must not be logged.
@@ -48,7 +48,7 @@ public final class SegmentTransfer {
   /**
    * Fingerprints of some blocks. Only the holders of the transfer's key can compute them.
    *
-   * @param blocks the blocks, as {@link BlockBitmap} writes them
+   * @param blocks a bitmap of the blocks, in hexadecimal digits
    * @param tags 16 bytes for each of these blocks, in base64
    */
   public record Fingerprints(String blocks, String tags) {}

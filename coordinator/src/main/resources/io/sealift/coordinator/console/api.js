@@ -34,8 +34,8 @@ export async function hasSession() {
   return sessionStorage.getItem(SECRET) !== null;
 }
 
-async function call(method, path, body, signal) {
-  const headers = { accept: 'application/json', 'x-sealift-console': sessionStorage.getItem(SECRET) || 'none' };
+async function call(method, path, body, signal, more) {
+  const headers = { ...more, accept: 'application/json', 'x-sealift-console': sessionStorage.getItem(SECRET) || 'none' };
   if (body !== undefined) headers['content-type'] = 'application/json';
   let answer;
   try {
@@ -61,7 +61,7 @@ async function call(method, path, body, signal) {
   throw new ApiFailure(answer.status, json.code || 'INTERNAL', (json.message || '') + request);
 }
 
-const send = async (method, path, body) => (await call(method, path, body)).json().catch(() => ({}));
+const send = async (...request) => (await call(...request)).json().catch(() => ({}));
 
 async function signIn(accessKey) {
   const { pageSecret, ...session } = await send('POST', '/v1/sessions', accessKey);
@@ -90,6 +90,7 @@ async function events(path, told, signal) {
 
 /** Uploads encrypted bytes. `fetch` cannot tell how much was sent. */
 const upload = (path, headers, body, onShare, signal) => new Promise((resolve, reject) => {
+  signal.throwIfAborted();
   const request = new XMLHttpRequest();
   const failed = (status, { code = 'UNREACHABLE', message = '' } = {}) => reject(new ApiFailure(status, code, message));
   request.open('PUT', path);
@@ -110,7 +111,7 @@ const query = (parameters) => {
 
 export const api = {
   get: (path, parameters = {}) => send('GET', path + query(parameters)),
-  post: (path, body) => send('POST', path, body),
+  post: (path, body, signal, headers) => send('POST', path, body, signal, headers),
   remove: (path) => send('DELETE', path),
   upload,
   events,

@@ -43,12 +43,15 @@ import org.junit.jupiter.api.io.TempDir;
 /** Segments that web pages upload through a coordinator to an agent, which is a real server. */
 final class ConsoleUploadTest extends WithApi {
   private static final String PASSWORD = "password";
+  private static final String HELD =
+      "{\"sealedKey\":\"key\",\"held\":{\"blocks\":\"c0\",\"tags\":\"AAAA\"}}";
   private static final int MOST_OF_ONE_ACCOUNT = 22;
 
   private final Vertx vertx = Vertx.vertx();
-  private final BlockingQueue<HttpServerRequest> announced = new LinkedBlockingQueue<>();
+  private final BlockingQueue<String> announced = new LinkedBlockingQueue<>();
   private final BlockingQueue<HttpServerRequest> arrived = new LinkedBlockingQueue<>();
   private volatile CompletableFuture<Void> answers = CompletableFuture.completedFuture(null);
+  private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private volatile boolean isRefusing;
 
   @BeforeEach
@@ -60,7 +63,7 @@ final class ConsoleUploadTest extends WithApi {
     Endpoint blockPort = new Endpoint("127.0.0.1", blocks.actualPort());
     String ready =
         StrictJson.mapper()
-            .writeValueAsString(new SegmentTransfer.Ready(blockPort, "t-1", Optional.empty()));
+            .writeValueAsString(new SegmentTransfer.Ready(blockPort, "t-1", Optional.of("80")));
     HttpServer control =
         await(
             vertx
@@ -71,8 +74,11 @@ final class ConsoleUploadTest extends WithApi {
                             new PfxOptions().setPath(store.toString()).setPassword(PASSWORD)))
                 .requestHandler(
                     request -> {
-                      announced.add(request);
-                      var unused = answers.thenRun(() -> request.response().end(ready));
+                      request.bodyHandler(
+                          body -> {
+                            announced.add(body.toString());
+                            var unused = answers.thenRun(() -> request.response().end(ready));
+                          });
                     })
                 .listen(0, "127.0.0.1"));
     AgentRegistered other = TestAgents.agent("east-1", EAST, 1, 1, NOW);
@@ -124,6 +130,7 @@ final class ConsoleUploadTest extends WithApi {
 
   /** Answers when the whole body has arrived. */
   private void store(HttpServerRequest request) {
+    request.connection().closeHandler(gone -> closed.complete(null));
     arrived.add(request);
     if (isRefusing) {
       request
@@ -156,8 +163,7 @@ final class ConsoleUploadTest extends WithApi {
     Authorization: Bearer %s\r
     Content-Type: application/octet-stream\r
     Connection: close\r
-    Sealift-Ticket: ticket\r
-    Sealift-Key: key\r
+    Sealift-Transfer: t-1\r
     %s\r
     """
         .formatted(token, length);
@@ -212,9 +218,8 @@ final class ConsoleUploadTest extends WithApi {
 
   @Test
   void aTicketThatNoHeaderCanContainIsRefused() throws Exception {
-    String head = head(ApiFixture.ALICE_KEY, "Content-Length: 1\r\n");
 
-    assertThat(api.exchange(head.replace("Ticket: ticket", "Ticket: t\u007f") + "1"))
+    assertThat(api.exchange(announcement().replace("Ticket: ticket", "Ticket: t\u007f")))
         .startsWith("HTTP/1.1 400");
   }
 
@@ -224,7 +229,7 @@ final class ConsoleUploadTest extends WithApi {
     answers = new CompletableFuture<>();
     for (int i = 0; i < MOST_OF_ONE_ACCOUNT; i++) {
       try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), api.port)) {
-        socket.getOutputStream().write(head.getBytes(US_ASCII));
+        socket.getOutputStream().write(announcement().getBytes(US_ASCII));
         assertThat(announced.poll(20, TimeUnit.SECONDS)).isNotNull();
       }
     }
@@ -238,5 +243,34 @@ final class ConsoleUploadTest extends WithApi {
       answer = api.exchange(head + "12345");
     }
     assertThat(answer).startsWith("HTTP/1.1 200");
+  }
+
+  private String announcement() throws Exception {
+    return head(ApiFixture.ALICE_KEY, "Content-Length: " + HELD.length() + "\r\n")
+            .replace("PUT /", "POST /")
+            .replace("octet-stream", "json")
+            .replace("Transfer: t-1", "Ticket: ticket")
+        + HELD;
+  }
+
+  @Test
+  void fingerprintsReachTheAgentAndItsAnswerNamesTheEqualBlocks() throws Exception {
+    String request = announcement();
+    int before = api.audits.records().size();
+
+    assertThat(api.exchange(request)).contains("{\"transferId\":\"t-1\",\"equal\":\"80\"}");
+    assertThat(announced).containsExactly(HELD);
+    assertThat(api.audits.records()).hasSize(before);
+  }
+
+  @Test
+  void anUploadThatItsClientLeftEndsAtTheAgent() throws Exception {
+    String start = head(ApiFixture.ALICE_KEY, "Content-Length: 5\r\n") + "1";
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), api.port)) {
+      socket.getOutputStream().write(start.getBytes(US_ASCII));
+      assertThat(arrived.poll(20, TimeUnit.SECONDS)).isNotNull();
+    }
+
+    closed.get(20, TimeUnit.SECONDS);
   }
 }

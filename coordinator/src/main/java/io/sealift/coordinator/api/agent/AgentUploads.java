@@ -6,6 +6,7 @@ import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.AgentName;
+import io.sealift.copy.TraceParent;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.SegmentReceipt;
@@ -28,6 +29,7 @@ import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * Sends segments that the console uploads on to an agent. Web pages cannot use an agent's
@@ -36,6 +38,10 @@ import java.util.concurrent.TimeUnit;
  */
 public final class AgentUploads {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+  /** An agent reads a segment of the older version before it answers. */
+  private static final Duration COMPARISON_PATIENCE = Duration.ofSeconds(30);
+
   private static final int IDLE_SECONDS = 60;
   private static final int MAX_UPLOADS = 64;
   private static final long MAX_ANSWER_BYTES = 64 << 10;
@@ -66,14 +72,35 @@ public final class AgentUploads {
    * One segment to upload.
    *
    * @param path the agent's path for the segment
-   * @param ticket permits the upload
-   * @param sealedKey the key of the bytes, encrypted for the agent
    */
-  public record Segment(AgentName agent, String path, String ticket, String sealedKey) {}
+  public record Segment(AgentName agent, String path) {}
 
-  /** Sends the request's body on. Returns the agent's answer. */
+  /** Announces an upload. The agent's answer names the blocks that it already has. */
+  public CompletionStage<SegmentTransfer.Ready> announce(
+      AccountId account,
+      TraceParent trace,
+      Segment segment,
+      String ticket,
+      SegmentTransfer.Start start) {
+    return withPlace(
+            account,
+            segment,
+            agent ->
+                calls.post(agent, trace, segment.path(), COMPARISON_PATIENCE, ticket, json(start)))
+        .thenApply(AgentUploads::ready);
+  }
+
+  /** Sends the request's body on, as an upload that was announced. Returns the agent's answer. */
   public CompletionStage<SegmentReceipt> relay(
-      AccountId account, HttpExchange exchange, Segment segment) {
+      AccountId account, HttpExchange exchange, Segment segment, String transferId) {
+    return withPlace(
+        account,
+        segment,
+        agent -> send(exchange, agent.blockEndpoint(), segment.path(), transferId));
+  }
+
+  private <T> CompletionStage<T> withPlace(
+      AccountId account, Segment segment, Function<AgentRegistered, CompletionStage<T>> work) {
     AgentRegistered agent =
         agents.aliveIn(segment.agent().region(), clock.instant()).stream()
             .filter(alive -> alive.name().equals(segment.agent()))
@@ -83,15 +110,9 @@ public final class AgentUploads {
       throw RefusedException.unavailable("server", "has too many uploads, try again later");
     }
     // If a step throws, the place is free again.
-    return CompletableFuture.completedFuture(
-            json(SegmentTransfer.Start.sealed(segment.sealedKey())))
-        .thenCompose(
-            start ->
-                calls.post(
-                    agent, exchange.trace(), segment.path(), PATIENCE, segment.ticket(), start))
-        .thenApply(AgentUploads::transferId)
-        .thenCompose(id -> send(exchange, agent.blockEndpoint(), segment.path(), id))
-        .whenComplete((receipt, problem) -> places.free(account));
+    return CompletableFuture.completedFuture(agent)
+        .thenCompose(work)
+        .whenComplete((answer, problem) -> places.free(account));
   }
 
   private static byte[] json(Object body) {
@@ -102,11 +123,11 @@ public final class AgentUploads {
     }
   }
 
-  private static String transferId(HttpResponse<String> answer) {
+  private static SegmentTransfer.Ready ready(HttpResponse<String> answer) {
     if (answer.statusCode() != OK) {
       throw refused(answer.statusCode(), answer.body());
     }
-    return read(answer.body(), SegmentTransfer.Ready.class).transferId();
+    return read(answer.body(), SegmentTransfer.Ready.class);
   }
 
   private static <T> T read(String json, Class<T> type) {
@@ -157,7 +178,10 @@ public final class AgentUploads {
       request.reset();
       return Future.failedFuture(RefusedException.invalid("request", "the connection was closed"));
     }
-    return request.send(exchange.request());
+    // Only a closed connection makes the agent stop waiting for the rest of the body.
+    exchange.request().response().closeHandler(gone -> request.reset());
+    exchange.request().pipe().endOnFailure(false).to(request);
+    return request.response();
   }
 
   private static Future<SegmentReceipt> answer(HttpClientResponse response) {

@@ -34,9 +34,15 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
    * The requests that an endpoint accepts.
    *
    * @param action method and path, as the audit log names them
+   * @param forAgent whether the request is only sent on to an agent
    */
   record Rules(
-      Access access, BodyFormat format, int maxBodyBytes, Set<String> query, String action) {}
+      Access access,
+      BodyFormat format,
+      int maxBodyBytes,
+      Set<String> query,
+      String action,
+      boolean forAgent) {}
 
   /**
    * The JSON body of an error.
@@ -67,7 +73,7 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
         rules.action(),
         (workers, audit) -> {
           // An agent records the use of the key for each segment that is uploaded.
-          if (!head.isLook() && rules.format() != BodyFormat.BYTES) {
+          if (!head.isLook() && !rules.forAgent()) {
             audit.changes();
           }
           path.forEach(audit::names);

@@ -106,10 +106,24 @@ public final class Routes {
     return add(HttpMethod.POST, path, Access.SIGNED, maxBodyBytes, Set.of(), endpoint);
   }
 
-  /** Adds a signed PUT. The endpoint reads the body itself, as it arrives. */
+  /** Adds a signed POST that is sent on to an agent. The agent writes the audit records. */
+  public Routes postForAgent(String path, Endpoint endpoint, Class<?>... query) {
+    Rules rules =
+        new Rules(
+            Access.SIGNED,
+            BodyFormat.JSON,
+            MAX_BODY_BYTES,
+            parameters(query),
+            "POST " + path,
+            true);
+    return add(HttpMethod.POST, path, rules, endpoint);
+  }
+
+  /** Adds a signed PUT for an agent. The endpoint reads the body itself, as it arrives. */
   public Routes put(String path, int maxBodyBytes, Endpoint endpoint, Class<?>... query) {
     Rules rules =
-        new Rules(Access.SIGNED, BodyFormat.BYTES, maxBodyBytes, parameters(query), "PUT " + path);
+        new Rules(
+            Access.SIGNED, BodyFormat.BYTES, maxBodyBytes, parameters(query), "PUT " + path, true);
     return add(HttpMethod.PUT, path, rules, endpoint);
   }
 
@@ -146,7 +160,10 @@ public final class Routes {
       Endpoint endpoint) {
     String action = method.name() + " " + path;
     return add(
-        method, path, new Rules(access, BodyFormat.JSON, maxBodyBytes, query, action), endpoint);
+        method,
+        path,
+        new Rules(access, BodyFormat.JSON, maxBodyBytes, query, action, false),
+        endpoint);
   }
 
   private Routes add(HttpMethod method, String path, Rules rules, Endpoint endpoint) {

@@ -2,6 +2,7 @@ package io.sealift.coordinator.api.rest;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.coordinator.api.agent.AgentUploads;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Commands;
@@ -28,9 +29,11 @@ import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.SegmentFileName;
+import io.sealift.protocol.SegmentTransfer;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 
@@ -45,7 +48,7 @@ public final class ImportsResource {
   private static final int MAX_SEGMENT_BYTES = 65 << 20;
 
   private static final String TICKET = "sealift-ticket";
-  private static final String KEY = "sealift-key";
+  private static final String TRANSFER = "sealift-transfer";
 
   /**
    * The started import.
@@ -59,6 +62,24 @@ public final class ImportsResource {
 
   /** The agent that the page chose from the answer to {@code upload}. */
   private record UploadQuery(RegionId region, AgentId agentId) {}
+
+  /**
+   * Announces the upload of a segment.
+   *
+   * @param sealedKey the key of this upload, encrypted for the agent
+   * @param held the blocks to compare with the older version
+   */
+  private record UploadAnnouncement(
+      String sealedKey, Optional<SegmentTransfer.Fingerprints> held) {}
+
+  /**
+   * The agent waits for the segment.
+   *
+   * @param transferId allows one upload, within a minute
+   * @param equal a bitmap of the blocks that the older version has; they must not be sent
+   */
+  @JsonInclude(JsonInclude.Include.NON_ABSENT)
+  private record UploadReady(String transferId, Optional<String> equal) {}
 
   private record Found(TargetCopy target, List<TransferOffers.Upload> disks) {}
 
@@ -86,6 +107,7 @@ public final class ImportsResource {
         .post("/v1/imports", this::createImport)
         .post("/v1/imports/:jobId/upload", this::uploadImport)
         .post("/v1/imports/:jobId/complete", MAX_COMPLETE_BYTES, this::completeImport)
+        .postForAgent("/v1/uploads/:snapshotId/:segment", this::announceSegment, UploadQuery.class)
         .put(
             "/v1/uploads/:snapshotId/:segment",
             MAX_SEGMENT_BYTES,
@@ -159,21 +181,33 @@ public final class ImportsResource {
             .toList());
   }
 
+  /** Announces a segment of a web page to an agent, which compares it with the older version. */
+  private CompletionStage<Response> announceSegment(Call call) {
+    UploadAnnouncement body = call.body(UploadAnnouncement.class);
+    return uploads
+        .announce(
+            call.account(),
+            call.trace(),
+            segment(call),
+            call.header(TICKET),
+            SegmentTransfer.Start.sealed(body.sealedKey(), body.held()))
+        .thenApply(ready -> Response.ok(new UploadReady(ready.transferId(), ready.equal())));
+  }
+
   /** Sends a segment from a web page on to an agent. */
   private CompletionStage<Response> uploadSegment(Call call) {
+    return uploads
+        .relay(call.account(), call.exchange(), segment(call), call.header(TRANSFER))
+        .thenApply(Response::ok);
+  }
+
+  private static AgentUploads.Segment segment(Call call) {
     UploadQuery query = call.query(UploadQuery.class);
     SnapshotId snapshot = call.id("snapshotId", SnapshotId::new);
     int segment = call.id("segment", Integer::valueOf);
-    return uploads
-        .relay(
-            call.account(),
-            call.exchange(),
-            new AgentUploads.Segment(
-                new AgentName(query.region(), query.agentId()),
-                "/v1/uploads/%s/%d".formatted(snapshot, segment),
-                call.header(TICKET),
-                call.header(KEY)))
-        .thenApply(Response::ok);
+    return new AgentUploads.Segment(
+        new AgentName(query.region(), query.agentId()),
+        "/v1/uploads/%s/%d".formatted(snapshot, segment));
   }
 
   /** Completes an import after every block was uploaded. */

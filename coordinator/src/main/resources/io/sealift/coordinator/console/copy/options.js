@@ -40,7 +40,7 @@ export function Options({ sources, wish, groups, onWish }) {
 }
 
 /** The older version in a region. Its equal data is not sent again. Hidden if the region has no images. */
-function OlderVersion({ region, kind, chosen, onChoose }) {
+export function OlderVersion({ region, kind, chosen, onChoose }) {
   const [found, setFound] = useState([]);
   useEffect(() => {
     api.get(`/v1/${kind}s`, { region, limit: 50 }).then((answer) => setFound(answer[kind + 's'].filter(({ status }) => status === 'AVAILABLE')), () => {});

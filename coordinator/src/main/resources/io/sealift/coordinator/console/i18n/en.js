@@ -14,6 +14,7 @@ export default {
   'import.to': 'Import to {region}',
   'import.sealed': 'The image is encrypted with this key in its region.',
   'import.stop': 'Stop',
+  'import.sent': '{name} was uploaded: {size}, {sent} sent.',
   'import.failed': '{name} was not imported.',
   'import.large': 'The disk is larger than 2 TiB. Use the command line.',
   'import.insecure': 'Browsers can import disks only over HTTPS, or from this computer.',

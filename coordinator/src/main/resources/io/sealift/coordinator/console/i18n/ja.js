@@ -14,6 +14,7 @@ export default {
   'import.to': '{region} にインポート',
   'import.sealed': 'イメージはリージョン内でこのキーにより暗号化されます。',
   'import.stop': '停止',
+  'import.sent': '{name} をアップロードしました：{size}、転送 {sent}。',
   'import.failed': '{name} をインポートできませんでした。',
   'import.large': 'ディスクが 2 TiB を超えています。コマンドラインを使用してください。',
   'import.insecure': 'ブラウザーからのインポートは、HTTPS またはこのコンピューターからのみ可能です。',

@@ -14,6 +14,7 @@ export default {
   'import.to': '导入到 {region}',
   'import.sealed': '镜像在其地域内使用此密钥加密。',
   'import.stop': '停止',
+  'import.sent': '{name} 已上传：{size}，已传输 {sent}。',
   'import.failed': '{name} 导入失败。',
   'import.large': '磁盘大于 2 TiB。请使用命令行。',
   'import.insecure': '浏览器只能通过 HTTPS 或在本机上导入磁盘。',

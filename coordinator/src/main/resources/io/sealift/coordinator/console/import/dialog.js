@@ -1,6 +1,7 @@
 // Imports a disk file that a person drops or chooses.
 import { html, useEffect, useRef, useState } from '../html.js';
 import { api } from '../api.js';
+import { OlderVersion } from '../copy/options.js';
 import { keyFields, SERVICE } from '../copy/request.js';
 import { bytes } from '../format.js';
 import { knows, t } from '../i18n.js';
@@ -23,6 +24,7 @@ export function ImportDialog({ dropped, region, onClose }) {
   const [problem, setProblem] = useState('');
   const [places, setPlaces] = useState(null);
   const [target, setTarget] = useState(region);
+  const [bases, setBases] = useState({});
   const choose = async (file) => {
     setProblem('');
     try {
@@ -49,7 +51,7 @@ export function ImportDialog({ dropped, region, onClose }) {
   }
   const { file, disk } = chosen;
   return html`<${Asking} title=${t('import')} go=${t('import.to', { region: to })} ready onClose=${onClose} onDo=${async (form) => {
-    start(file, disk, wishOf(form));
+    start(file, disk, { ...wishOf(form), ...(bases[to] && { baseId: bases[to] }) });
     onClose();
   }}>
     <p><strong>${file.name}</strong> <span class="soft">${disk.format}, ${bytes(disk.sizeBytes)}</span></p>
@@ -59,6 +61,7 @@ export function ImportDialog({ dropped, region, onClose }) {
     <${Field} id="import-key" label=${t('key')} hint=${t('import.sealed')}><select id="import-key" name="key" aria-describedby="import-key-hint">
       <option value="">${t('key.default')}</option><option value=${SERVICE}>${t('key.service')}</option>
       ${places.keys.filter((key) => key.region === to).map((key) => html`<option key=${key.keyId} value=${key.keyId}>${key.description || key.keyId}</option>`)}</select><//>
+    <${OlderVersion} key=${to} region=${to} kind="image" chosen=${bases[to] || ''} onChoose=${(id) => setBases({ ...bases, [to]: id })} />
   <//>`;
 }
 

@@ -1,6 +1,6 @@
 // The uploads of this tab. They go on while a person uses other pages.
 import { html, useEffect, useState } from '../html.js';
-import { duration, rate } from '../format.js';
+import { bytes, duration, rate } from '../format.js';
 import { knows, t } from '../i18n.js';
 import { Alert, Bar, failureText } from '../parts/basics.js';
 import { upload } from './upload.js';
@@ -14,7 +14,7 @@ const changed = (next) => {
 const change = (id, values) => changed(uploads.map((each) => (each.id === id ? { ...each, ...values } : each)));
 const drop = (id) => changed(uploads.filter((each) => each.id !== id));
 
-addEventListener('beforeunload', (event) => uploads.some(({ failure }) => !failure) && event.preventDefault());
+addEventListener('beforeunload', (event) => uploads.some(({ failure, sizes }) => !failure && !sizes) && event.preventDefault());
 
 /** Another person may sign in next. */
 export function stopAll() {
@@ -29,8 +29,11 @@ export function start(file, disk, wish) {
   changed([...uploads, { id, stop, name: wish.name, region: wish.region, total: disk.sizeBytes, done: 0, since: Date.now() }]);
   const run = async () => {
     try {
-      await upload(file, disk, wish, (done) => change(id, { done, now: Date.now() }), stop.signal);
-      drop(id);
+      // A segment that is sent again starts from its beginning.
+      let most = 0;
+      const sizes = await upload(file, disk, wish, (done) => change(id, { done: (most = Math.max(most, done)), now: Date.now() }), stop.signal);
+      if (sizes.sent < sizes.data) change(id, { sizes });
+      else drop(id);
     } catch (failure) {
       if (stop.signal.aborted) drop(id);
       else change(id, { failure });
@@ -49,12 +52,11 @@ export function Uploads() {
     setShown(uploads);
     return () => listeners.delete(setShown);
   }, []);
-  return shown.map(({ id, stop, name, region, total, done, since, now, failure }) => {
+  return shown.map(({ id, stop, name, region, total, done, since, now, failure, sizes }) => {
     const speed = now > since ? (done / (now - since)) * 1000 : 0;
-    if (failure) {
-      return html`<${Alert} key=${id}>${t('import.failed', { name })} ${reason(failure)}
-        <button type="button" class="link" onClick=${() => drop(id)}>${t('close')}</button><//>`;
-    }
+    const close = html`<button type="button" class="link" onClick=${() => drop(id)}>${t('close')}</button>`;
+    if (failure) return html`<${Alert} key=${id}>${t('import.failed', { name })} ${reason(failure)} ${close}<//>`;
+    if (sizes) return html`<${Alert} key=${id} kind="good">${t('import.sent', { name, size: bytes(sizes.data), sent: bytes(sizes.sent) })} ${close}<//>`;
     return html`<div class="card upload" key=${id} data-upload=${name}><strong>${name} → ${region}</strong>
       <${Bar} value=${done} max=${total} label=${t('progress.of', { name })} />
       <span class="number soft">${Math.floor((done / total) * 100)} % ${speed > 0 && html`· ${rate(speed)} · ${t('job.eta', { time: duration((total - done) / speed) })}`}</span>

@@ -1,5 +1,6 @@
 // Imports a disk: encrypts its blocks for an agent of the region, and uploads them one segment after the other.
 import { api, isMissing } from '../api.js';
+import { FULL } from '../copy/request.js';
 import { token } from '../format.js';
 import { refuseIf } from './file.js';
 import { join, seal } from './hpke.js';
@@ -11,11 +12,16 @@ const PAUSE = 500;
 const TRIES = 8;
 const BUSY = 409;
 const BROKEN = 500;
+const TAG_BYTES = 16;
+// The first four bytes of a nonce.
+const MESSAGE = 0;
+const FINGERPRINT = 1;
 
 const pause = (tries = 1) => new Promise((resolve) => setTimeout(resolve, PAUSE * 2 ** (tries - 1)));
 const isPassing = ({ status }) => status === 0 || status >= BROKEN;
 const digest = async (bytes) => new Uint8Array(await crypto.subtle.digest('SHA-256', bytes));
 const hex = (bytes) => Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
+const encoded = (bytes) => btoa(String.fromCharCode(...bytes));
 const decoded = (base64) => Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
 
 // What this browser knows of unfinished imports, so that they continue after the page was loaded again.
@@ -53,6 +59,8 @@ function dataBlocks(bytes, size) {
   return blocks;
 }
 
+const sizeOf = (blocks, bytes, size) => blocks.reduce((sum, block) => sum + Math.min(size, bytes.length - block * size), 0);
+
 function bitmapOf(blocks, count) {
   const bits = new Uint8Array(Math.ceil(count / 8));
   blocks.forEach((block) => {
@@ -61,25 +69,49 @@ function bitmapOf(blocks, count) {
   return hex(bits);
 }
 
-/** Encrypts the messages of a segment. Each segment has a new key, and the number of a message is its nonce. */
-async function encrypted(secret, messages) {
+const hasBlock = (bitmap, block) => (parseInt(bitmap[block >> 2], 16) & (8 >> (block & 3))) !== 0;
+
+function encrypt(key, purpose, number, bytes) {
+  const iv = new DataView(new ArrayBuffer(12));
+  iv.setUint32(0, purpose);
+  iv.setUint32(8, number);
+  return crypto.subtle.encrypt({ name: 'AES-GCM', iv }, key, bytes);
+}
+
+/**
+ * Sends the blocks of a segment that the agent does not have, and returns their size. Each call uses a new key, which
+ * only the agent gets. So the coordinator cannot read a block, and cannot test a guess against a fingerprint.
+ */
+async function sendBlocks(offer, { segment, bytes, blocks }, mayCompare, onShare, signal) {
+  const { geometry: { blockSizeBytes: size }, snapshotId, baseSnapshotId, ticket } = offer.disks[0];
+  const path = `/v1/uploads/${snapshotId}/${segment}`;
+  const url = `${path}?region=${offer.region}&agentId=${offer.agentId}`;
+  const bitmap = bitmapOf(blocks, Math.ceil(bytes.length / size));
+  const plain = (block) => bytes.subarray(block * size, (block + 1) * size);
+  const secret = crypto.getRandomValues(new Uint8Array(32));
   const key = await crypto.subtle.importKey('raw', secret, 'AES-GCM', false, ['encrypt']);
-  const parts = [];
-  for (const [number, message] of messages.entries()) {
-    const iv = new Uint8Array(12);
-    new DataView(iv.buffer).setUint32(8, number);
-    parts.push(await crypto.subtle.encrypt({ name: 'AES-GCM', iv }, key, message));
+  const announcement = { sealedKey: encoded(await seal(decoded(offer.publicKey), PURPOSE, path, secret)) };
+  if (mayCompare && baseSnapshotId) {
+    const tags = [];
+    for (const block of blocks) tags.push(new Uint8Array((await encrypt(key, FINGERPRINT, block, plain(block))).slice(-TAG_BYTES)));
+    announcement.held = { blocks: bitmap, tags: encoded(join(...tags)) };
   }
-  return new Blob(parts);
+  const { transferId, equal } = await api.post(url, announcement, signal, { 'sealift-ticket': ticket });
+  const changed = blocks.filter((block) => !(equal && hasBlock(equal, block)));
+  const messages = [await encrypt(key, MESSAGE, 0, new TextEncoder().encode(bitmap))];
+  for (const block of changed) messages.push(await encrypt(key, MESSAGE, messages.length, plain(block)));
+  await api.upload(url, { 'sealift-transfer': transferId }, new Blob(messages), onShare, signal);
+  return sizeOf(changed, bytes, size);
 }
 
 /**
  * Imports a disk. An import of the same file that was interrupted continues.
  *
  * @param file the file that holds the disk
- * @param wish {region, name, encrypt?, keyId?}
+ * @param wish {region, name, encrypt?, keyId?, baseId?}
  * @param onProgress gets how many bytes of the disk are done
  * @param signal ends the upload; the import stays, and can continue
+ * @return {data, sent}: the size of the blocks that are not empty, and of those that this call sent
  */
 export function upload(file, disk, wish, onProgress, signal) {
   const name = [wish.region, wish.name, wish.keyId, file.name, file.size, file.lastModified].join('/');
@@ -108,6 +140,7 @@ async function uploadAlone(name, disk, wish, onProgress, signal) {
   let offer = await ready(known.jobId, 'upload', signal);
   const { geometry, snapshotId } = offer.disks[0];
   const withData = [];
+  const sizes = { data: 0, sent: 0 };
   // Covers the disk up to the present segment.
   let sum = new Uint8Array();
 
@@ -119,6 +152,7 @@ async function uploadAlone(name, disk, wish, onProgress, signal) {
     refuseIf(known.segment === segment && known.sum !== hex(sum), 'import.changed');
     if (blocks.length > 0) {
       withData.push(segment);
+      sizes.data += sizeOf(blocks, bytes, geometry.blockSizeBytes);
       // Before the upload: the answer may be lost.
       if (!(known.segment >= segment)) known = kept(name, { ...known, segment, sum: hex(sum) });
       if (!offer.disks[0].sealedSegments.some((sealed) => sealed.segment === segment)) await transfer(segment, bytes, blocks, from);
@@ -127,16 +161,9 @@ async function uploadAlone(name, disk, wish, onProgress, signal) {
   };
 
   const transfer = async (segment, bytes, blocks, from) => {
-    const size = geometry.blockSizeBytes;
-    const bitmap = new TextEncoder().encode(bitmapOf(blocks, Math.ceil(bytes.length / size)));
-    const messages = [bitmap, ...blocks.map((block) => bytes.subarray(block * size, (block + 1) * size))];
-    const path = `/v1/uploads/${snapshotId}/${segment}`;
     for (let tries = 1; ; tries++) {
-      const secret = crypto.getRandomValues(new Uint8Array(32));
-      const sealedKey = btoa(String.fromCharCode(...(await seal(decoded(offer.publicKey), PURPOSE, path, secret))));
       try {
-        await api.upload(`${path}?region=${offer.region}&agentId=${offer.agentId}`, { 'sealift-ticket': offer.disks[0].ticket, 'sealift-key': sealedKey },
-          await encrypted(secret, messages), (share) => onProgress(from + share * bytes.length), signal);
+        sizes.sent += await sendBlocks(offer, { segment, bytes, blocks }, known.transfer !== FULL, (share) => onProgress(from + share * bytes.length), signal);
         return;
       } catch (failure) {
         if (signal.aborted || tries === TRIES) throw failure;
@@ -154,4 +181,5 @@ async function uploadAlone(name, disk, wish, onProgress, signal) {
   }
   await ready(known.jobId, 'complete', signal, { disks: [{ snapshotId, dataSegments: withData }] });
   kept(name, null);
+  return sizes;
 }

@@ -91,6 +91,14 @@ public final class TestCluster implements AutoCloseable {
     return start(directory, MAX_TARGETS);
   }
 
+  /** The same, in which copies and imports use older versions. */
+  public static TestCluster startWithOlderVersions(Path directory)
+      throws IOException, InterruptedException, TimeoutException {
+    return start(
+        new TestCluster(
+            ownKafka(directory), directory, MAX_TARGETS, CatalogPolicy.defaults(REGIONS)));
+  }
+
   /** The same, with another limit on the targets that run at once in a region. */
   public static TestCluster start(Path directory, int runningPerRegion)
       throws IOException, InterruptedException, TimeoutException {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Response;
@@ -21,8 +22,10 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.security.MessageDigest;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Random;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -56,7 +59,7 @@ class ImportConsoleIT {
 
   ImportConsoleIT(@TempDir Path work) throws Exception {
     this.work = work;
-    this.cluster = TestCluster.start(work.resolve("cluster"));
+    this.cluster = TestCluster.startWithOlderVersions(work.resolve("cluster"));
     this.users = new ConsoleUsers(cluster::endpoint);
     this.raw = DISK.write(work.resolve("web server.raw"));
   }
@@ -80,7 +83,8 @@ class ImportConsoleIT {
     user.page()
         .onResponse(
             response -> {
-              if (response.url().contains("/v1/uploads/")) {
+              if (response.url().contains("/v1/uploads/")
+                  && response.request().method().equals("PUT")) {
                 uploads.add(response);
               }
             });
@@ -97,6 +101,45 @@ class ImportConsoleIT {
     String id = cluster.client().get("/v1/images").at("/images/0/imageId").asText();
     Path exported = cluster.client().exportImage(id, NORTH, work.resolve("exported.raw"));
     assertThat(Files.mismatch(exported, raw)).isEqualTo(-1);
+  }
+
+  @Test
+  void aNewVersionSendsOnlyItsChangedBlocks() throws Exception {
+    byte[] bytes = new byte[(8 << 20) + 4096];
+    new Random(5).nextBytes(bytes);
+    ConsoleUser user = users.come().open("#/images").signedIn(cluster.administratorKey());
+    begin(user, Files.write(work.resolve("weekly-1.raw"), bytes));
+    String older = available(user, "weekly-1").path("imageId").asText();
+    // The coordinator would choose this image, because it is newer.
+    begin(
+        user,
+        Files.write(work.resolve("weekly-2.raw"), Arrays.copyOf(new byte[] {1}, bytes.length)));
+    available(user, "weekly-2");
+    bytes[1 << 19] ^= 1;
+    bytes[7 << 20] ^= 1;
+    Path file = Files.write(work.resolve("weekly-3.raw"), bytes);
+
+    chosen(user, file);
+    user.page().locator("#copy-base-" + NORTH).selectOption(older);
+    user.examine("import-version");
+    user.button("Import to north").click();
+
+    JsonNode image = available(user, "weekly-3");
+    assertThat(user.page().getByText("weekly-3 was uploaded")).containsText("8 MiB, 1 MiB sent");
+    user.examine("import-sent");
+    JsonNode job = cluster.client().get("/v1/jobs/" + image.path("jobId").asText());
+    assertThat(job.at("/targets/0/bytesTransferred").asLong()).isEqualTo(1 << 20);
+    Path exported =
+        cluster
+            .client()
+            .exportImage(image.path("imageId").asText(), NORTH, work.resolve("weekly.raw"));
+    assertThat(Files.mismatch(exported, file)).isEqualTo(-1);
+  }
+
+  private JsonNode available(ConsoleUser user, String name) throws Exception {
+    assertThat(user.page().locator("tbody tr", new Page.LocatorOptions().setHasText(name)))
+        .containsText("Available", user.inTime());
+    return cluster.client().get("/v1/images").at("/images/0");
   }
 
   /** From signing in to the running copy of a file that is dropped on the page. */
