@@ -125,7 +125,7 @@ public record OlderVersions(ClusterState state) {
 
   private Stream<Snapshot> candidates(Disk disk) {
     if (!disk.ofImage()) {
-      return state.snapshots().newest(disk.account(), disk.target()).limit(MAX_CANDIDATES);
+      return state.snapshots().newest(disk.account(), disk.target()).stream().limit(MAX_CANDIDATES);
     }
     return state
         .images()

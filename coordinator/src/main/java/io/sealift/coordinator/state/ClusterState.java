@@ -29,6 +29,7 @@ public final class ClusterState {
   private final ReferenceIndex references = new ReferenceIndex(this);
   private final SnapshotIndex snapshots = new SnapshotIndex(this);
   private final ImageIndex images = new ImageIndex(this);
+  private final JobIndex jobs = new JobIndex();
   private final StateCounts counts = new StateCounts();
 
   /** Replaces the entity with this key; null removes it. */
@@ -46,6 +47,7 @@ public final class ClusterState {
     references.changed(key, before, entity);
     snapshots.changed(before, entity);
     images.changed(before, entity);
+    jobs.changed(before, entity);
     counts.changed(before, entity);
   }
 
@@ -174,6 +176,10 @@ public final class ClusterState {
 
   public ImageIndex images() {
     return images;
+  }
+
+  public JobIndex jobs() {
+    return jobs;
   }
 
   public StateCounts counts() {

@@ -5,7 +5,6 @@ import io.sealift.copy.AccountId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
-import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -176,7 +175,7 @@ public final class ImageIndex {
 
   /**
    * Returns the images of a region that the account sees, filtered by relation and stage, newest
-   * first. The result is usually a live view of this index: do not keep it after the read.
+   * first. The result is a live view of this index: do not keep it after the read.
    */
   public List<Image> seenBy(
       AccountId viewer, RegionId region, Collection<Relation> relations, Collection<Stage> stages) {
@@ -185,15 +184,11 @@ public final class ImageIndex {
       for (Stage stage : stored(region, stages)) {
         @Nullable List<Image> images = shelves.get(new Shelf(viewer, region, relation, stage));
         if (images != null) {
-          found.add(new Seen(viewer, images));
+          found.add(new ReversedList<>(images, image -> image.seenBy(viewer)));
         }
       }
     }
-    if (found.size() == 1) {
-      return found.get(0);
-    }
-    // Each list is already sorted, so this sort merges them in linear time.
-    return found.stream().flatMap(List::stream).sorted(NEWEST_FIRST).toList();
+    return found.size() == 1 ? found.get(0) : new MergedList<>(found, NEWEST_FIRST);
   }
 
   /** Returns the regions that have, or had, images. */
@@ -240,26 +235,5 @@ public final class ImageIndex {
   /** Returns the images that use a snapshot, ordered by id. */
   public Set<ImageId> madeOf(SnapshotId snapshotId) {
     return Collections.unmodifiableSet(users.getOrDefault(snapshotId, new TreeSet<>()));
-  }
-
-  /** A view of the images in reverse order, as the account sees them. */
-  private static final class Seen extends AbstractList<Image> {
-    private final AccountId viewer;
-    private final List<Image> images;
-
-    Seen(AccountId viewer, List<Image> images) {
-      this.viewer = viewer;
-      this.images = images;
-    }
-
-    @Override
-    public Image get(int index) {
-      return images.get(images.size() - 1 - index).seenBy(viewer);
-    }
-
-    @Override
-    public int size() {
-      return images.size();
-    }
   }
 }

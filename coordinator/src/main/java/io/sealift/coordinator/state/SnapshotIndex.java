@@ -18,9 +18,12 @@ import org.jspecify.annotations.Nullable;
  * within their own region.
  */
 public final class SnapshotIndex {
+  /** The order of lists: newest first, then by id. */
+  public static final Comparator<Snapshot> NEWEST_FIRST =
+      Comparator.comparing(Snapshot::createdAt).reversed().thenComparing(Snapshot::snapshotId);
+
   // New snapshots mostly go to the end, where an array list adds them without moving others.
-  private static final Comparator<Snapshot> OLDEST_FIRST =
-      Comparator.comparing(Snapshot::createdAt).thenComparing(Snapshot::snapshotId);
+  private static final Comparator<Snapshot> OLDEST_FIRST = NEWEST_FIRST.reversed();
 
   private final ClusterState state;
   private final Map<RegionId, Map<AccountId, List<Snapshot>>> regions = new HashMap<>();
@@ -94,11 +97,21 @@ public final class SnapshotIndex {
     return !regions.containsKey(region);
   }
 
-  /** Returns the account's snapshots in a region, the newest first. */
-  public Stream<Snapshot> newest(AccountId account, RegionId region) {
-    List<Snapshot> snapshots =
-        regions.getOrDefault(region, Map.of()).getOrDefault(account, List.of());
-    return Stream.iterate(snapshots.size() - 1, i -> i >= 0, i -> i - 1).map(snapshots::get);
+  /**
+   * Returns the account's snapshots in a region, newest first. Do not keep the list after the read.
+   */
+  public List<Snapshot> newest(AccountId account, RegionId region) {
+    return new ReversedList<>(
+        regions.getOrDefault(region, Map.of()).getOrDefault(account, List.of()), same -> same);
+  }
+
+  /**
+   * Returns the account's snapshots in all regions, newest first. Do not keep the list after the
+   * read.
+   */
+  public List<Snapshot> newest(AccountId account) {
+    return new MergedList<>(
+        regions.keySet().stream().map(region -> newest(account, region)).toList(), NEWEST_FIRST);
   }
 
   /** Returns the copies of a snapshot within its own region, ordered by id. */

@@ -9,7 +9,6 @@ import io.sealift.coordinator.progress.TargetProgress;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageIndex;
-import io.sealift.coordinator.state.ImageIndex.Relation;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.RegionKey;
@@ -24,12 +23,9 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.KeyDescription;
 import java.time.Instant;
-import java.util.Collection;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Reads images, snapshots, keys and operations for a user. Objects of other accounts are not found,
@@ -40,24 +36,7 @@ public record CatalogReader(ProgressAggregator progress) {
   /** Returns the matching images that the account owns or that are shared with it. */
   public ListPage.Part<ImageJson> images(
       ClusterState state, AccountId account, ImageQuery query, Instant now) {
-    Relation relation = query.owner().orElse(Relation.OWN);
-    Collection<RegionId> regions = query.region().map(Set::of).orElse(state.images().regions());
-    // The index provides the candidates, so the images of other accounts are not read.
-    List<Image> wanted =
-        regions.stream()
-            .flatMap(
-                region ->
-                    state
-                        .images()
-                        .seenBy(
-                            account,
-                            region,
-                            EnumSet.of(relation),
-                            EnumSet.allOf(ImageIndex.Stage.class))
-                        .stream())
-            .filter(query::wants)
-            .sorted(query.order().orElse(ImageOrder.NEWEST).comparator())
-            .toList();
+    List<Image> wanted = query.select(state.images(), account);
     return query.page().of(wanted, image -> json(state, account, image, now));
   }
 
@@ -77,12 +56,7 @@ public record CatalogReader(ProgressAggregator progress) {
   /** Returns the matching snapshots of the account, newest first. */
   public ListPage.Part<SnapshotJson> snapshots(
       ClusterState state, AccountId account, SnapshotQuery query) {
-    List<Snapshot> wanted =
-        state.all(Snapshot.class, Snapshot.KIND).stream()
-            .filter(snapshot -> snapshot.account().equals(account))
-            .filter(query::wants)
-            .sorted(Newest.first(Snapshot::createdAt, Snapshot::snapshotId))
-            .toList();
+    List<Snapshot> wanted = query.select(state.snapshots(), account);
     return query.page().of(wanted, snapshot -> json(state, snapshot));
   }
 

@@ -2,11 +2,18 @@ package io.sealift.coordinator.view;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageIndex;
 import io.sealift.coordinator.state.ImageIndex.Relation;
+import io.sealift.coordinator.state.MergedList;
+import io.sealift.copy.AccountId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
+import java.util.EnumSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Selects images, their order and a page.
@@ -28,7 +35,26 @@ public record ImageQuery(
     Optional<KeyReference> keyId,
     Optional<ImageOrder> order,
     @JsonUnwrapped ListPage page) {
-  boolean wants(Image image) {
+  /** Returns the matching images. Only a filter or another order visits all of the account's. */
+  List<Image> select(ImageIndex index, AccountId account) {
+    Set<Relation> relation = Set.of(owner.orElse(Relation.OWN));
+    List<List<Image>> regions =
+        region.map(Set::of).orElse(index.regions()).stream()
+            .map(id -> index.seenBy(account, id, relation, EnumSet.allOf(ImageIndex.Stage.class)))
+            .toList();
+    ImageOrder wanted = order.orElse(ImageOrder.NEWEST);
+    boolean wantsAll =
+        Stream.of(name, resourceGroup, search, sourceImageId, keyId).allMatch(Optional::isEmpty);
+    return wantsAll && wanted == ImageOrder.NEWEST
+        ? new MergedList<>(regions, ImageIndex.NEWEST_FIRST)
+        : regions.stream()
+            .flatMap(List::stream)
+            .filter(this::wants)
+            .sorted(wanted.comparator())
+            .toList();
+  }
+
+  private boolean wants(Image image) {
     return (name.isEmpty() || name.get().equals(image.attributes().name()))
         && (resourceGroup.isEmpty() || resourceGroup.equals(image.attributes().resourceGroup()))
         && (sourceImageId.isEmpty()

@@ -2,8 +2,12 @@ package io.sealift.coordinator.view;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.JobIndex;
+import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Selects jobs and a page.
@@ -51,9 +55,21 @@ public record JobQuery(
     return isArchive(state);
   }
 
-  boolean wants(CopyJob job) {
-    return (state.isEmpty() || state.get().name().equals(job.state().name()))
-        && (region.isEmpty()
+  /**
+   * Returns the matching jobs, newest first. Only a region or a search visits all of the account's.
+   */
+  List<CopyJob> select(JobIndex index, AccountId account) {
+    List<CopyJob> jobs =
+        index.newest(
+            account,
+            Stream.of(CopyJob.State.values())
+                .filter(each -> state.isEmpty() || state.get().name().equals(each.name()))
+                .toList());
+    return region.isEmpty() && search.isEmpty() ? jobs : jobs.stream().filter(this::wants).toList();
+  }
+
+  private boolean wants(CopyJob job) {
+    return (region.isEmpty()
             || region.equals(job.sourceRegion())
             || job.targets().contains(region.get()))
         && (search.isEmpty() || search.get().finds(job.jobId().value()));

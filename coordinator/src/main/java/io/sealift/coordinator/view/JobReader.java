@@ -47,12 +47,7 @@ public final class JobReader {
   /** Returns the matching jobs of the account, newest first. */
   public ListPage.Part<JobJson> jobs(
       ClusterState state, AccountId account, JobQuery query, Instant now) {
-    List<CopyJob> found =
-        state.all(CopyJob.class, CopyJob.KIND).stream()
-            .filter(job -> job.account().equals(account))
-            .filter(query::wants)
-            .sorted(Newest.first(CopyJob::createdAt, CopyJob::jobId))
-            .toList();
+    List<CopyJob> found = query.select(state.jobs(), account);
     return query.page().of(found, job -> json(state, job, now));
   }
 

@@ -31,12 +31,8 @@ public record ListPage(Optional<Integer> offset, Optional<Integer> limit) {
 
   /** Returns this page of a list. Converts only the items on the page. */
   <S, T> Part<T> of(List<S> all, Function<S, T> made) {
-    return new Part<>(
-        all.stream()
-            .skip(offset.orElse(0))
-            .limit(limit.orElse(Integer.MAX_VALUE))
-            .map(made)
-            .toList(),
-        all.size());
+    int from = Math.min(offset.orElse(0), all.size());
+    int length = Math.min(limit.orElse(Integer.MAX_VALUE), all.size() - from);
+    return new Part<>(all.subList(from, from + length).stream().map(made).toList(), all.size());
   }
 }

@@ -2,8 +2,11 @@ package io.sealift.coordinator.view;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.SnapshotIndex;
+import io.sealift.copy.AccountId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -17,9 +20,20 @@ public record SnapshotQuery(
     Optional<TextSearch> search,
     Optional<KeyReference> keyId,
     @JsonUnwrapped ListPage page) {
-  boolean wants(Snapshot snapshot) {
-    return (region.isEmpty() || region.get().equals(snapshot.region()))
-        && (keyId.isEmpty() || isUnder(snapshot, keyId.get()))
+  /**
+   * Returns the matching snapshots, newest first. Only a key or a search visits all of the
+   * account's.
+   */
+  List<Snapshot> select(SnapshotIndex index, AccountId account) {
+    List<Snapshot> snapshots =
+        region.map(id -> index.newest(account, id)).orElseGet(() -> index.newest(account));
+    return keyId.isEmpty() && search.isEmpty()
+        ? snapshots
+        : snapshots.stream().filter(this::wants).toList();
+  }
+
+  private boolean wants(Snapshot snapshot) {
+    return (keyId.isEmpty() || isUnder(snapshot, keyId.get()))
         && (search.isEmpty()
             || search.get().finds(snapshot.name())
             || search.get().finds(snapshot.snapshotId().value()));

@@ -176,7 +176,7 @@ class ReplayTest {
       assertThat(replayed.snapshots().newest(snapshot.account(), snapshot.region()))
           .as(where)
           .containsExactlyElementsOf(
-              live.snapshots().newest(snapshot.account(), snapshot.region()).toList());
+              live.snapshots().newest(snapshot.account(), snapshot.region()));
     }
   }
 

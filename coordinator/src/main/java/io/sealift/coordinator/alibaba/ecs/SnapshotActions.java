@@ -23,7 +23,6 @@ import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.CopyRequest;
 import io.sealift.protocol.CopyTargetRequest;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -33,8 +32,6 @@ import java.util.concurrent.CompletionStage;
  * DeleteSnapshot}.
  */
 record SnapshotActions(EcsServices services) {
-  private static final Comparator<Snapshot> NEWEST_FIRST =
-      Comparator.comparing(Snapshot::createdAt).reversed().thenComparing(Snapshot::snapshotId);
 
   static boolean isEncrypted(Snapshot snapshot) {
     return !snapshot.keyReference().equals(KeyReference.STORAGE);
@@ -136,7 +133,7 @@ record SnapshotActions(EcsServices services) {
   }
 
   private Fields answer(ClusterState state, RpcCall call, SnapshotFilter filter) {
-    List<Snapshot> all = filter.snapshots(state).sorted(NEWEST_FIRST).toList();
+    List<Snapshot> all = filter.snapshots(state);
     SnapshotFields fields = new SnapshotFields(state, services.progress(), call.now());
     RpcParameters given = call.parameters();
     if (Paging.isByToken(given)) {

@@ -6,6 +6,7 @@ import io.sealift.coordinator.rules.DiskIds;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.SnapshotIndex;
 import io.sealift.coordinator.state.SnapshotProfile;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
@@ -15,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Selects snapshots for {@code DescribeSnapshots}. */
 final class SnapshotFilter {
@@ -26,37 +26,49 @@ final class SnapshotFilter {
   }
 
   private final List<Test> tests = new ArrayList<>();
+  private final AccountId viewer;
+  private final RegionId region;
   private final List<String> ids;
 
-  private SnapshotFilter(List<String> ids) {
+  private SnapshotFilter(AccountId viewer, RegionId region, List<String> ids) {
+    this.viewer = viewer;
+    this.region = region;
     this.ids = List.copyOf(ids);
   }
 
   static SnapshotFilter of(RpcParameters given, RegionId region, AccountId viewer) {
-    SnapshotFilter filter = new SnapshotFilter(ids(given));
-    filter.tests.add((state, snapshot) -> snapshot.region().equals(region));
-    filter.tests.add((state, snapshot) -> snapshot.account().equals(viewer));
+    SnapshotFilter filter = new SnapshotFilter(viewer, region, ids(given));
     filter.names(given);
     filter.kinds(given);
     filter.times(given);
     Map<String, String> tags = EcsServices.wantedTags(given);
-    filter.tests.add(
-        (state, snapshot) ->
-            EcsServices.hasTags(SnapshotProfile.of(state, snapshot.snapshotId()).tags(), tags));
+    if (!tags.isEmpty()) {
+      filter.tests.add(
+          (state, snapshot) ->
+              EcsServices.hasTags(SnapshotProfile.of(state, snapshot.snapshotId()).tags(), tags));
+    }
     return filter;
   }
 
   /**
-   * Returns the matching snapshots. If the request contains ids, only these snapshots are looked
-   * up.
+   * Returns the matching snapshots, newest first. The result may be a live view of the index, so it
+   * must not leave the read.
    */
-  Stream<Snapshot> snapshots(ClusterState state) {
-    Stream<Snapshot> candidates =
+  List<Snapshot> snapshots(ClusterState state) {
+    List<Snapshot> candidates =
         ids.isEmpty()
-            ? state.all(Snapshot.class, Snapshot.KIND).stream()
-            : ids.stream().distinct().flatMap(id -> state.snapshot(id).stream());
-    return candidates.filter(
-        snapshot -> tests.stream().allMatch(test -> test.passes(state, snapshot)));
+            ? state.snapshots().newest(viewer, region)
+            : ids.stream()
+                .distinct()
+                .flatMap(id -> state.snapshot(id).stream())
+                .filter(found -> found.account().equals(viewer) && found.region().equals(region))
+                .sorted(SnapshotIndex.NEWEST_FIRST)
+                .toList();
+    return tests.isEmpty()
+        ? candidates
+        : candidates.stream()
+            .filter(snapshot -> tests.stream().allMatch(test -> test.passes(state, snapshot)))
+            .toList();
   }
 
   private static List<String> ids(RpcParameters given) {

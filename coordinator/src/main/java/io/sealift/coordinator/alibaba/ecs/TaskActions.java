@@ -60,9 +60,8 @@ record TaskActions(EcsServices services) {
 
   private Stream<EcsTask> tasks(ClusterState state, RpcCall call, RegionId region) {
     Stream<EcsTask> imports =
-        state.all(CopyJob.class, CopyJob.KIND).stream()
+        state.jobs().newest(call.account(), List.of(CopyJob.State.values())).stream()
             .filter(job -> job.kind() == CopyJob.Kind.IMPORT)
-            .filter(job -> job.account().equals(call.account()))
             .filter(job -> job.targets().contains(region))
             .flatMap(
                 job -> EcsTask.of(state, services.progress(), job, region, call.now()).stream());

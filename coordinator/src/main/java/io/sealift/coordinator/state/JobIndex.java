@@ -1,0 +1,50 @@
+package io.sealift.coordinator.state;
+
+import io.sealift.copy.AccountId;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Derived index: the jobs of each account by state, in list order. */
+public final class JobIndex {
+  private static final Comparator<CopyJob> NEWEST_FIRST =
+      (one, other) -> {
+        int byAge = other.createdAt().compareTo(one.createdAt());
+        return byAge != 0 ? byAge : one.jobId().compareTo(other.jobId());
+      };
+
+  private record Group(AccountId account, CopyJob.State state) {}
+
+  // Trees, because the archive takes the oldest jobs. An array would move all others each time.
+  private final Map<Group, Set<CopyJob>> groups = new HashMap<>();
+
+  JobIndex() {}
+
+  void changed(@Nullable Entity before, @Nullable Entity after) {
+    if (before instanceof CopyJob job) {
+      Groups.remove(groups, new Group(job.account(), job.state()), job);
+    }
+    if (after instanceof CopyJob job) {
+      groups
+          .computeIfAbsent(
+              new Group(job.account(), job.state()), key -> new TreeSet<>(NEWEST_FIRST))
+          .add(job);
+    }
+  }
+
+  /**
+   * Returns the account's jobs in these states, newest first. Do not keep the list after the read.
+   */
+  public List<CopyJob> newest(AccountId account, Collection<CopyJob.State> states) {
+    return new MergedList<>(
+        states.stream()
+            .map(state -> groups.getOrDefault(new Group(account, state), Set.of()))
+            .toList(),
+        NEWEST_FIRST);
+  }
+}
