@@ -4,13 +4,16 @@ import io.sealift.copy.SnapshotGeometry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.stream.IntStream;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Downloads the missing segments of a partial disk over several connections at once. */
+/**
+ * Downloads the missing segments of a partial disk over several connections at once. Bytes of an
+ * earlier export stay only if the agent has the same digest for their segment.
+ */
 public final class DiskDownload {
   private final PartialDisk part;
   private final Optional<DiskFile> older;
@@ -18,6 +21,7 @@ public final class DiskDownload {
   private final Duration patience;
   private final AtomicLong done = new AtomicLong();
   private final AtomicLong received = new AtomicLong();
+  private volatile boolean damaged;
 
   /**
    * Creates a download into this file.
@@ -41,20 +45,52 @@ public final class DiskDownload {
       int diskNumber, TransferOffer first, TransferOffer.Source offers, TransferProgress progress)
       throws IOException, InterruptedException {
     TransferOffer.OfferedDisk disk = part.disk();
-    List<SegmentTransfers.Piece> missing = new ArrayList<>();
-    for (int segment : disk.dataSegments()) {
-      if (part.contains(segment)) {
-        done.addAndGet(part.bytesOf(segment));
-      } else {
-        missing.add(new SegmentTransfers.Piece(diskNumber, segment));
-      }
+    SnapshotGeometry geometry = disk.geometry();
+    boolean continues = !part.isEmpty();
+    try (DiskFile earlier = DiskFile.open(part.file(), geometry.sizeBytes())) {
+      // Damage can also be in segments where the image is empty.
+      List<SegmentTransfers.Piece> pieces =
+          IntStream.range(0, geometry.segmentCount())
+              .filter(segment -> continues || disk.dataSegments().contains(segment))
+              .mapToObj(segment -> new SegmentTransfers.Piece(diskNumber, segment))
+              .toList();
+      new SegmentTransfers(first, offers, connections, patience)
+          .run(
+              pieces,
+              (agent, offered, piece) -> {
+                boolean kept = continues && keepOrErase(agent, offered, earlier, piece.segment());
+                if (!kept && disk.dataSegments().contains(piece.segment())) {
+                  fetch(agent, offered, piece.segment());
+                }
+              },
+              () -> progress.report(done.get(), disk.dataBytes()));
     }
-    long total = disk.dataBytes();
-    new SegmentTransfers(first, offers, connections, patience)
-        .run(
-            missing,
-            (agent, offered, piece) -> fetch(agent, offered, piece.segment()),
-            () -> progress.report(done.get(), total));
+  }
+
+  /** Returns true if the file has the image's segment. Otherwise, leaves only zeros there. */
+  private boolean keepOrErase(
+      AgentClient agent, TransferOffer.OfferedDisk disk, DiskFile earlier, int segment)
+      throws IOException, InterruptedException {
+    SnapshotGeometry geometry = disk.geometry();
+    BitSet blocks = earlier.dataBlocks(geometry, segment);
+    if (part.contains(segment) && disk.dataSegments().contains(segment)) {
+      if (earlier.digest(geometry, segment, blocks).equals(agent.digest(disk, segment))) {
+        done.addAndGet(blocks.stream().mapToLong(block -> geometry.blockLength(segment, block)).sum());
+        return true;
+      }
+      damaged = true;
+    }
+    for (int block : blocks.stream().toArray()) {
+      part.write(
+          ByteBuffer.allocate(geometry.blockLength(segment, block)),
+          DiskFile.positionOf(geometry, segment, block));
+    }
+    return false;
+  }
+
+  /** Whether a finished segment of an earlier export had to be received again. */
+  public boolean foundDamage() {
+    return damaged;
   }
 
   /** Returns how many bytes were transferred. */

@@ -95,7 +95,7 @@ public final class DiskFile implements AutoCloseable {
     return digest.finish();
   }
 
-  private static long positionOf(SnapshotGeometry geometry, int segment, int block) {
+  static long positionOf(SnapshotGeometry geometry, int segment, int block) {
     return geometry.segmentOffset(segment) + (long) block * geometry.blockSizeBytes();
   }
 

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The file of an unfinished export, with a text file next to it. The first line of the text file
  * names the snapshot. Each other line names a segment that is on disk, and the number of bytes that
- * it took to download. The text file is locked, so that two exports cannot write to the same file.
+ * it holds. Both files may be damaged, so these lines only say which segments to check. The text file is locked, so that two exports cannot write to the same file.
  * Thread-safe.
  */
 public final class PartialDisk implements AutoCloseable {
@@ -188,9 +188,9 @@ public final class PartialDisk implements AutoCloseable {
     return done.containsKey(segment);
   }
 
-  /** Returns how many bytes it took to download a segment that is on disk. */
-  synchronized long bytesOf(int segment) {
-    return done.getOrDefault(segment, 0L);
+  /** Whether no segment is recorded. At the start, this means that the file is new. */
+  synchronized boolean isEmpty() {
+    return done.isEmpty();
   }
 
   void write(ByteBuffer bytes, long position) throws LocalFileException {

@@ -100,7 +100,11 @@ public final class ImageExport extends ClientCommand {
       // The export that had the file until now may have finished it.
       checkOutput();
       resumable();
-      receivedBytes = receive(part, first, offers);
+      DiskDownload download = receive(part, first, offers);
+      if (download.foundDamage()) {
+        note("%s differed from the image: these parts were received again".formatted(file));
+      }
+      receivedBytes = download.receivedBytes();
       publish(part);
     } catch (TransferRefusedException e) {
       notResumable();
@@ -128,14 +132,14 @@ public final class ImageExport extends ClientCommand {
     return ExitCode.DONE;
   }
 
-  private long receive(PartialDisk part, TransferOffer first, TransferOffer.Source offers)
+  private DiskDownload receive(PartialDisk part, TransferOffer first, TransferOffer.Source offers)
       throws IOException, InterruptedException {
     Optional<DiskFile> older = older();
     try (ProgressDisplay display = progress()) {
       DiskDownload download = new DiskDownload(part, older, connections.count, JobWatcher.PATIENCE);
       download.run(
           disk, first, offers, (done, total) -> display.report("export", "receiving", done, total));
-      return download.receivedBytes();
+      return download;
     } finally {
       if (older.isPresent()) {
         older.get().close();

@@ -1,0 +1,51 @@
+package io.sealift.cli;
+
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.BeforeEach;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.Path;
+import java.nio.file.Files;
+import java.io.IOException;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The files of an interrupted export change before it continues. A segment has four blocks. */
+class DamagedExportTest extends WithTransfers {
+  private Path system;
+  private Path output;
+
+  @BeforeEach
+  void exportTwoOfThreeSegments() throws IOException {
+    system = disk("system.raw", 1 << 20, 0, 5, 9);
+    output = directory.resolve("out.raw");
+    importing(system, "--request-token", "t1");
+    interruptAt(agent.requests.get() + 3);
+    assertThat(exporting("m-t1", output, "--connections", "1").exitCode()).isEqualTo(130);
+    agent.fault = n -> 0;
+  }
+
+  /** Data and a hole of a finished segment, a hole of a missing one, and an empty segment. */
+  @ParameterizedTest
+  @CsvSource({"5, 2", "6, 2", "10, 1", "14, 1"})
+  void damageAtAnyPlaceIsRepaired(int block, int receivedBlocks) throws IOException {
+    change(directory.resolve("out.raw.part"), block);
+
+    CliRun run = exporting("m-t1", output);
+
+    assertThat(Files.mismatch(system, output)).as(run.err()).isEqualTo(-1);
+    assertThat(run.json().path("receivedBytes").asInt()).isEqualTo(receivedBlocks * BLOCK);
+  }
+
+  @Test
+  void aSegmentThatIsWronglyListedAsFinishedIsReceived() throws IOException {
+    Files.writeString(
+        directory.resolve("out.raw.part.state"), "2 65536\n3 65536\n", StandardOpenOption.APPEND);
+
+    CliRun run =
+        CliRun.of(coordinator.environment(), "image", "export", "m-t1", "-o", output.toString());
+
+    assertThat(Files.mismatch(system, output)).as(run.err()).isEqualTo(-1);
+    assertThat(run.err()).contains("out.raw.part differed from the image");
+  }
+}
