@@ -12,6 +12,8 @@ import java.util.Optional;
  *
  * @param baseId an older version in the region: an image. The client does not send its equal
  *     blocks. The engine chooses one by default.
+ * @param transfer {@code auto}, {@code plain}, {@code compact} or {@code full}; how the client sends
+ *     blocks. The cluster's settings decide by default.
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record ImportRequest(
@@ -24,7 +26,8 @@ public record ImportRequest(
     Optional<String> keyId,
     Optional<String> resourceGroup,
     Optional<Map<String, String>> tags,
-    @JsonView(CopyTargetRequest.Hint.class) Optional<String> baseId) {
+    @JsonView(CopyTargetRequest.Hint.class) Optional<String> baseId,
+    @JsonView(CopyTargetRequest.Hint.class) Optional<String> transfer) {
   public ImportRequest {
     disks = List.copyOf(disks);
   }

@@ -311,9 +311,7 @@ public final class CopyRules {
     if (wanted.baseId().isEmpty()) {
       return List.of();
     }
-    if (transfer == Transfer.FULL) {
-      throw RefusedException.invalid(field, "a full copy uses no older version");
-    }
+    FieldRules.requireBaseAllowed(field, transfer);
     String id = wanted.baseId().get();
     return source.image().isPresent()
         ? own.requireDisks(field, region, id)

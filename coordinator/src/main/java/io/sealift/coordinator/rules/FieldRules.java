@@ -107,6 +107,13 @@ public final class FieldRules {
     }
   }
 
+  /** Checks a copy or an import that names an older version. */
+  static void requireBaseAllowed(String field, Transfer transfer) {
+    if (transfer == Transfer.FULL) {
+      throw RefusedException.invalid(field, "a full transfer uses no older version");
+    }
+  }
+
   /** Refuses characters that control a terminal or a page. */
   public static void requirePrintable(String field, String text) {
     if (!ForeignText.isPrintable(text)) {

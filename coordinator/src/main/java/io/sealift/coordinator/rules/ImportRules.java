@@ -36,6 +36,9 @@ public final class ImportRules {
             request.tags().orElse(Map.of()));
     FieldRules.name("name", request.name());
     requireAdmitted(own, policy, region, attributes);
+    Transfer transfer =
+        request.transfer().map(FieldRules::transfer).orElseGet(() -> policy.transfer(account, region, region));
+    request.baseId().ifPresent(id -> FieldRules.requireBaseAllowed("baseId", transfer));
     return new ImportPlan(
         FieldRules.token(request.requestToken()),
         region,
@@ -43,7 +46,7 @@ public final class ImportRules {
         Traits.NONE,
         key(own, region, request),
         geometries(request.disks()),
-        policy.transfer(account, region, region),
+        transfer,
         request.baseId().map(id -> own.requireDisks("baseId", region, id)).orElse(List.of()));
   }
 

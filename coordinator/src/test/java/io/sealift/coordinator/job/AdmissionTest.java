@@ -386,6 +386,6 @@ class AdmissionTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty())));
+                Optional.empty(), Optional.empty())));
   }
 }

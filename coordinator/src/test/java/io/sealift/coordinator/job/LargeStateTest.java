@@ -167,7 +167,7 @@ class LargeStateTest {
                     one.keyId(),
                     one.resourceGroup(),
                     one.tags(),
-                    one.baseId())));
+                    one.baseId(), Optional.empty())));
     cluster.perform(cluster.take(TaskMessage.PrepareTarget.class));
     TargetCopy target = cluster.target(job, NORTH);
     for (SnapshotId snapshot : target.snapshots()) {

@@ -204,6 +204,10 @@ final class OlderVersionsTest {
   }
 
   private static ImportRequest importOnto(ImportRequest one, String older) {
+    return importOnto(one, older, Optional.empty());
+  }
+
+  private static ImportRequest importOnto(ImportRequest one, String older, Optional<String> transfer) {
     return new ImportRequest(
         one.requestToken(),
         one.region(),
@@ -214,7 +218,7 @@ final class OlderVersionsTest {
         one.keyId(),
         one.resourceGroup(),
         one.tags(),
-        Optional.of(older));
+        Optional.of(older), transfer);
   }
 
   @Test
@@ -225,7 +229,16 @@ final class OlderVersionsTest {
 
     assertThat(baseOf(full(image, TestCluster.to(SOUTH)))).isEmpty();
     assertThat(refusal(full(cluster.image(0), basedOn(id))))
-        .isEqualTo("INVALID targets[0].baseId: a full copy uses no older version");
+        .isEqualTo("INVALID targets[0].baseId: a full transfer uses no older version");
+  }
+
+  @Test
+  void aFullImportCannotNameOne() {
+    String older = cluster.image(0).imageId().value();
+    ImportRequest request = importOnto(importOnto(older), older, Optional.of("full"));
+
+    assertThat(cluster.refusal(ACME, new Command.SubmitImport(request)))
+        .isEqualTo("INVALID baseId: a full transfer uses no older version");
   }
 
   private String refusal(CopyRequest request) {

@@ -296,10 +296,9 @@ final class TestCluster {
         key,
         Optional.empty(),
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(), Optional.empty());
   }
 
-  /** An import that takes uploads. */
   TargetCopy creatingImport(AccountId account, String token, Optional<Boolean> encrypt) {
     return creatingImport(account, importRequest(token, encrypt, Optional.empty()));
   }

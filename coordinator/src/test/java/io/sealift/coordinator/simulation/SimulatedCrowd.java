@@ -59,7 +59,7 @@ final class SimulatedCrowd {
                   Optional.empty(),
                   Optional.empty(),
                   Optional.empty(),
-                  Optional.empty())));
+                  Optional.empty(), Optional.empty())));
     }
   }
 

@@ -210,6 +210,16 @@ class ImportAndExportTest extends WithTransfers {
     assertThat(plain.json().path("sentBytes").asInt()).as(plain.err()).isZero();
   }
 
+  /** The coordinator checks it together with the older version. */
+  @Test
+  void anImportRequestContainsTheChosenTransfer() throws IOException {
+    importing(disk("system.raw", 1 << 20, 0), "--transfer", "full");
+
+    assertThat(coordinator.imports.values())
+        .extracting(request -> request.path("transfer").asText())
+        .containsExactly("full");
+  }
+
   /** The files of a rebuilt disk lie at other places. */
   @Test
   void aRebuiltImageSendsOnlyItsNewPagesOverASlowLink() throws IOException {

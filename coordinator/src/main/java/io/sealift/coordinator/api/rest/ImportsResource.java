@@ -53,7 +53,7 @@ public final class ImportsResource {
   /**
    * The started import.
    *
-   * @param transfer how to send the blocks by the cluster's settings: {@code auto}, {@code plain},
+   * @param transfer how to send the blocks: {@code auto}, {@code plain},
    *     {@code compact} or {@code full}
    */
   private record ImportAccepted(CopyJobId jobId, ImageId imageId, String transfer) {}

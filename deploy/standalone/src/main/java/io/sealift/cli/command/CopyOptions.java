@@ -67,13 +67,7 @@ public final class CopyOptions {
               + " chooses one.")
   private @Nullable String base;
 
-  @Option(
-      names = "--transfer",
-      paramLabel = "MODE",
-      description =
-          "How blocks are sent. auto: compressed on slow links; plain: never compressed; compact:"
-              + " always compressed; full: all blocks, also those of an older version.")
-  private @Nullable String transfer;
+  @Mixin private TransferOption transfer = new TransferOption();
 
   @Option(
       names = "--dry-run",
@@ -107,9 +101,7 @@ public final class CopyOptions {
     if (maxRate != null) {
       request.put("maxBytesPerSecond", maxRate);
     }
-    if (transfer != null) {
-      request.put("transfer", transfer);
-    }
+    transfer.addTo(request);
     if (dryRun) {
       request.put("dryRun", true);
     }

@@ -1,5 +1,6 @@
 package io.sealift.cli.command.image;
 
+import io.sealift.cli.command.TransferOption;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -104,14 +105,7 @@ public final class ImageImport extends ClientCommand {
               + " one.")
   private @Nullable String base;
 
-  @Option(
-      names = "--transfer",
-      paramLabel = "auto|plain|compact|full",
-      description =
-          "How blocks are sent; the cluster's settings decide by default. auto: compressed on slow"
-              + " links; plain: never compressed; compact: always compressed; full: all blocks,"
-              + " also those of an older version.")
-  private @Nullable Transfer transfer;
+  @Mixin private TransferOption transfer = new TransferOption();
 
   @Option(
       names = "--request-token",
@@ -187,10 +181,7 @@ public final class ImageImport extends ClientCommand {
     JsonNode accepted = start(client, request, state);
     String jobId = accepted.path("jobId").asText();
     long started = System.nanoTime();
-    Transfer chosen =
-        transfer == null
-            ? Transfer.valueOf(accepted.path("transfer").asText("auto").toUpperCase(Locale.ROOT))
-            : transfer;
+    Transfer chosen = transfer.orThatOf(accepted);
     ImageUpload upload =
         new ImageUpload(source.disks(), connections.count, JobWatcher.PATIENCE, chosen);
     JsonNode job = upload(new ImportJob(client, jobId), upload, state);
@@ -312,6 +303,7 @@ public final class ImageImport extends ClientCommand {
     String chosen = typed.path("region").asText();
     ObjectNode request = typed.deepCopy().remove(List.of(KEY, BASE));
     KeyChoice.addTo(request, client, chosen, key);
+    transfer.addTo(request);
     if (base != null) {
       addBase(request, client, chosen, base);
     }

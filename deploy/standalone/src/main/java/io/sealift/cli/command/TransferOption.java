@@ -1,0 +1,36 @@
+package io.sealift.cli.command;
+
+import picocli.CommandLine.Option;
+import org.jspecify.annotations.Nullable;
+import java.util.Locale;
+import io.sealift.protocol.Transfer;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.JsonNode;
+
+/** The option {@code --transfer} of copies, imports and exports. */
+public final class TransferOption {
+  private static final String FIELD = "transfer";
+
+  @Option(
+      names = "--transfer",
+      paramLabel = "MODE",
+      description =
+          "How blocks are sent; the cluster's settings decide by default. auto: compressed on slow"
+              + " links; plain: never compressed; compact: always compressed; full: all blocks,"
+              + " also those of an older version.")
+  private @Nullable Transfer transfer;
+
+  /** Adds the user's choice, if there is one. */
+  public void addTo(ObjectNode request) {
+    if (transfer != null) {
+      request.put(FIELD, transfer.name().toLowerCase(Locale.ROOT));
+    }
+  }
+
+  /** Returns the user's choice, or else the value in a coordinator's answer. */
+  public Transfer orThatOf(JsonNode answer) {
+    return transfer == null
+        ? Transfer.valueOf(answer.path(FIELD).asText("auto").toUpperCase(Locale.ROOT))
+        : transfer;
+  }
+}
