@@ -27,15 +27,16 @@ public final class SegmentTransfer {
    *     agent without a coordinator in between
    * @param held what the client has of the segment, if the agent may have some of it, too
    * @param packed whether each uploaded block has a length, because it may be compressed
+   * @param part for a download over a slow link: replaces the whole segment
    */
   @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record Start(
       Optional<String> key,
       Optional<String> sealedKey,
       Optional<Fingerprints> held,
-      Optional<Boolean> packed) {
-    public static Start sealed(String key, Optional<Fingerprints> held) {
-      return new Start(Optional.empty(), Optional.of(key), held, Optional.empty());
+Optional<Boolean> packed, Optional<Part> part) {
+public static Start sealed(String key, Optional<Fingerprints> held) {
+return new Start(Optional.empty(), Optional.of(key), held, Optional.empty(), Optional.empty());
     }
 
     // Omits the key, which must not be logged.
@@ -52,6 +53,27 @@ public final class SegmentTransfer {
    * @param tags 16 bytes for each of these blocks, in base64
    */
   public record Fingerprints(String blocks, String tags) {}
+
+  /**
+   * Asks for some blocks of a download in packed form. The bitmaps are those of {@link
+   * BlockBitmap}, and an empty text names nothing.
+   *
+   * @param fingerprints whether only the fingerprints of the blocks' pages are sent
+   * @param heldPages the pages of these blocks that the client has
+   */
+  public record Part(String blocks, boolean fingerprints, String heldPages) {
+    /** The most pages in the blocks of one part. */
+    public static final int MAX_PAGES = 16_384;
+
+    /** An agent keeps many announcements in memory. */
+    private static final int MAX_DIGITS = 8192;
+
+    public Part {
+      if (blocks.length() + heldPages.length() > MAX_DIGITS) {
+        throw new IllegalArgumentException("the bitmaps of a part are too long");
+      }
+    }
+  }
 
   /**
    * What the agent answers.

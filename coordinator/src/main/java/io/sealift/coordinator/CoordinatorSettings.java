@@ -174,7 +174,8 @@ public record CoordinatorSettings(
           ConfigType.listOf(TransferRule.TYPE),
           "auto",
           "How blocks reach a region, if the request does not say it. The first entry that fits a"
-              + " copy or an import by the command line counts. For imports, name a region twice:"
+              + " copy, or an import or export by the command line, counts. For imports and"
+              + " exports, name a region twice:"
               + " REGION>REGION. auto: compressed if the link is slower than the work, and for"
               + " copies with a rate limit. plain: never compressed. compact: always compressed."
               + " full: never compressed, and also blocks that an older version has.");

@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -25,6 +26,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Transfers of a disk when the other side has an older version: only changes cross. */
 class ComparedTransferTest {
@@ -130,6 +133,27 @@ class ComparedTransferTest {
     String ticket = cluster.uploadTicket(cluster.north, GEOMETRY, prepared);
 
     assertThat(equal(announce(UPLOAD, ticket, older))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"c0, 80, 200", "e0, '', 400", "80, 40, 400", "'', 80, 400", "xy, '', 400"})
+  void aPartNamesOnlyBlocksAndPagesThatExist(String blocks, String heldPages, int status)
+      throws Exception {
+    String path = "/v1/downloads/s-older/0";
+    String body =
+        """
+        {"key":"%s","part":{"blocks":"%s","fingerprints":false,"heldPages":"%s"}}
+        """
+            .formatted(Base64.getEncoder().encodeToString(KEY), blocks, heldPages);
+    HttpResponse<byte[]> announcement =
+        TestCluster.call(
+            cluster.north,
+            TestCluster.request(cluster.north, path, cluster.downloadTicket(cluster.north, OLDER))
+                .POST(HttpRequest.BodyPublishers.ofString(body))
+                .build());
+
+    assertThat(UserCalls.send(UserCalls.started(announcement, path).GET().build()).statusCode())
+        .isEqualTo(status);
   }
 
   @Test

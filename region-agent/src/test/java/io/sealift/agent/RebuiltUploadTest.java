@@ -117,7 +117,8 @@ class RebuiltUploadTest {
                 Optional.of(Base64.getEncoder().encodeToString(KEY)),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.of(true)));
+                Optional.of(true),
+                Optional.empty()));
     byte[] bitmap = "80".getBytes(StandardCharsets.US_ASCII);
     byte[] sealed = UserCalls.seal(KEY, List.of(bitmap, message));
     int first = bitmap.length + TransferCipher.OVERHEAD;

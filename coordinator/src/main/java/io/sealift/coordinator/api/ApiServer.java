@@ -185,7 +185,8 @@ public final class ApiServer implements AutoCloseable {
             services.catalogPolicy().regions(), services.agents(), services.progress());
     Commands commands = new Commands(services.commands(), workers);
     TransferOffers offers =
-        new TransferOffers(services.agents(), services.tickets(), services.ids());
+        new TransferOffers(
+            services.agents(), services.tickets(), services.ids(), services.catalogPolicy());
     ClusterGauges gauges =
         new ClusterGauges(
             services.view(),

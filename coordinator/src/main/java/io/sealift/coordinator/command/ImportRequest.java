@@ -12,8 +12,8 @@ import java.util.Optional;
  *
  * @param baseId an older version in the region: an image. The client does not send its equal
  *     blocks. The engine chooses one by default.
- * @param transfer {@code auto}, {@code plain}, {@code compact} or {@code full}; how the client sends
- *     blocks. The cluster's settings decide by default.
+ * @param transfer {@code auto}, {@code plain}, {@code compact} or {@code full}; how the client
+ *     sends blocks. The cluster's settings decide by default.
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record ImportRequest(

@@ -44,7 +44,8 @@ public record CatalogPolicy(
     return encryptedRegions.contains(region);
   }
 
-  Transfer transfer(AccountId account, RegionId from, RegionId to) {
+  /** Returns how blocks are sent by default. Imports and exports name their region twice. */
+  public Transfer transfer(AccountId account, RegionId from, RegionId to) {
     return transfers.stream()
         .filter(rule -> rule.fits(account, from, to))
         .findFirst()

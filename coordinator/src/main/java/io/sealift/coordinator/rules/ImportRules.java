@@ -37,7 +37,10 @@ public final class ImportRules {
     FieldRules.name("name", request.name());
     requireAdmitted(own, policy, region, attributes);
     Transfer transfer =
-        request.transfer().map(FieldRules::transfer).orElseGet(() -> policy.transfer(account, region, region));
+        request
+            .transfer()
+            .map(FieldRules::transfer)
+            .orElseGet(() -> policy.transfer(account, region, region));
     request.baseId().ifPresent(id -> FieldRules.requireBaseAllowed("baseId", transfer));
     return new ImportPlan(
         FieldRules.token(request.requestToken()),

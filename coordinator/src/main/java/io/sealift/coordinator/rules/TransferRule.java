@@ -8,11 +8,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * How copies and imports reach their target if the request does not say it. A rule without an
- * account or link is for all of them.
+ * How copies, imports and exports reach their target if the request does not say it. A rule without
+ * an account or link is for all of them.
  */
 public record TransferRule(Optional<AccountId> account, Optional<Link> link, Transfer transfer) {
-  /** The source's region and the target's region. For an import, both are the same. */
+  /** The source's region and the target's region. For an import or export, both are the same. */
   public record Link(RegionId from, RegionId to) {}
 
   /** The type of {@code copy.transfer}'s entries. */

@@ -96,6 +96,7 @@ final class TransferRoutesTest extends WithApi {
     JsonNode offer = api.post("/v1/images/m-one/download", "").json();
     JsonNode disk = offer.path("disks").path(0);
     assertThat(disk.path("dataSegments").toString()).isEqualTo("[0,3]");
+    assertThat(offer.path("transfer").asText()).isEqualTo("auto");
     assertThat(offer.path("certificateSha256").asText()).hasSize(64);
     assertThat(verified(disk.path("ticket").asText())).isInstanceOf(TransferTicket.Download.class);
   }

@@ -386,6 +386,7 @@ class AdmissionTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty(), Optional.empty())));
+                Optional.empty(),
+                Optional.empty())));
   }
 }

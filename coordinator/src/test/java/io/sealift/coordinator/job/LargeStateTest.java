@@ -167,7 +167,8 @@ class LargeStateTest {
                     one.keyId(),
                     one.resourceGroup(),
                     one.tags(),
-                    one.baseId(), Optional.empty())));
+                    one.baseId(),
+                    Optional.empty())));
     cluster.perform(cluster.take(TaskMessage.PrepareTarget.class));
     TargetCopy target = cluster.target(job, NORTH);
     for (SnapshotId snapshot : target.snapshots()) {

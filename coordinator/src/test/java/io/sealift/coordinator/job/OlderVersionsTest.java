@@ -207,7 +207,8 @@ final class OlderVersionsTest {
     return importOnto(one, older, Optional.empty());
   }
 
-  private static ImportRequest importOnto(ImportRequest one, String older, Optional<String> transfer) {
+  private static ImportRequest importOnto(
+      ImportRequest one, String older, Optional<String> transfer) {
     return new ImportRequest(
         one.requestToken(),
         one.region(),
@@ -218,7 +219,8 @@ final class OlderVersionsTest {
         one.keyId(),
         one.resourceGroup(),
         one.tags(),
-        Optional.of(older), transfer);
+        Optional.of(older),
+        transfer);
   }
 
   @Test

@@ -296,7 +296,8 @@ final class TestCluster {
         key,
         Optional.empty(),
         Optional.empty(),
-        Optional.empty(), Optional.empty());
+        Optional.empty(),
+        Optional.empty());
   }
 
   TargetCopy creatingImport(AccountId account, String token, Optional<Boolean> encrypt) {

@@ -59,7 +59,8 @@ final class SimulatedCrowd {
                   Optional.empty(),
                   Optional.empty(),
                   Optional.empty(),
-                  Optional.empty(), Optional.empty())));
+                  Optional.empty(),
+                  Optional.empty())));
     }
   }
 

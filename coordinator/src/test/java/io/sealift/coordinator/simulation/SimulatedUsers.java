@@ -184,7 +184,8 @@ final class SimulatedUsers {
                 encrypt ? key(account, region) : Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                scheduler.chance(40) ? base(region) : Optional.empty(), Optional.empty())));
+                scheduler.chance(40) ? base(region) : Optional.empty(),
+                Optional.empty())));
   }
 
   private String token() {

@@ -5,7 +5,9 @@ import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.sealift.agent.envelope.TransferCipher;
+import io.sealift.agent.snapshot.DownloadPart;
 import io.sealift.copy.SnapshotGeometry;
+import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.BlockBitmap;
 import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.MessageFormatException;
@@ -173,7 +175,8 @@ final class FakeAgent implements AutoCloseable {
         equal = equal(start.held().get(), key, geometry(steps[3]), segment, own);
       }
       String id = "transfer-" + announced.incrementAndGet();
-      expected.put("Sealift-Transfer " + id, new Expected(new TransferCipher(key), equal));
+      expected.put(
+          "Sealift-Transfer " + id, new Expected(new TransferCipher(key), equal, start.part()));
       Optional<String> bitmap =
           equal.isEmpty()
               ? Optional.empty()
@@ -186,7 +189,8 @@ final class FakeAgent implements AutoCloseable {
   }
 
   /** A transfer that was announced. */
-  private record Expected(TransferCipher cipher, BitSet equal) {}
+  private record Expected(
+      TransferCipher cipher, BitSet equal, Optional<SegmentTransfer.Part> part) {}
 
   private static BitSet equal(
       Fingerprints held, byte[] key, SnapshotGeometry geometry, int segment, byte[] own)
@@ -320,16 +324,27 @@ final class FakeAgent implements AutoCloseable {
       sealed.writeBytes(seal(cipher, blocks.bitmap().getBytes(StandardCharsets.US_ASCII)));
       BitSet sent = blocks(blocks.bitmap(), geometry, segment);
       sent.andNot(transfer.equal());
-      for (int block : sent.stream().toArray()) {
-        int from = block * geometry.blockSizeBytes();
-        byte[] plain = plain(snapshotId, segment);
-        sealed.writeBytes(
-            seal(
-                cipher,
-                Arrays.copyOfRange(plain, from, from + geometry.blockLength(segment, block))));
+      DownloadPart part = null;
+      if (transfer.part().isPresent()) {
+        part =
+            new DownloadPart(transfer.part().get(), new SnapshotId(snapshotId), geometry, segment);
+        sent.and(part.blocks());
       }
-      exchange.sendResponseHeaders(200, sealed.size());
+      int size = geometry.blockSizeBytes();
+      for (int block : sent.stream().toArray()) {
+        byte[] plain =
+            Arrays.copyOfRange(plain(snapshotId, segment), block * size, (block + 1) * size);
+        int length = geometry.blockLength(segment, block);
+        if (part != null) {
+          length = part.replace(block, plain, length, cipher, new byte[size]);
+          sealed.writeBytes(ByteBuffer.allocate(Integer.BYTES).putInt(length).array());
+        }
+        sealed.writeBytes(seal(cipher, Arrays.copyOf(plain, length)));
+      }
+      exchange.sendResponseHeaders(200, part == null ? sealed.size() : 0);
       exchange.getResponseBody().write(sealed.toByteArray());
+    } catch (MessageFormatException e) {
+      throw new IOException(e);
     }
   }
 

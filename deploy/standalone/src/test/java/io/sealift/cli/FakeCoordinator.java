@@ -188,11 +188,11 @@ final class FakeCoordinator implements AutoCloseable {
     return error(404, "NotFound");
   }
 
-  private String offer(String jobId, String field) {
+  String offer(String jobId, String field) {
     FakeAgent agent = requireNonNull(this.agent);
     ObjectNode offer = StrictJson.mapper().createObjectNode();
     offer.put("endpoint", agent.endpoint()).put("certificateSha256", agent.certificateSha256);
-    ArrayNode disks = offer.putArray("disks");
+    ArrayNode disks = offer.put("transfer", transfer).putArray("disks");
     int number = 0;
     for (JsonNode disk :
         imports.getOrDefault(jobId, StrictJson.mapper().createObjectNode()).path("disks")) {

@@ -10,8 +10,8 @@ import java.nio.ByteOrder;
  * data, so about 21 MB for a disk with 10 GiB of data. May be read by many threads once it is
  * filled.
  */
-final class PageIndex {
-  static final int BYTES_PER_PAGE = 8;
+public final class PageIndex {
+  public static final int BYTES_PER_PAGE = 8;
 
   private static final int MAX_PAGES = 40_000_000;
 
@@ -32,7 +32,7 @@ final class PageIndex {
   private int free;
 
   /** Creates an index for this number of pages. Of a very large disk, it holds only a part. */
-  PageIndex(long pages) {
+  public PageIndex(long pages) {
     this.pages = (int) Math.min(pages, MAX_PAGES);
     this.free = this.pages;
     // One place in eight stays free, so that a search ends soon.
@@ -45,12 +45,12 @@ final class PageIndex {
     return pages;
   }
 
-  boolean isFull() {
+  public boolean isFull() {
     return free == 0;
   }
 
   /** Adds a page, unless an equal one is there. Pages of zeros are not added. */
-  void add(long fingerprint, long page) {
+  public void add(long fingerprint, long page) {
     if (fingerprint == Pages.ZERO || page > NUMBER_MASK) {
       return;
     }
@@ -64,7 +64,7 @@ final class PageIndex {
   }
 
   /** Returns the number of a page that probably has this fingerprint, or -1. */
-  long find(long fingerprint) {
+  public long find(long fingerprint) {
     long entry = entry(place(fingerprint));
     return entry == 0 ? -1 : entry & NUMBER_MASK;
   }

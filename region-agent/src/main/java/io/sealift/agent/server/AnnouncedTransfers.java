@@ -40,6 +40,7 @@ final class AnnouncedTransfers {
       StopSignal standing,
       byte[] key,
       BitSet equal,
+      Optional<SegmentTransfer.Part> part,
       boolean packed,
       TraceParent trace) {
     // Omits the key, which must not be logged.

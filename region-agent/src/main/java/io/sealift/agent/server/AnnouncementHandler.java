@@ -72,6 +72,7 @@ record AnnouncementHandler(
             gate.standing(request, ticket),
             key(start, request.path()),
             new BitSet(),
+            start.part(),
             start.packed().orElse(false),
             trace);
     return new Announcement(transfer, Integer.parseInt(path.group(3)), start.held());

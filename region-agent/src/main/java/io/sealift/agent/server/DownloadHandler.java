@@ -6,6 +6,7 @@ import io.sealift.agent.envelope.SegmentHead;
 import io.sealift.agent.envelope.TransferCipher;
 import io.sealift.agent.kms.KeyWork;
 import io.sealift.agent.snapshot.CommittedSnapshots;
+import io.sealift.agent.snapshot.DownloadPart;
 import io.sealift.agent.snapshot.OpenedSnapshot;
 import io.sealift.agent.snapshot.StoredSegment;
 import io.sealift.agent.store.StoreException;
@@ -14,9 +15,12 @@ import io.sealift.agent.transfer.RefusedException;
 import io.sealift.agent.transfer.StopSignal;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
+import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.BlockBitmap;
+import io.sealift.protocol.MessageFormatException;
 import io.sealift.protocol.SegmentReceipt;
+import io.sealift.protocol.SegmentTransfer;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
@@ -71,34 +75,54 @@ final class DownloadHandler {
               .segment(segment)
               .orElseThrow(() -> new RefusedException(404, "no such segment with data"));
       try (StoredSegment stored = snapshots.segment(opened, receipt)) {
-        send(answer, stored, opened.manifest().geometry().blockSizeBytes());
+        SnapshotGeometry geometry = opened.manifest().geometry();
+        Optional<SegmentTransfer.Part> wanted = answer.transfer().part();
+        Optional<DownloadPart> part =
+            wanted.isPresent()
+                ? Optional.of(new DownloadPart(wanted.get(), snapshot, geometry, segment))
+                : Optional.empty();
+        send(answer, stored, geometry.blockSizeBytes(), part);
+      } catch (MessageFormatException e) {
+        throw new RefusedException(400, String.valueOf(e.getMessage()));
       }
     }
   }
 
-  private void send(Answer answer, StoredSegment stored, int blockBytes)
+  private void send(
+      Answer answer, StoredSegment stored, int blockBytes, Optional<DownloadPart> part)
       throws RefusedException, FailureException, TimeoutException, InterruptedException {
     SegmentHead head = stored.head();
     BitSet blocks = head.dataBlocks();
     byte[] bitmap =
         BlockBitmap.format(blocks, head.blockCount()).getBytes(StandardCharsets.US_ASCII);
     blocks.andNot(answer.transfer().equal());
-    long plainBytes = blocks.stream().mapToLong(head::storedLength).sum();
-    long overhead = (blocks.cardinality() + 1L) * TransferCipher.OVERHEAD;
     HttpServerResponse response = answer.response();
-    response
-        .putHeader(HttpHeaders.CONTENT_TYPE, "application/octet-stream")
-        .putHeader(
-            HttpHeaders.CONTENT_LENGTH, Long.toString(bitmap.length + plainBytes + overhead));
+    response.putHeader(HttpHeaders.CONTENT_TYPE, "application/octet-stream");
+    if (part.isPresent()) {
+      blocks.and(part.get().blocks());
+    } else {
+      long plainBytes = blocks.stream().mapToLong(head::storedLength).sum();
+      long overhead = (blocks.cardinality() + 1L) * TransferCipher.OVERHEAD;
+      response.putHeader(
+          HttpHeaders.CONTENT_LENGTH, Long.toString(bitmap.length + plainBytes + overhead));
+    }
     Future<Void> previous = Future.succeededFuture();
     // Each message is sent after the next block was opened. So if the first block does not open,
-    // the
-    // answer is a refusal. At most three blocks are in memory.
+    // the answer is a refusal. At most three blocks are in memory.
     Buffer next =
         answer.seal(bitmap, bitmap.length, new byte[bitmap.length + TransferCipher.OVERHEAD]);
     try (BlockBuffers.Loan buffers = tools.buffers().borrow(blockBytes)) {
       for (int block = blocks.nextSetBit(0); block >= 0; block = blocks.nextSetBit(block + 1)) {
         int length = stored.openBlock(block, buffers.cipher(), buffers.plain());
+        if (part.isPresent()) {
+          length =
+              part.get().replace(block, buffers.plain(), length, answer.cipher(), buffers.cipher());
+          // The length precedes its message.
+          next.appendInt(length);
+          if (!response.headWritten()) {
+            response.setChunked(true);
+          }
+        }
         answer.await(previous);
         previous = response.write(next);
         next = answer.seal(buffers.plain(), length, buffers.cipher());
@@ -116,7 +140,7 @@ final class DownloadHandler {
     Buffer seal(byte[] plain, int length, byte[] sealed) {
       cipher.seal(plain, length, sealed);
       int sealedLength = length + TransferCipher.OVERHEAD;
-      return Buffer.buffer(sealedLength).appendBytes(sealed, 0, sealedLength);
+      return Buffer.buffer(sealedLength + Integer.BYTES).appendBytes(sealed, 0, sealedLength);
     }
 
     void await(Future<Void> written)

@@ -6,11 +6,12 @@ import java.util.BitSet;
 import java.util.Optional;
 
 /**
- * A block that a user uploads over a slow link. Pages that the agent has in an older version are
- * replaced by their numbers. The other pages are compressed.
+ * A block of an import or export on a slow link. Pages that the receiver has in an older version
+ * are replaced by their numbers. The other pages are compressed.
  *
  * @param tag the block's fingerprint, which proves that the pages are equal
- * @param places for each page, its number in the older version, or {@link #NONE}
+ * @param places for each page, its number in the older version, or {@link #NONE}. In an export,
+ *     only the receiver knows the numbers, and the agent sends 0
  */
 @SuppressWarnings("ArrayRecordComponent") // Used once and never compared.
 public record PackedBlock(byte[] tag, long[] places) {

@@ -32,11 +32,11 @@ public final class Pages {
   }
 
   /**
-   * Fingerprints for the import of a snapshot. They need no secret: they cross only under TLS, to
-   * an agent that gets the plain bytes anyway.
+   * Fingerprints for the import or export of a snapshot. They need no secret: they cross only
+   * encrypted, and their receiver gets the plain bytes anyway.
    */
-  public Pages(SnapshotId imported) {
-    byte[] id = imported.value().getBytes(StandardCharsets.US_ASCII);
+  public Pages(SnapshotId snapshot) {
+    byte[] id = snapshot.value().getBytes(StandardCharsets.US_ASCII);
     this.hasher = Hashing.xxh3_64(Hashing.xxh3_64().hashBytesToLong(id));
   }
 

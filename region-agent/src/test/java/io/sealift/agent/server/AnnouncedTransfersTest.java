@@ -12,6 +12,7 @@ import io.sealift.telemetry.Traces;
 import io.sealift.ticket.TransferTicket;
 import java.time.Instant;
 import java.util.BitSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -35,6 +36,7 @@ class AnnouncedTransfersTest {
             () -> {},
             new byte[32],
             new BitSet(),
+            Optional.empty(),
             false,
             new Traces().begin()));
   }

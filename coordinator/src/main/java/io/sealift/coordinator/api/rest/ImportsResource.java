@@ -53,8 +53,8 @@ public final class ImportsResource {
   /**
    * The started import.
    *
-   * @param transfer how to send the blocks: {@code auto}, {@code plain},
-   *     {@code compact} or {@code full}
+   * @param transfer how to send the blocks: {@code auto}, {@code plain}, {@code compact} or {@code
+   *     full}
    */
   private record ImportAccepted(CopyJobId jobId, ImageId imageId, String transfer) {}
 

@@ -3,6 +3,7 @@ package io.sealift.coordinator.api.rest;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.CopyJobId;
@@ -26,6 +27,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
@@ -41,11 +43,14 @@ public final class TransferOffers {
   private final LiveAgents agents;
   private final TicketSigner tickets;
   private final IdSource ids;
+  private final CatalogPolicy policy;
 
-  public TransferOffers(LiveAgents agents, TicketSigner tickets, IdSource ids) {
+  public TransferOffers(
+      LiveAgents agents, TicketSigner tickets, IdSource ids, CatalogPolicy policy) {
     this.agents = agents;
     this.tickets = tickets;
     this.ids = ids;
+    this.policy = policy;
   }
 
   /**
@@ -86,8 +91,14 @@ public final class TransferOffers {
       Optional<SnapshotId> baseSnapshotId,
       List<SegmentFileName> sealedSegments) {}
 
-  /** Where to download, as users see it. */
-  record DownloadJson(Endpoint endpoint, String certificateSha256, List<DownloadDiskJson> disks) {}
+  /**
+   * Where to download, as users see it.
+   *
+   * @param transfer how to receive the blocks by the cluster's settings: {@code auto}, {@code
+   *     plain}, {@code compact} or {@code full}
+   */
+  record DownloadJson(
+      Endpoint endpoint, String certificateSha256, String transfer, List<DownloadDiskJson> disks) {}
 
   /**
    * A disk to download.
@@ -169,7 +180,11 @@ public final class TransferOffers {
                         disk.dataSegments(),
                         disk.dataBytes()))
             .toList();
-    return new DownloadJson(agent.controlEndpoint(), agent.certificateSha256(), offered);
+    return new DownloadJson(
+        agent.controlEndpoint(),
+        agent.certificateSha256(),
+        policy.transfer(account, region, region).name().toLowerCase(Locale.ROOT),
+        offered);
   }
 
   private AgentRegistered agentOf(RegionId region, Instant now) {

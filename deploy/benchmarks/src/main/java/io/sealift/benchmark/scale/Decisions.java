@@ -202,7 +202,8 @@ final class Decisions {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            Optional.empty(), Optional.empty());
+            Optional.empty(),
+            Optional.empty());
     CopyJobId job =
         new CopyJobId(engine.command(account, new Command.SubmitImport(request), tasks));
     perform(tasks);

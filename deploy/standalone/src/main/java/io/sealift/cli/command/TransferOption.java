@@ -1,11 +1,11 @@
 package io.sealift.cli.command;
 
-import picocli.CommandLine.Option;
-import org.jspecify.annotations.Nullable;
-import java.util.Locale;
-import io.sealift.protocol.Transfer;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.protocol.Transfer;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
 
 /** The option {@code --transfer} of copies, imports and exports. */
 public final class TransferOption {

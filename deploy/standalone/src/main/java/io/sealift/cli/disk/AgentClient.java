@@ -92,10 +92,17 @@ final class AgentClient {
     void skipped(long bytes);
   }
 
-  /** Receives the blocks of a segment that is downloaded. */
-  @FunctionalInterface
-  interface BlockSink {
-    void write(int block, byte[] bytes, int length) throws IOException;
+  /**
+   * An answer whose next messages are blocks.
+   *
+   * @param data all blocks of the segment that hold data
+   * @param equal the blocks that the older file has at the same place
+   */
+  record Download(SealedConnection connection, BitSet data, BitSet equal) implements AutoCloseable {
+    @Override
+    public void close() throws IOException {
+      connection.close();
+    }
   }
 
   /** A transfer that the agent expects at its block port. */
@@ -107,10 +114,10 @@ final class AgentClient {
    * slow link, sends only the pages that the older version lacks, compressed. Returns the id of the
    * attempt, once the agent has stored all blocks durably.
    */
-  String upload(TransferOffer.OfferedDisk disk, HeldBlocks file, UploadLink link, Meter meter)
+  String upload(TransferOffer.OfferedDisk disk, HeldBlocks file, AgentLink link, Meter meter)
       throws IOException, InterruptedException {
     boolean compares = disk.hasOlderVersion() && link.comparesBlocks();
-    Announced transfer = announce("uploads", disk, file.segment(), compares, file);
+    Announced transfer = announce("uploads", disk, compares, file, Optional.empty());
     meter.skipped(file.lengthOf(transfer.equal()));
     BitSet sent = file.blocks();
     sent.andNot(transfer.equal());
@@ -174,17 +181,21 @@ final class AgentClient {
   }
 
   /**
-   * Receives the blocks of one segment that holds data. Takes blocks from an older file if they are
-   * equal.
+   * Starts the download of one segment that holds data, or of a part of it.
    *
-   * @param older has no blocks if there is no older file
+   * @param compares whether the agent omits the equal blocks of the older file
    */
-  void download(TransferOffer.OfferedDisk disk, HeldBlocks older, BlockSink sink, Meter meter)
+  Download download(
+      TransferOffer.OfferedDisk disk,
+      boolean compares,
+      HeldBlocks older,
+      Optional<SegmentTransfer.Part> part)
       throws IOException, InterruptedException {
     SnapshotGeometry geometry = disk.geometry();
     int segment = older.segment();
-    Announced transfer = announce("downloads", disk, segment, !older.blocks().isEmpty(), older);
-    try (SealedConnection connection = start(transfer, "GET")) {
+    Announced transfer = announce("downloads", disk, compares, older, part);
+    SealedConnection connection = start(transfer, "GET");
+    try {
       int status = connection.status();
       if (status != OK) {
         throw refusal(status, connection.text(MAX_ANSWER_BYTES));
@@ -192,20 +203,12 @@ final class AgentClient {
       byte[] bitmap = new byte[BlockBitmap.textLength(geometry.blocksIn(segment))];
       connection.receive(bitmap, bitmap.length);
       BitSet blocks = BlockBitmap.parse(new String(bitmap, US_ASCII), geometry.blocksIn(segment));
-      byte[] buffer = new byte[geometry.blockSizeBytes()];
-      for (int block = blocks.nextSetBit(0); block >= 0; block = blocks.nextSetBit(block + 1)) {
-        int length = geometry.blockLength(segment, block);
-        if (transfer.equal().get(block)) {
-          older.readAgain(block, buffer);
-          meter.skipped(length);
-        } else {
-          connection.receive(buffer, length);
-          meter.transferred(length);
-        }
-        sink.write(block, buffer, length);
-      }
-      connection.requireEnd();
+      return new Download(connection, blocks, transfer.equal());
+    } catch (IOException e) {
+      connection.close();
+      throw e;
     } catch (MessageFormatException e) {
+      connection.close();
       throw new IOException("the agent's answer is malformed: " + e.getMessage(), e);
     }
   }
@@ -216,7 +219,11 @@ final class AgentClient {
    * @param compares whether the agent may have some of the file's blocks
    */
   private Announced announce(
-      String kind, TransferOffer.OfferedDisk disk, int segment, boolean compares, HeldBlocks file)
+      String kind,
+      TransferOffer.OfferedDisk disk,
+      boolean compares,
+      HeldBlocks file,
+      Optional<SegmentTransfer.Part> part)
       throws IOException, InterruptedException {
     byte[] key = new byte[TransferCipher.KEY_LENGTH];
     random.nextBytes(key);
@@ -226,8 +233,9 @@ final class AgentClient {
             Optional.of(Base64.getEncoder().encodeToString(key)),
             Optional.empty(),
             worthIt ? Optional.of(file.fingerprints(key)) : Optional.empty(),
-            kind.equals("uploads") ? Optional.of(true) : Optional.empty());
-    String path = path(kind, disk, Integer.toString(segment));
+            kind.equals("uploads") ? Optional.of(true) : Optional.empty(),
+            part);
+    String path = path(kind, disk, Integer.toString(file.segment()));
     byte[] body = StrictJson.mapper().writeValueAsBytes(start);
     JsonNode ready = answer(request(path, disk).POST(BodyPublishers.ofByteArray(body)).build());
     BitSet equal = ready.hasNonNull("equal") ? file.equal(text(ready, "equal")) : new BitSet();

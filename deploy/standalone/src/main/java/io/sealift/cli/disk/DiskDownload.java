@@ -1,14 +1,17 @@
 package io.sealift.cli.disk;
 
+import io.sealift.agent.snapshot.Pages;
 import io.sealift.copy.SnapshotGeometry;
+import io.sealift.protocol.Transfer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.stream.IntStream;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 
 /**
  * Downloads the missing segments of a partial disk over several connections at once. Bytes of an
@@ -17,6 +20,8 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class DiskDownload {
   private final PartialDisk part;
   private final Optional<DiskFile> older;
+  private final Optional<OlderFile> olderPages;
+  private final AgentLink link;
   private final int connections;
   private final Duration patience;
   private final AtomicLong done = new AtomicLong();
@@ -26,12 +31,21 @@ public final class DiskDownload {
   /**
    * Creates a download into this file.
    *
-   * @param older an older version of the disk, from which equal blocks are taken
+   * @param older an older version of the disk, from which equal blocks and pages are taken
+   * @param nanoTime the clock that measures the link
    */
   public DiskDownload(
-      PartialDisk part, Optional<DiskFile> older, int connections, Duration patience) {
+      PartialDisk part,
+      Optional<DiskFile> older,
+      int connections,
+      Duration patience,
+      Transfer transfer,
+      LongSupplier nanoTime) {
     this.part = part;
-    this.older = older;
+    this.link = new AgentLink(transfer, nanoTime);
+    this.older = link.comparesBlocks() ? older : Optional.empty();
+    this.olderPages =
+        this.older.map(file -> new OlderFile(file, new Pages(part.disk().snapshotId())));
     this.connections = connections;
     this.patience = patience;
   }
@@ -47,7 +61,8 @@ public final class DiskDownload {
     TransferOffer.OfferedDisk disk = part.disk();
     SnapshotGeometry geometry = disk.geometry();
     boolean continues = !part.isEmpty();
-    try (DiskFile earlier = DiskFile.open(part.file(), geometry.sizeBytes())) {
+    // Opening loads a native library, which would delay a new export.
+    try (DiskFile earlier = continues ? DiskFile.open(part.file(), geometry.sizeBytes()) : null) {
       // Damage can also be in segments where the image is empty.
       List<SegmentTransfers.Piece> pieces =
           IntStream.range(0, geometry.segmentCount())
@@ -58,7 +73,7 @@ public final class DiskDownload {
           .run(
               pieces,
               (agent, offered, piece) -> {
-                boolean kept = continues && keepOrErase(agent, offered, earlier, piece.segment());
+                boolean kept = earlier != null && keepOrErase(agent, offered, earlier, piece.segment());
                 if (!kept && disk.dataSegments().contains(piece.segment())) {
                   fetch(agent, offered, piece.segment());
                 }
@@ -75,7 +90,8 @@ public final class DiskDownload {
     BitSet blocks = earlier.dataBlocks(geometry, segment);
     if (part.contains(segment) && disk.dataSegments().contains(segment)) {
       if (earlier.digest(geometry, segment, blocks).equals(agent.digest(disk, segment))) {
-        done.addAndGet(blocks.stream().mapToLong(block -> geometry.blockLength(segment, block)).sum());
+        done.addAndGet(
+            blocks.stream().mapToLong(block -> geometry.blockLength(segment, block)).sum());
         return true;
       }
       damaged = true;
@@ -102,28 +118,24 @@ public final class DiskDownload {
       throws IOException, InterruptedException {
     SnapshotGeometry geometry = disk.geometry();
     AtomicLong shown = new AtomicLong();
+    SegmentDownload.Sink sink =
+        new SegmentDownload.Sink() {
+          @Override
+          public void write(int block, byte[] bytes, int length) throws IOException {
+            part.write(
+                ByteBuffer.wrap(bytes, 0, length), DiskFile.positionOf(geometry, segment, block));
+            shown.addAndGet(length);
+            done.addAndGet(length);
+          }
+
+          @Override
+          public void received(int bytes) {
+            received.addAndGet(bytes);
+          }
+        };
     boolean complete = false;
     try {
-      agent.download(
-          disk,
-          held(geometry, segment),
-          (block, bytes, length) ->
-              part.write(
-                  ByteBuffer.wrap(bytes, 0, length),
-                  geometry.segmentOffset(segment) + (long) block * geometry.blockSizeBytes()),
-          new AgentClient.Meter() {
-            @Override
-            public void transferred(long bytes) {
-              received.addAndGet(bytes);
-              skipped(bytes);
-            }
-
-            @Override
-            public void skipped(long bytes) {
-              shown.addAndGet(bytes);
-              done.addAndGet(bytes);
-            }
-          });
+      new SegmentDownload(agent, disk, held(geometry, segment), olderPages, sink).run(link);
       part.add(segment, shown.get());
       complete = true;
     } finally {

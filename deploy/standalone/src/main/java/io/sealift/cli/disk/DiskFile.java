@@ -163,7 +163,12 @@ public final class DiskFile implements AutoCloseable {
     return length;
   }
 
-  private void read(long position, byte[] bytes, int offset, int length) throws IOException {
+  /** Returns the first position from this one on that is not in a hole, or the disk's size. */
+  long nextData(long position) {
+    return Math.min(sizeBytes, extents.nextData(position));
+  }
+
+  void read(long position, byte[] bytes, int offset, int length) throws IOException {
     ByteBuffer target = ByteBuffer.wrap(bytes, offset, length);
     try {
       FileChannel from = openChannel();

@@ -25,7 +25,7 @@ public final class ImageUpload {
   private final List<DiskFile> disks;
   private final int connections;
   private final Duration patience;
-  private final UploadLink link;
+  private final AgentLink link;
   private final AtomicLong sent = new AtomicLong();
 
   /** The data of the segments in {@link #known}, and of the whole image, in bytes. */
@@ -48,7 +48,7 @@ public final class ImageUpload {
     this.disks = List.copyOf(disks);
     this.connections = connections;
     this.patience = patience;
-    this.link = new UploadLink(transfer, System::nanoTime);
+    this.link = new AgentLink(transfer, System::nanoTime);
   }
 
   /**

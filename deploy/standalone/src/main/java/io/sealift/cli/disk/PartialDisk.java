@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The file of an unfinished export, with a text file next to it. The first line of the text file
  * names the snapshot. Each other line names a segment that is on disk, and the number of bytes that
- * it holds. Both files may be damaged, so these lines only say which segments to check. The text file is locked, so that two exports cannot write to the same file.
- * Thread-safe.
+ * it holds. Both files may be damaged, so these lines only say which segments to check. The text
+ * file is locked, so that two exports cannot write to the same file. Thread-safe.
  */
 public final class PartialDisk implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(PartialDisk.class);

@@ -11,6 +11,8 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -23,9 +25,15 @@ import java.util.regex.Pattern;
 final class SealedConnection implements AutoCloseable {
   private static final int MAX_HEAD_BYTES = 8 << 10;
   private static final byte[] LINE_END = {'\r', '\n'};
+  private static final int MAX_CHUNK_HEAD_BYTES = 12;
+  private static final Pattern CHUNK_HEAD = Pattern.compile("(\r\n)?\\p{XDigit}{1,8}\r\n");
   private static final Pattern HEAD =
       Pattern.compile(
-          "HTTP/1\\.1 (\\d{3}).*?\\r\\ncontent-length: (\\d{1,18})\\r\\n.*",
+          "HTTP/1\\.1 (\\d{3}).*?\\r"
+              + "\\n"
+              + "(?:content-length: (\\d{1,18})|transfer-encoding: chunked)\\r"
+              + "\\n"
+              + ".*",
           Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
 
   private final SocketChannel channel;
@@ -37,7 +45,10 @@ final class SealedConnection implements AutoCloseable {
   /** Bytes that arrived with the head of the answer. */
   private ByteBuffer early = ByteBuffer.allocate(0);
 
+  /** The rest of the body, or of its current chunk. */
   private long bodyBytes;
+
+  private boolean chunked;
 
   private SealedConnection(
       SocketChannel channel, Duration stallLimit, TransferCipher cipher, String host) {
@@ -156,7 +167,8 @@ final class SealedConnection implements AutoCloseable {
       throw new IOException("the agent's answer is malformed");
     }
     early = head.flip().position(end + 4);
-    bodyBytes = Long.parseLong(matcher.group(2));
+    chunked = matcher.group(2) == null;
+    bodyBytes = chunked ? 0 : Long.parseLong(matcher.group(2));
     return Integer.parseInt(matcher.group(1));
   }
 
@@ -186,6 +198,25 @@ final class SealedConnection implements AutoCloseable {
     }
   }
 
+  /** Receives a message that follows its length, and returns this length. */
+  int receiveWithLength(byte[] plain) throws IOException {
+    byte[] prefix = new byte[Integer.BYTES];
+    readFully(prefix, prefix.length);
+    int length = ByteBuffer.wrap(prefix).getInt();
+    if (length <= 0 || length > plain.length) {
+      throw new IOException("the agent's answer is malformed");
+    }
+    receive(plain, length);
+    return length;
+  }
+
+  /** Waits for the first byte of the next message. */
+  void awaitMessage() throws IOException {
+    if (!early.hasRemaining()) {
+      early = ByteBuffer.wrap(new byte[] {readByte()});
+    }
+  }
+
   /** Reads an answer that is not sealed. */
   byte[] text(int maxBytes) throws IOException {
     byte[] text = new byte[(int) Math.min(maxBytes, bodyBytes)];
@@ -194,16 +225,53 @@ final class SealedConnection implements AutoCloseable {
   }
 
   private void readFully(byte[] target, int length) throws IOException {
-    bodyBytes -= length;
-    ByteBuffer buffer = ByteBuffer.wrap(target, 0, length);
-    while (buffer.hasRemaining()) {
-      if (bodyBytes < 0 || read(buffer) < 0) {
+    int at = 0;
+    while (at < length) {
+      startChunk();
+      int wanted = (int) Math.min(length - at, bodyBytes);
+      int count = wanted == 0 ? -1 : read(ByteBuffer.wrap(target, at, wanted));
+      if (count < 0) {
         throw new EOFException("the agent ended its answer early");
       }
+      at += count;
+      bodyBytes -= count;
     }
   }
 
+  /** Reads the size of the next chunk, if the current one has ended. */
+  private void startChunk() throws IOException {
+    if (!chunked || bodyBytes > 0) {
+      return;
+    }
+    StringBuilder line = new StringBuilder();
+    while (!CHUNK_HEAD.matcher(line).matches()) {
+      if (line.length() == MAX_CHUNK_HEAD_BYTES) {
+        throw new IOException("the agent's answer is malformed");
+      }
+      line.append((char) readByte());
+    }
+    bodyBytes = HexFormat.fromHexDigitsToLong(line.toString().strip());
+    chunked = bodyBytes > 0;
+  }
+
+  private byte readByte() throws IOException {
+    ByteBuffer one = ByteBuffer.allocate(1);
+    if (read(one) < 0) {
+      throw new EOFException("the agent ended its answer early");
+    }
+    return one.get(0);
+  }
+
+  /** Whether a block has the tag that the agent computed under the key of this transfer. */
+  boolean proves(byte[] tag, int block, byte[] plain, int length) {
+    reserve(length);
+    ByteBuffer own = ByteBuffer.allocate(TransferCipher.OVERHEAD);
+    cipher.fingerprint(block, plain, length, sealed, own);
+    return Arrays.equals(own.array(), tag);
+  }
+
   void requireEnd() throws IOException {
+    startChunk();
     if (bodyBytes > 0) {
       throw new IOException("the agent sent more than the segment holds");
     }

@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -66,7 +67,7 @@ class AgentClientTest {
 
   @Test
   void anUploadThatNobodyTakesIsGivenUp() {
-    UploadLink link = new UploadLink(Transfer.AUTO, () -> 0);
+    AgentLink link = new AgentLink(Transfer.AUTO, () -> 0);
 
     assertThatThrownBy(() -> client.upload(disk, file(0), link, METER))
         .isInstanceOf(IOException.class)
@@ -75,7 +76,7 @@ class AgentClientTest {
 
   @Test
   void aDownloadThatNobodyAnswersIsGivenUp() {
-    assertThatThrownBy(() -> client.download(disk, file(), (block, bytes, length) -> {}, METER))
+    assertThatThrownBy(() -> client.download(disk, false, file(), Optional.empty()))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("nothing has moved for 100 ms");
   }

@@ -110,6 +110,11 @@ public final class Terminal {
     }
   }
 
+  /** Returns how many bytes the first target of a job has received. */
+  JsonNode bytesTransferred(JsonNode job) {
+    return get("/v1/jobs/" + job.path("jobId").asText()).requiredAt("/targets/0/bytesTransferred");
+  }
+
   /** Starts a command. */
   public SealiftProcess start(String... arguments) {
     return SealiftProcess.start(outputs, environment, List.of(arguments));

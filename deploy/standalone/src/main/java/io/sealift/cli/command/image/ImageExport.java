@@ -10,6 +10,7 @@ import io.sealift.cli.client.RestClient;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.ObjectArgument;
 import io.sealift.cli.command.ObjectFinder;
+import io.sealift.cli.command.TransferOption;
 import io.sealift.cli.disk.DiskDownload;
 import io.sealift.cli.disk.DiskFile;
 import io.sealift.cli.disk.PartialDisk;
@@ -22,6 +23,7 @@ import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.ProgressDisplay;
 import io.sealift.file.CompanionFile;
 import io.sealift.protocol.StrictJson;
+import io.sealift.protocol.Transfer;
 import java.io.IOException;
 import java.nio.file.CopyOption;
 import java.nio.file.FileAlreadyExistsException;
@@ -69,8 +71,10 @@ public final class ImageExport extends ClientCommand {
 
   @Option(
       names = "--force",
-      description = "Replace the file if it exists. From an older version, equal blocks are taken.")
+      description = "Replace the file if it exists. Only its differences are received.")
   private boolean force;
+
+  @Mixin private TransferOption transfer = new TransferOption();
 
   @Mixin private Connections connections = new Connections();
 
@@ -88,11 +92,10 @@ public final class ImageExport extends ClientCommand {
     requireDisk(id, found.path("disks").size());
     RestClient patient = client.withPatience(JobWatcher.PATIENCE);
     ObjectNode empty = StrictJson.mapper().createObjectNode();
-    TransferOffer.Source offers =
-        () ->
-            TransferOffer.read(
-                patient.postRepeatable("/v1/images/%s/download".formatted(id), empty));
-    TransferOffer first = offers.fetch();
+    String path = "/v1/images/%s/download".formatted(id);
+    TransferOffer.Source offers = () -> TransferOffer.read(patient.postRepeatable(path, empty));
+    JsonNode answer = patient.postRepeatable(path, empty);
+    TransferOffer first = TransferOffer.read(answer);
     long started = System.nanoTime();
     long receivedBytes;
     Path file = CompanionFile.of(output, ".part");
@@ -100,7 +103,7 @@ public final class ImageExport extends ClientCommand {
       // The export that had the file until now may have finished it.
       checkOutput();
       resumable();
-      DiskDownload download = receive(part, first, offers);
+      DiskDownload download = receive(part, first, offers, transfer.orThatOf(answer));
       if (download.foundDamage()) {
         note("%s differed from the image: these parts were received again".formatted(file));
       }
@@ -132,11 +135,14 @@ public final class ImageExport extends ClientCommand {
     return ExitCode.DONE;
   }
 
-  private DiskDownload receive(PartialDisk part, TransferOffer first, TransferOffer.Source offers)
+  private DiskDownload receive(
+      PartialDisk part, TransferOffer first, TransferOffer.Source offers, Transfer chosen)
       throws IOException, InterruptedException {
     Optional<DiskFile> older = older();
     try (ProgressDisplay display = progress()) {
-      DiskDownload download = new DiskDownload(part, older, connections.count, JobWatcher.PATIENCE);
+      DiskDownload download =
+          new DiskDownload(
+              part, older, connections.count, JobWatcher.PATIENCE, chosen, System::nanoTime);
       download.run(
           disk, first, offers, (done, total) -> display.report("export", "receiving", done, total));
       return download;

@@ -1,6 +1,5 @@
 package io.sealift.cli.command.image;
 
-import io.sealift.cli.command.TransferOption;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -14,6 +13,7 @@ import io.sealift.cli.command.KeyChoice;
 import io.sealift.cli.command.LabelOptions;
 import io.sealift.cli.command.ObjectFinder;
 import io.sealift.cli.command.Regions;
+import io.sealift.cli.command.TransferOption;
 import io.sealift.cli.disk.DiskFile;
 import io.sealift.cli.disk.ImageUpload;
 import io.sealift.cli.disk.LocalFileException;
@@ -32,7 +32,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -8,12 +8,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Decides whether the blocks of an import are compressed. That pays if the link to the agent is
- * slower than the work. Safe for use by many threads.
+ * Decides whether the blocks of an import or export are compressed. That pays if the link to the
+ * agent is slower than the work. Safe for use by many threads.
  */
-final class UploadLink {
+final class AgentLink {
   /** A shorter time says more about a busy processor than about the link. */
   private static final long MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /** A download also waits for an agent that has just started, and is still slow. */
+  private static final long MIN_DOWNLOAD_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   /** After this time, the link is measured again. */
   private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -26,13 +29,13 @@ final class UploadLink {
   private long sentNanos;
   private long sinceNanos;
 
-  UploadLink(Transfer transfer, LongSupplier nanoTime) {
+  AgentLink(Transfer transfer, LongSupplier nanoTime) {
     this.transfer = transfer;
     this.nanoTime = nanoTime;
     this.sinceNanos = nanoTime.getAsLong();
   }
 
-  /** Whether the agent is asked for blocks that it has in an older version. */
+  /** Whether blocks are compared with an older version. */
   boolean comparesBlocks() {
     return transfer != Transfer.FULL;
   }
@@ -47,6 +50,11 @@ final class UploadLink {
     wrongPages.add(segment);
   }
 
+  /** Returns the time for measurements of this link. */
+  long nanoTime() {
+    return nanoTime.getAsLong();
+  }
+
   /** Whether to compress the next block. */
   synchronized boolean isSlow() {
     if (nanoTime.getAsLong() - sinceNanos > KEPT_NANOS) {
@@ -59,11 +67,20 @@ final class UploadLink {
   }
 
   /** Records how long one connection took to accept a block that was not compressed. */
-  synchronized void sent(long bytes, long nanos) {
+  void sent(long bytes, long nanos) {
+    measured(bytes, nanos, MIN_NANOS);
+  }
+
+  /** Records how long a block that was not compressed took from its first byte to its last one. */
+  void received(long bytes, long nanos) {
+    measured(bytes, nanos, MIN_DOWNLOAD_NANOS);
+  }
+
+  private synchronized void measured(long bytes, long nanos, long minNanos) {
     sentBytes += bytes;
     sentNanos += nanos;
     isSlow |=
-        sentNanos > MIN_NANOS
+        sentNanos > minNanos
             && sentBytes * (double) TimeUnit.SECONDS.toNanos(1) / sentNanos < LinkSpeeds.FAST;
   }
 }

@@ -9,18 +9,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class UploadLinkTest {
+class AgentLinkTest {
   private static final int BLOCK = 512 << 10;
   private final AtomicLong now = new AtomicLong();
 
-  private UploadLink link(Transfer transfer) {
-    return new UploadLink(transfer, now::get);
+  private AgentLink link(Transfer transfer) {
+    return new AgentLink(transfer, now::get);
   }
 
   @ParameterizedTest
   @CsvSource({"AUTO, true", "PLAIN, false", "COMPACT, true", "FULL, false"})
   void aSlowLinkIsUsedAsTheUserWishes(Transfer transfer, boolean compresses) {
-    UploadLink link = link(transfer);
+    AgentLink link = link(transfer);
 
     link.sent(BLOCK, Duration.ofMillis(125).toNanos());
 
@@ -30,7 +30,7 @@ class UploadLinkTest {
 
   @Test
   void aShortDelayMakesNoLinkSlow() {
-    UploadLink link = link(Transfer.AUTO);
+    AgentLink link = link(Transfer.AUTO);
 
     link.sent(BLOCK, Duration.ofMillis(90).toNanos());
     link.sent(20 * BLOCK, Duration.ofMillis(20).toNanos());
@@ -40,7 +40,7 @@ class UploadLinkTest {
 
   @Test
   void aSlowLinkIsMeasuredAgain() {
-    UploadLink link = link(Transfer.AUTO);
+    AgentLink link = link(Transfer.AUTO);
     link.sent(BLOCK, Duration.ofMillis(125).toNanos());
 
     now.addAndGet(Duration.ofSeconds(31).toNanos());
@@ -50,7 +50,7 @@ class UploadLinkTest {
 
   @Test
   void onlyTheSegmentWithWrongPagesIsSentWithoutSearching() {
-    UploadLink link = link(Transfer.AUTO);
+    AgentLink link = link(Transfer.AUTO);
 
     link.foundWrongPages("/v1/uploads/s-1/0");
 

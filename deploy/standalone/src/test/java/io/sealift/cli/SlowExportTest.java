@@ -1,0 +1,137 @@
+package io.sealift.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.cli.disk.DiskDownload;
+import io.sealift.cli.disk.PartialDisk;
+import io.sealift.cli.disk.TransferOffer;
+import io.sealift.protocol.StrictJson;
+import io.sealift.protocol.Transfer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Exports that compress blocks, and take pages from any place of an older file. */
+class SlowExportTest extends WithTransfers {
+  private static final int PAGE = 4096;
+
+  private Path output() {
+    return directory.resolve("out.raw");
+  }
+
+  private static byte[] random(int length, long seed) {
+    byte[] bytes = new byte[length];
+    new SplittableRandom(seed).nextBytes(bytes);
+    return bytes;
+  }
+
+  private byte[] imported(byte[] disk) throws IOException {
+    CliRun run = importing(Files.write(directory.resolve("in.raw"), disk), "--request-token", "t1");
+    assertThat(run.exitCode()).as(run.err()).isZero();
+    return disk;
+  }
+
+  private byte[] importedText() throws IOException {
+    byte[] disk = new byte[8 * BLOCK];
+    Arrays.fill(disk, (byte) 'a');
+    return imported(disk);
+  }
+
+  /** Exports the image, and returns the number of received bytes. */
+  private int received(byte[] disk, String... options) throws IOException {
+    CliRun run = exporting("m-t1", output(), concat(options, new String[] {"--force"}));
+    assertThat(run.exitCode()).as(run.err()).isZero();
+    assertThat(Arrays.mismatch(Files.readAllBytes(output()), disk)).isEqualTo(-1);
+    return run.json().path("receivedBytes").asInt();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 1, 2, 3, 4, 5})
+  void aRebuiltImageCostsOnlyItsNewPages(long seed) throws IOException {
+    SplittableRandom random = new SplittableRandom(seed);
+    byte[] old = random(random.nextInt(BLOCK, 30 * BLOCK), seed);
+    byte[] disk = random(random.nextInt(1000, 2000) * 512, seed + 100);
+    for (int page = 3; page < disk.length / PAGE; page++) {
+      System.arraycopy(old, random.nextInt(old.length / PAGE) * PAGE, disk, page * PAGE, PAGE);
+    }
+    Files.write(output(), old);
+
+    // Four new pages, one for fingerprints, and one page of padding for each block.
+    assertThat(received(imported(disk), "--transfer", "compact"))
+        .isLessThan((4 + 1 + disk.length / BLOCK + 1) * PAGE);
+  }
+
+  @Test
+  void blocksThatDoNotCompressArriveUnchanged() throws IOException {
+    assertThat(received(imported(random(5 * BLOCK, 1)), "--transfer", "compact"))
+        .isEqualTo(5 * BLOCK);
+  }
+
+  @Test
+  void pagesThatChangeAfterTheyWereFoundAreReceived() throws IOException {
+    byte[] old = random(5 * BLOCK, 1);
+    Files.write(output(), old);
+    byte[] disk = imported(Arrays.copyOfRange(old, PAGE, PAGE + 4 * BLOCK));
+    // The first two requests are for equal blocks and for fingerprints.
+    int packed = agent.requests.get() + 3;
+    agent.fault =
+        n -> {
+          try {
+            if (n == packed) {
+              change(output(), 2);
+            }
+            return 0;
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        };
+
+    assertThat(received(disk, "--transfer", "compact")).isBetween(BLOCK, 2 * BLOCK);
+  }
+
+  /** The older file has six of the eight blocks. */
+  @ParameterizedTest
+  @CsvSource({"compact, 2", "plain, 32", "full, 128"})
+  void theSettingsOfTheClusterDecideByDefault(String setting, int pages) throws IOException {
+    byte[] disk = importedText();
+    Files.write(output(), Arrays.copyOf(disk, 6 * BLOCK));
+    coordinator.transfer = setting;
+
+    assertThat(received(disk) / PAGE).isEqualTo(pages);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"AUTO, 0, 8", "AUTO, 300, 2", "PLAIN, 300, 8"})
+  void aSlowLinkIsNoticedWithinASegment(Transfer transfer, int millisPerBlock, int unchanged)
+      throws Exception {
+    byte[] disk = importedText();
+    TransferOffer offer =
+        TransferOffer.read(StrictJson.mapper().readTree(coordinator.offer("j-t1", "dataSegments")));
+    AtomicLong now = new AtomicLong();
+    try (PartialDisk part = PartialDisk.open(output(), offer.disks().get(0))) {
+      DiskDownload download =
+          new DiskDownload(
+              part,
+              Optional.empty(),
+              1,
+              Duration.ZERO,
+              transfer,
+              () -> now.addAndGet(millisPerBlock * 1_000_000L));
+
+      download.run(0, offer, () -> offer, (done, total) -> {});
+
+      assertThat(download.receivedBytes()).isEqualTo(unchanged * BLOCK + (8 - unchanged) * PAGE);
+      assertThat(output()).hasBinaryContent(disk);
+    }
+  }
+}

@@ -1,0 +1,65 @@
+package io.sealift.system.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The values of {@code --transfer} with real agents. */
+class TransferModesIT {
+  private static final int BYTES = 8 << 20;
+
+  @TempDir Path work;
+
+  @Test
+  void importsCopiesAndExportsFollowTheOption() throws IOException {
+    try (RunningCluster cluster = new RunningCluster(work.resolve("cluster"), work, "a,b")) {
+      Terminal terminal = cluster.terminal();
+      assertThat(moved(terminal, "plain")).containsOnly(100L);
+      assertThat(moved(terminal, "compact")).allMatch(percent -> percent < 60).endsWith(1L);
+      assertThat(moved(terminal, "auto")).allMatch(percent -> percent <= 100);
+
+      String full = "image import -r a --transfer full --base plain " + work.resolve("auto.raw");
+      assertThat(terminal.run(full.split(" ", -1)).err()).contains("uses no older version");
+    }
+  }
+
+  /** Returns the percent that cross: import, copy, export, and export onto shifted pages. */
+  private List<Long> moved(Terminal terminal, String mode) throws IOException {
+    byte[] bytes = new byte[BYTES];
+    SplittableRandom random = new SplittableRandom(mode.hashCode());
+    for (int i = 0; i < bytes.length; i++) {
+      bytes[i] = (byte) random.nextInt('a', 'e');
+    }
+    Path disk = Files.write(work.resolve(mode + ".raw"), bytes);
+    Path output = work.resolve(mode + ".out");
+    String option = "--transfer=" + mode;
+    String[] export = {
+      "image", "export", mode, "--region=b", "--output=" + output, "--force", option
+    };
+
+    JsonNode imported = terminal.here("image", "import", "--region=a", disk.toString(), option);
+    JsonNode copied = terminal.here("image", "copy", mode, "--to=b", "--wait", option);
+    JsonNode exported = terminal.here(export);
+    DiskImages.assertSame(output, disk);
+    Files.write(output, Arrays.copyOfRange(bytes, 8 * 4096, BYTES));
+    JsonNode again = terminal.here(export);
+    DiskImages.assertSame(output, disk);
+
+    return Stream.of(
+            imported.path("sentBytes"),
+            terminal.bytesTransferred(copied),
+            exported.path("receivedBytes"),
+            again.path("receivedBytes"))
+        .map(count -> count.asLong() * 100 / BYTES)
+        .toList();
+  }
+}
