@@ -134,8 +134,37 @@ public final class BaseDisk implements AutoCloseable {
           places[page] = index.find(fingerprints[page]);
         }
       }
+      if (index.pages() < pages()) {
+        findNeighbours(fingerprints, places, 1, pages, stop);
+        findNeighbours(fingerprints, places, -1, pages, stop);
+      }
     }
     return places;
+  }
+
+  /**
+   * Finds pages that the index omits. Files keep the order of their pages, so they are next to
+   * pages that were found.
+   *
+   * @param direction 1 for following pages, -1 for preceding ones
+   */
+  private void findNeighbours(
+      long[] fingerprints, long[] places, int direction, Pages pages, StopSignal stop)
+      throws FailureException {
+    byte[] bytes = new byte[Pages.BYTES];
+    for (int i = 1; i < places.length; i++) {
+      int page = direction > 0 ? i : places.length - 1 - i;
+      long found = places[page - direction];
+      long next = found + direction;
+      if (places[page] < 0 && fingerprints[page] != Pages.ZERO && found >= 0 && next >= 0) {
+        stop.check();
+        if (copy(next, bytes, 0)
+            && pages.fingerprint(bytes, 0, bytes.length) == fingerprints[page]) {
+          places[page] = next;
+        }
+      }
+    }
+    Arrays.fill(bytes, (byte) 0);
   }
 
   /**
@@ -179,9 +208,14 @@ public final class BaseDisk implements AutoCloseable {
     return Objects.requireNonNull(disk()).manifest().plainBytes() / Pages.BYTES + 1;
   }
 
-  /** Adds the fingerprints of all pages to an index. Leaves out pages that cannot be read. */
+  /**
+   * Adds the fingerprints of all pages to an index, or of every n-th page if the index is too
+   * small. Leaves out pages that cannot be read.
+   */
   private void fill(PageIndex index, Pages pages, StopSignal stop) throws FailureException {
     Manifest manifest = Objects.requireNonNull(disk()).manifest();
+    long step = (pages() - 1) / Math.max(1, index.pages()) + 1;
+    long seen = 0;
     for (SegmentReceipt receipt : manifest.segments()) {
       int number = receipt.segment();
       for (int block = 0; block < manifest.geometry().blocksIn(number); block++) {
@@ -195,7 +229,10 @@ public final class BaseDisk implements AutoCloseable {
                     + (long) block * manifest.geometry().blockSizeBytes())
                 / Pages.BYTES;
         for (int at = 0; at < length; at += Pages.BYTES) {
-          index.add(pages.fingerprint(plain, at, length), first + at / Pages.BYTES);
+          if (seen % step == 0) {
+            index.add(pages.fingerprint(plain, at, length), first + at / Pages.BYTES);
+          }
+          seen++;
         }
       }
     }

@@ -93,7 +93,7 @@ final class AgentClient {
   }
 
   /**
-   * An answer whose next messages are blocks.
+   * An open answer. Its next messages are blocks.
    *
    * @param data all blocks of the segment that hold data
    * @param equal the blocks that the older file has at the same place

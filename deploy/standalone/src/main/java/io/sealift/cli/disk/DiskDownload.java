@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 
 /**
  * Downloads the missing segments of a partial disk over several connections at once. Bytes of an
- * earlier export stay only if the agent has the same digest for their segment.
+ * earlier export stay only if the agent reports an equal digest for their segment.
  */
 public final class DiskDownload {
   private final PartialDisk part;
@@ -73,7 +73,8 @@ public final class DiskDownload {
           .run(
               pieces,
               (agent, offered, piece) -> {
-                boolean kept = earlier != null && keepOrErase(agent, offered, earlier, piece.segment());
+                boolean kept =
+                    earlier != null && keepOrErase(agent, offered, earlier, piece.segment());
                 if (!kept && disk.dataSegments().contains(piece.segment())) {
                   fetch(agent, offered, piece.segment());
                 }
@@ -82,7 +83,7 @@ public final class DiskDownload {
     }
   }
 
-  /** Returns true if the file has the image's segment. Otherwise, leaves only zeros there. */
+  /** Returns true if the file contains the correct segment. Otherwise, leaves only zeros there. */
   private boolean keepOrErase(
       AgentClient agent, TransferOffer.OfferedDisk disk, DiskFile earlier, int segment)
       throws IOException, InterruptedException {

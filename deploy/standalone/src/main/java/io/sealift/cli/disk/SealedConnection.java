@@ -262,7 +262,7 @@ final class SealedConnection implements AutoCloseable {
     return one.get(0);
   }
 
-  /** Whether a block has the tag that the agent computed under the key of this transfer. */
+  /** Whether a block matches the tag that the agent computed under the key of this transfer. */
   boolean proves(byte[] tag, int block, byte[] plain, int length) {
     reserve(length);
     ByteBuffer own = ByteBuffer.allocate(TransferCipher.OVERHEAD);

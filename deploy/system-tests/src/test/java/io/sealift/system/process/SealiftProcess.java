@@ -164,6 +164,12 @@ public final class SealiftProcess implements AutoCloseable {
     }
   }
 
+  /** The most resident memory that the process has had, as Linux reports it. */
+  long peakMebibytes() {
+    String status = read(Path.of("/proc/%d/status".formatted(process.pid())));
+    return Long.parseLong(status.replaceFirst("(?s).*VmHWM:\\s*(\\d+) kB.*", "$1")) >> 10;
+  }
+
   public boolean isAlive() {
     return process.isAlive();
   }
