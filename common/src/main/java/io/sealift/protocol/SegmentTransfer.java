@@ -34,9 +34,11 @@ public final class SegmentTransfer {
       Optional<String> key,
       Optional<String> sealedKey,
       Optional<Fingerprints> held,
-Optional<Boolean> packed, Optional<Part> part) {
-public static Start sealed(String key, Optional<Fingerprints> held) {
-return new Start(Optional.empty(), Optional.of(key), held, Optional.empty(), Optional.empty());
+      Optional<Boolean> packed,
+      Optional<Part> part) {
+    public static Start sealed(String key, Optional<Fingerprints> held) {
+      return new Start(
+          Optional.empty(), Optional.of(key), held, Optional.empty(), Optional.empty());
     }
 
     // Omits the key, which must not be logged.

@@ -349,12 +349,8 @@ final class ReferenceModel {
 
   /** Returns the entities of a kind, except for the images that no user touches. */
   <E extends Entity> Stream<E> all(Class<E> type, String kind) {
-    return view
-        .entities()
-        .subMap(kind, kind + (type == Image.class ? SimulatedCrowd.LIBRARY : "~"))
-        .values()
-        .stream()
-        .map(type::cast);
+    String end = kind + (type == Image.class ? SimulatedCrowd.LIBRARY : "~");
+    return view.entities().subMap(kind, end).values().stream().map(type::cast);
   }
 
   List<RegionId> regions(CopyJobId job) {

@@ -132,11 +132,7 @@ final class TaskSteps {
   }
 
   private Optional<Snapshot> snapshot(SnapshotId id) {
-    return cluster
-        .model
-        .all(Snapshot.class, Snapshot.KIND)
-        .filter(snapshot -> snapshot.snapshotId().equals(id))
-        .findFirst();
+    return cluster.model.view.snapshot(id);
   }
 
   private static SegmentFileName file(TaskMessage.CopySegment task, AttemptId attempt) {
