@@ -71,11 +71,11 @@ class ComparedTransferTest {
     return StrictJson.mapper().readTree(announcement.body()).path("equal").asText();
   }
 
-  private static HttpResponse<byte[]> put(HttpResponse<byte[]> announcement, List<byte[]> messages)
-      throws Exception {
+  private static HttpResponse<byte[]> put(
+      HttpResponse<byte[]> announcement, List<byte[]> messages, int... equal) throws Exception {
     return UserCalls.send(
         UserCalls.started(announcement, UPLOAD)
-            .PUT(HttpRequest.BodyPublishers.ofByteArray(UserCalls.seal(KEY, messages)))
+            .PUT(HttpRequest.BodyPublishers.ofByteArray(UserCalls.seal(KEY, messages, equal)))
             .build());
   }
 
@@ -101,7 +101,7 @@ class ComparedTransferTest {
     HttpResponse<byte[]> announcement =
         announce(UPLOAD, cluster.uploadTicket(cluster.north, GEOMETRY, prepared), newer);
 
-    HttpResponse<byte[]> answer = put(announcement, messages(block(newer, 1)));
+    HttpResponse<byte[]> answer = put(announcement, messages(block(newer, 1)), 0);
 
     assertThat(equal(announcement)).isEqualTo("80");
     assertThat(answer.statusCode()).isEqualTo(200);
@@ -119,7 +119,7 @@ class ComparedTransferTest {
     HttpResponse<byte[]> early = announce(UPLOAD, ticket, newer);
     cluster.north.services.store().delete(OLDER);
 
-    assertThat(put(early, messages(block(newer, 1))).statusCode()).isEqualTo(503);
+    assertThat(put(early, messages(block(newer, 1)), 0).statusCode()).isEqualTo(503);
 
     HttpResponse<byte[]> again = announce(UPLOAD, ticket, newer);
     assertThat(equal(again)).isEmpty();
@@ -166,6 +166,18 @@ class ComparedTransferTest {
 
     assertThat(equal(announcement)).isEqualTo("80");
     assertThat(answer).hasSize(2 + 16 + BLOCK + 16);
-    assertThat(UserCalls.open(KEY, 1, answer, 2 + 16, BLOCK)).isEqualTo(blocks(older).get(1));
+    assertThat(UserCalls.open(KEY, 1, answer, 2 + 16, BLOCK, 0)).isEqualTo(blocks(older).get(1));
+  }
+
+  @Test
+  void aRelayCannotMoveBlocksByNamingOtherOnesAsEqual() throws Exception {
+    PreparedSnapshot prepared = prepare(new SnapshotPlan(NEWER, GEOMETRY, Optional.empty()));
+    cluster.base = Optional.of(OLDER);
+    String ticket = cluster.uploadTicket(cluster.north, GEOMETRY, prepared);
+
+    HttpResponse<byte[]> answer =
+        put(announce(UPLOAD, ticket, newer), messages(block(newer, 0)), 1);
+
+    assertThat(answer.statusCode()).isEqualTo(401);
   }
 }

@@ -94,25 +94,30 @@ record UserCalls(TestRegion region) {
         : announcement;
   }
 
-  static byte[] seal(byte[] key, List<byte[]> messages) throws Exception {
+  static byte[] seal(byte[] key, List<byte[]> messages, int... equal) throws Exception {
     ByteArrayOutputStream sealed = new ByteArrayOutputStream();
     for (int number = 0; number < messages.size(); number++) {
-      sealed.write(cipher(Cipher.ENCRYPT_MODE, key, 0, number).doFinal(messages.get(number)));
+      sealed.write(
+          cipher(Cipher.ENCRYPT_MODE, key, 0, number, equal).doFinal(messages.get(number)));
     }
     return sealed.toByteArray();
   }
 
   /** Opens the message that starts here. */
-  static byte[] open(byte[] key, int number, byte[] sealed, int offset, int length)
+  static byte[] open(byte[] key, int number, byte[] sealed, int offset, int length, int... equal)
       throws Exception {
-    return cipher(Cipher.DECRYPT_MODE, key, 0, number)
+    return cipher(Cipher.DECRYPT_MODE, key, 0, number, equal)
         .doFinal(Arrays.copyOfRange(sealed, offset, offset + length + TAG_BYTES));
   }
 
-  private static Cipher cipher(int mode, byte[] key, int purpose, int number) throws Exception {
+  private static Cipher cipher(int mode, byte[] key, int purpose, int number, int... equal)
+      throws Exception {
     Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
     byte[] nonce = ByteBuffer.allocate(12).putInt(purpose).putLong(number).array();
     cipher.init(mode, new SecretKeySpec(key, "AES"), new GCMParameterSpec(128, nonce));
+    for (int block : equal) {
+      cipher.updateAAD(ByteBuffer.allocate(4).putInt(block).array());
+    }
     return cipher;
   }
 }

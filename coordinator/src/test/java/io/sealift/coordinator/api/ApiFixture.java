@@ -111,7 +111,7 @@ final class ApiFixture implements AutoCloseable {
     this(directory, ApiSettings.listeningOn("127.0.0.1", 0));
   }
 
-  /** A server whose deadlines are far away: it closes a connection as a refusal, or not at all. */
+  /** A server with long deadlines. It closes a connection only to refuse it. */
   static ApiFixture patient(Path directory) throws IOException, InterruptedException {
     Duration never = Duration.ofMinutes(10);
     return new ApiFixture(directory, new ApiSettings("127.0.0.1", 0, 100, 1, never, never));
@@ -249,7 +249,7 @@ final class ApiFixture implements AutoCloseable {
     return reply;
   }
 
-  /** Every answer is as the OpenAPI document says, and so was the body of what was accepted. */
+  /** Checks each answer and each accepted body against the OpenAPI document. */
   private static void requireDocumented(String method, String target, byte[] body, Reply reply)
       throws IOException {
     Set<String> problems = new TreeSet<>(OpenApiDocument.problems(method, target, reply));

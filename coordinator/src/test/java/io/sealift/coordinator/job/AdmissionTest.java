@@ -36,7 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is let in, in which mode and under which key; and that a refusal names the field. */
+/** The mode and the key of accepted requests, and the fields that refusals name. */
 class AdmissionTest {
   private final TestCluster cluster = new TestCluster();
 

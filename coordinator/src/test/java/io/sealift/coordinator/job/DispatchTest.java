@@ -27,7 +27,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Who gets work when, and what becomes of work that nobody does. */
+/** The order of tasks, and tasks that no agent finishes. */
 class DispatchTest {
   private static final Integer[] ALL = IntStream.range(0, 4).boxed().toArray(Integer[]::new);
   private final TestCluster cluster = new TestCluster();

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Cancels of copies that are being committed. Whoever is told that the copy was cancelled finds
- * nothing of it, and whoever is told that it is done finds it.
+ * Cancels of copies that are being committed. A cancelled copy leaves nothing. If the cancel is too
+ * late, the copy is available.
  */
 final class CancelRaces {
   private static final String TOO_LATE = "The image copy has completed.";

@@ -176,7 +176,8 @@ final class FakeAgent implements AutoCloseable {
       }
       String id = "transfer-" + announced.incrementAndGet();
       expected.put(
-          "Sealift-Transfer " + id, new Expected(new TransferCipher(key), equal, start.part()));
+          "Sealift-Transfer " + id,
+          new Expected(new TransferCipher(key, equal), equal, start.part()));
       Optional<String> bitmap =
           equal.isEmpty()
               ? Optional.empty()

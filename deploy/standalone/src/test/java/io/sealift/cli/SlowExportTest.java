@@ -134,4 +134,14 @@ class SlowExportTest extends WithTransfers {
       assertThat(output()).hasBinaryContent(disk);
     }
   }
+
+  @Test
+  void anExportDoesNotWriteThroughALinkThatSomebodyPlaced() throws IOException {
+    importedText();
+    Path victim = Files.writeString(directory.resolve("notes"), "precious\n");
+    Files.createSymbolicLink(directory.resolve("out.raw.part.state"), victim);
+
+    assertThat(exporting("m-t1", output()).err()).contains("another file; move it away");
+    assertThat(victim).hasContent("precious");
+  }
 }

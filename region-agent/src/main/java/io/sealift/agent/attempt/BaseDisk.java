@@ -156,7 +156,8 @@ public final class BaseDisk implements AutoCloseable {
       int page = direction > 0 ? i : places.length - 1 - i;
       long found = places[page - direction];
       long next = found + direction;
-      if (places[page] < 0 && fingerprints[page] != Pages.ZERO && found >= 0 && next >= 0) {
+      // The index compares only a part of a fingerprint, so an equal neighbour replaces its result.
+      if (places[page] != next && fingerprints[page] != Pages.ZERO && found >= 0 && next >= 0) {
         stop.check();
         if (copy(next, bytes, 0)
             && pages.fingerprint(bytes, 0, bytes.length) == fingerprints[page]) {

@@ -2,6 +2,7 @@ package io.sealift.agent.envelope;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.BitSet;
 
 /**
  * Seals or opens the messages of one upload or one download. A message is its ciphertext and a tag.
@@ -23,10 +24,21 @@ public final class TransferCipher implements AutoCloseable {
   private static final int FINGERPRINTS = 1;
 
   private final AeadCipher cipher;
+  private final byte[] equalBlocks;
   private long number;
 
   /** Starts with message 0. The key must not be used for another transfer. */
   public TransferCipher(byte[] key) {
+    this(key, new BitSet());
+  }
+
+  /**
+   * Starts a transfer that omits these blocks. Their numbers are the associated data of each
+   * message. Otherwise, a relay could move blocks by naming other ones as equal.
+   */
+  public TransferCipher(byte[] key, BitSet equal) {
+    this.equalBlocks = new byte[equal.cardinality() * Integer.BYTES];
+    ByteBuffer.wrap(equalBlocks).asIntBuffer().put(equal.stream().toArray());
     this.cipher = AeadEngine.best().create(key);
   }
 
@@ -62,7 +74,7 @@ public final class TransferCipher implements AutoCloseable {
   }
 
   private void begin() {
-    cipher.begin(nonce(MESSAGES, number), NO_DATA);
+    cipher.begin(nonce(MESSAGES, number), equalBlocks);
     number++;
   }
 

@@ -65,6 +65,11 @@ record AnnouncementHandler(
     SnapshotId snapshot = new SnapshotId(path.group(2));
     TransferTicket.OfUser ticket = UserTransfers.ticket(gate, request, uploads, snapshot);
     SegmentTransfer.Start start = read(body, SegmentTransfer.Start.class);
+    if (start.held().isPresent()
+        && start.part().filter(part -> !part.blocks().isEmpty()).isPresent()) {
+      // Both compute a block's tag with the same nonce.
+      throw new RefusedException(400, "a part with blocks cannot be used with held");
+    }
     Announced transfer =
         new Announced(
             (uploads ? "PUT " : "GET ") + request.path(),

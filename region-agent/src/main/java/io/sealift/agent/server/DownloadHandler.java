@@ -53,7 +53,7 @@ final class DownloadHandler {
     if (reason.isPresent()) {
       throw new StoreException(FailureCode.SOURCE_CORRUPT, reason.get());
     }
-    try (TransferCipher cipher = new TransferCipher(transfer.key())) {
+    try (TransferCipher cipher = new TransferCipher(transfer.key(), transfer.equal())) {
       CommittedSnapshots snapshots =
           tools.snapshots().on(KeyWork.of("download", Optional.empty()).in(transfer.trace()));
       download(new Answer(response, transfer, cipher), snapshots, snapshot, segment);

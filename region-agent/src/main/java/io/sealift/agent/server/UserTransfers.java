@@ -148,7 +148,7 @@ public final class UserTransfers implements AutoCloseable {
       Answers answers)
       throws Exception {
     try (body;
-        TransferCipher cipher = new TransferCipher(transfer.key())) {
+        TransferCipher cipher = new TransferCipher(transfer.key(), transfer.equal())) {
       var upload = new UploadHandler.Upload(ticket, transfer, segment, body, cipher);
       answers.json(ControlServer.json(uploads.handle(upload)));
     }

@@ -158,7 +158,6 @@ public final class AgentUploads {
                 client
                     .request(options)
                     .compose(request -> send(exchange, request))
-                    .compose(AgentUploads::answer)
                     .onSuccess(answer::complete)
                     .onFailure(
                         problem ->
@@ -170,7 +169,7 @@ public final class AgentUploads {
     return answer;
   }
 
-  private static Future<HttpClientResponse> send(HttpExchange exchange, HttpClientRequest request) {
+  private static Future<SegmentReceipt> send(HttpExchange exchange, HttpClientRequest request) {
     // Without this handler, the library logs every connection that breaks.
     request.exceptionHandler(gone -> {});
     if (exchange.request().response().closed()) {
@@ -181,7 +180,8 @@ public final class AgentUploads {
     // Only a closed connection makes the agent stop waiting for the rest of the body.
     exchange.request().response().closeHandler(gone -> request.reset());
     exchange.request().pipe().endOnFailure(false).to(request);
-    return request.response();
+    // A refused upload must not keep its connection.
+    return request.response().compose(AgentUploads::answer).onFailure(refused -> request.reset());
   }
 
   private static Future<SegmentReceipt> answer(HttpClientResponse response) {

@@ -121,7 +121,7 @@ public final class JobsResource {
       return CompletableFuture.completedFuture(Response.ok(job));
     }
     return ends.jobEnded(id, Duration.ofMillis(waitMillis))
-        .thenApplyAsync(ended -> Response.ok(job(call.account(), id)));
+        .thenApplyAsync(ended -> Response.ok(job(call.account(), id)), commands.workers());
   }
 
   /** Returns the history of a job's targets. */

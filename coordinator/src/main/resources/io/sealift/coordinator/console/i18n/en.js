@@ -24,6 +24,7 @@ export default {
   'import.unsupported': 'The file uses a feature that browsers cannot read. Use the command line.',
   'import.parts': 'The file only names other files with the data. Use the command line.',
   'import.changed': 'The file has changed since its import began. Cancel the import, then import the file again.',
+  'import.otherBase': 'This import began with another older version. Cancel the import, then import the file again.',
   'import.twice': 'This file is already being imported.',
   'select.all': 'Select all images',
   'select.one': 'Select {name} in {region}',

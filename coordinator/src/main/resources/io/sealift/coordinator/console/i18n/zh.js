@@ -24,6 +24,7 @@ export default {
   'import.unsupported': '该文件使用了浏览器无法读取的功能。请使用命令行。',
   'import.parts': '该文件只引用了其他包含数据的文件。请使用命令行。',
   'import.changed': '导入开始后文件已更改。请取消导入，然后重新导入该文件。',
+  'import.otherBase': '此导入开始时使用了另一个旧版本。请取消导入，然后重新导入该文件。',
   'import.twice': '正在导入该文件。',
   'select.all': '选择全部镜像',
   'select.one': '选择 {region} 的 {name}',

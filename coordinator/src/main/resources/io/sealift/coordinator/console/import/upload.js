@@ -10,6 +10,7 @@ const PURPOSE = 'sealift transfer v1';
 const PAUSE = 500;
 // Each pause is twice as long as the one before. So an upload survives a minute without an agent or a coordinator.
 const TRIES = 8;
+const COMPARING_TRIES = 2;
 const BUSY = 409;
 const BROKEN = 500;
 const TAG_BYTES = 16;
@@ -71,11 +72,11 @@ function bitmapOf(blocks, count) {
 
 const hasBlock = (bitmap, block) => (parseInt(bitmap[block >> 2], 16) & (8 >> (block & 3))) !== 0;
 
-function encrypt(key, purpose, number, bytes) {
+function encrypt(key, purpose, number, bytes, additionalData = new Uint8Array()) {
   const iv = new DataView(new ArrayBuffer(12));
   iv.setUint32(0, purpose);
   iv.setUint32(8, number);
-  return crypto.subtle.encrypt({ name: 'AES-GCM', iv }, key, bytes);
+  return crypto.subtle.encrypt({ name: 'AES-GCM', iv, additionalData }, key, bytes);
 }
 
 /**
@@ -98,8 +99,11 @@ async function sendBlocks(offer, { segment, bytes, blocks }, mayCompare, onShare
   }
   const { transferId, equal } = await api.post(url, announcement, signal, { 'sealift-ticket': ticket });
   const changed = blocks.filter((block) => !(equal && hasBlock(equal, block)));
-  const messages = [await encrypt(key, MESSAGE, 0, new TextEncoder().encode(bitmap))];
-  for (const block of changed) messages.push(await encrypt(key, MESSAGE, messages.length, plain(block)));
+  // The agent must agree on the omitted blocks, because their numbers came through the coordinator.
+  const omitted = new DataView(new ArrayBuffer(4 * (blocks.length - changed.length)));
+  blocks.filter((block) => !changed.includes(block)).forEach((block, i) => omitted.setUint32(4 * i, block));
+  const messages = [await encrypt(key, MESSAGE, 0, new TextEncoder().encode(bitmap), omitted)];
+  for (const block of changed) messages.push(await encrypt(key, MESSAGE, messages.length, plain(block), omitted));
   await api.upload(url, { 'sealift-transfer': transferId }, new Blob(messages), onShare, signal);
   return sizeOf(changed, bytes, size);
 }
@@ -135,8 +139,9 @@ async function uploadAlone(name, disk, wish, onProgress, signal) {
   if (known && !(await isRunning(known.jobId))) known = undefined;
   if (!known) {
     const request = { requestToken: token(), ...wish, disks: [{ sizeBytes: disk.sizeBytes }] };
-    known = kept(name, await api.post('/v1/imports', request));
+    known = kept(name, { ...(await api.post('/v1/imports', request)), baseId: wish.baseId });
   }
+  refuseIf(wish.baseId && wish.baseId !== known.baseId, 'import.otherBase');
   let offer = await ready(known.jobId, 'upload', signal);
   const { geometry, snapshotId } = offer.disks[0];
   const withData = [];
@@ -163,7 +168,9 @@ async function uploadAlone(name, disk, wish, onProgress, signal) {
   const transfer = async (segment, bytes, blocks, from) => {
     for (let tries = 1; ; tries++) {
       try {
-        sizes.sent += await sendBlocks(offer, { segment, bytes, blocks }, known.transfer !== FULL, (share) => onProgress(from + share * bytes.length), signal);
+        // A slow older version must not fail the import.
+        const mayCompare = known.transfer !== FULL && tries <= COMPARING_TRIES;
+        sizes.sent += await sendBlocks(offer, { segment, bytes, blocks }, mayCompare, (share) => onProgress(from + share * bytes.length), signal);
         return;
       } catch (failure) {
         if (signal.aborted || tries === TRIES) throw failure;

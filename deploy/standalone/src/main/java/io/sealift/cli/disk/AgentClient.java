@@ -248,7 +248,8 @@ final class AgentClient {
 
   private SealedConnection start(Announced transfer, String method) throws IOException {
     SealedConnection connection =
-        SealedConnection.open(transfer.endpoint(), transfer.key(), CONNECT_TIMEOUT, stallLimit);
+        SealedConnection.open(
+            transfer.endpoint(), transfer.key(), transfer.equal(), CONNECT_TIMEOUT, stallLimit);
     try {
       connection.request(method, transfer.path(), transfer.id());
       return connection;

@@ -21,6 +21,12 @@ final class AgentLink {
   /** After this time, the link is measured again. */
   private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+  /** A file of this size is indexed in a few seconds. */
+  private static final long SMALL_FILE_BYTES = 2L << 30;
+
+  /** Indexing is about this many times as fast as a link of 100 Mbit/s. */
+  private static final int INDEX_SPEEDUP = 50;
+
   private final Transfer transfer;
   private final LongSupplier nanoTime;
   private final Set<String> wrongPages = ConcurrentHashMap.newKeySet();
@@ -48,6 +54,15 @@ final class AgentLink {
   /** Records that different pages of this segment and of the older version look equal. */
   void foundWrongPages(String segment) {
     wrongPages.add(segment);
+  }
+
+  /**
+   * Whether to index an older file with this much data. Few changes arrive sooner than a large file
+   * is read, so this waits until receiving has taken about as long.
+   */
+  boolean isIndexWorthwhile(long dataBytes, long receivedBytes) {
+    return transfer == Transfer.COMPACT
+        || dataBytes <= SMALL_FILE_BYTES + receivedBytes * INDEX_SPEEDUP;
   }
 
   /** Returns the time for measurements of this link. */

@@ -133,6 +133,11 @@ public final class DiskDownload {
           public void received(int bytes) {
             received.addAndGet(bytes);
           }
+
+          @Override
+          public boolean wantsPages() {
+            return link.isIndexWorthwhile(disk.dataBytes(), received.get());
+          }
         };
     boolean complete = false;
     try {

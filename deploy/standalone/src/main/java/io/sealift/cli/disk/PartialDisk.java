@@ -71,16 +71,15 @@ public final class PartialDisk implements AutoCloseable {
   /** Continues an earlier export of the same snapshot, or starts a new one. */
   public static PartialDisk open(Path file, TransferOffer.OfferedDisk disk)
       throws IOException, CommandFailure {
+    requireOwn(stateFile(file));
+    requireOwn(file);
     FileChannel state = lock(file);
     boolean begun = state.size() > 0;
     try {
       // The first line of the text file is written before the data file is created. A data file
       // without it belongs to someone else.
       if (!begun && Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
-        throw new CommandFailure(
-            ExitCode.REFUSED,
-            "--output: the export needs the name %s, but that is another file; move it away"
-                .formatted(file));
+        throw taken(file);
       }
       return new PartialDisk(file, disk, state);
     } catch (IOException | CommandFailure e) {
@@ -89,6 +88,29 @@ public final class PartialDisk implements AutoCloseable {
       }
       state.close();
       throw e;
+    }
+  }
+
+  private static CommandFailure taken(Path file) {
+    return new CommandFailure(
+        ExitCode.REFUSED,
+        "--output: the export needs the name %s, but that is another file; move it away"
+            .formatted(file));
+  }
+
+  /** Refuses a link, and a file of another user, who could read the disk in it. */
+  private static void requireOwn(Path file) throws IOException, CommandFailure {
+    if (!Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+      return;
+    }
+    // Some file systems give all new files to another user, so the user's name says nothing.
+    Path own = Files.createTempFile(file.toAbsolutePath().resolveSibling(""), ".sealift", "");
+    try {
+      if (Files.isSymbolicLink(file) || !Files.getOwner(file).equals(Files.getOwner(own))) {
+        throw taken(file);
+      }
+    } finally {
+      Files.delete(own);
     }
   }
 
@@ -103,6 +125,7 @@ public final class PartialDisk implements AutoCloseable {
           FileChannel.open(
               stateFile,
               StandardOpenOption.CREATE,
+              LinkOption.NOFOLLOW_LINKS,
               StandardOpenOption.READ,
               StandardOpenOption.WRITE);
       Optional<Object> opened = identity(stateFile);

@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -59,7 +60,7 @@ final class SealedConnection implements AutoCloseable {
   }
 
   static SealedConnection open(
-      Endpoint endpoint, byte[] key, Duration connectTimeout, Duration stallLimit)
+      Endpoint endpoint, byte[] key, BitSet equal, Duration connectTimeout, Duration stallLimit)
       throws IOException {
     SocketChannel channel = SocketChannel.open();
     try {
@@ -71,7 +72,7 @@ final class SealedConnection implements AutoCloseable {
               Math.toIntExact(connectTimeout.toMillis()));
       channel.socket().setTcpNoDelay(true);
       return new SealedConnection(
-          channel, stallLimit, new TransferCipher(key), endpoint.toString());
+          channel, stallLimit, new TransferCipher(key, equal), endpoint.toString());
     } catch (IOException e) {
       channel.close();
       throw e;

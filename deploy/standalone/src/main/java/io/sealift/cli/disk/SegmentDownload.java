@@ -23,6 +23,9 @@ final class SegmentDownload {
 
     /** Counts bytes that crossed the link. */
     void received(int bytes);
+
+    /** Whether a search for pages is worth reading the whole older file. */
+    boolean wantsPages();
   }
 
   private final AgentClient agent;
@@ -60,7 +63,7 @@ final class SegmentDownload {
     int most = Part.MAX_PAGES / pagesPerBlock;
     for (int first = 0; first < left.length; first += most) {
       int[] blocks = Arrays.copyOfRange(left, first, Math.min(left.length, first + most));
-      if (older.isPresent()) {
+      if (older.isPresent() && sink.wantsPages()) {
         blocks = receivePacked(blocks, older.get().find(fingerprints(blocks)));
       }
       long[] none = new long[blocks.length * pagesPerBlock];

@@ -123,7 +123,8 @@ final class SegmentTransfers {
 
   /** Throws the problem again if another try does not help. */
   private void throwIfFinal(int attempt, IOException problem) throws IOException {
-    boolean stuck = System.nanoTime() - lastSuccess.get() > patience.toNanos();
+    // The first attempt may have waited long for the index of an older file.
+    boolean stuck = attempt > 1 && System.nanoTime() - lastSuccess.get() > patience.toNanos();
     // A new offer contains the certificate of a restarted agent. If that one does not match either,
     // retrying does not help.
     int attempts = problem instanceof SSLException ? MAX_TLS_ATTEMPTS : MAX_ATTEMPTS;

@@ -87,7 +87,8 @@ class AgentClientTest {
     byte[] block = new byte[1 << 20];
     for (boolean sends : List.of(true, false)) {
       try (SealedConnection connection =
-          SealedConnection.open(endpoint, new byte[32], Duration.ofSeconds(10), SHORT)) {
+          SealedConnection.open(
+              endpoint, new byte[32], new BitSet(), Duration.ofSeconds(10), SHORT)) {
         connection.request("PUT", "/v1/uploads/s-1/0", "t-1");
         assertThatThrownBy(
                 () -> {

@@ -57,4 +57,12 @@ class AgentLinkTest {
     assertThat(link.comparesPages("/v1/uploads/s-1/0")).isFalse();
     assertThat(link.comparesPages("/v1/uploads/s-1/1")).isTrue();
   }
+
+  @Test
+  void aLargeOlderFileIsIndexedOnlyForManyChanges() {
+    assertThat(link(Transfer.AUTO).isIndexWorthwhile(90L << 30, 200L << 20)).isFalse();
+    assertThat(link(Transfer.AUTO).isIndexWorthwhile(90L << 30, 2L << 30)).isTrue();
+    assertThat(link(Transfer.AUTO).isIndexWorthwhile(1L << 30, 0)).isTrue();
+    assertThat(link(Transfer.COMPACT).isIndexWorthwhile(90L << 30, 0)).isTrue();
+  }
 }

@@ -31,7 +31,7 @@ class ArchitectureTest {
           .withImportOption(location -> !location.contains("-tests.jar"))
           .importPackages("io.sealift");
 
-  /** Decide from what they are given: no clock, no chance, no thread, no input or output. */
+  /** These packages use no clock, random numbers, threads, input or output. */
   private static final String[] PURE = {
     "io.sealift.copy..",
     "io.sealift.coordinator.job..",

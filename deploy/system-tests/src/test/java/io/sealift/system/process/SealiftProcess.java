@@ -174,7 +174,7 @@ public final class SealiftProcess implements AutoCloseable {
     return process.isAlive();
   }
 
-  /** The stacks of the threads whose names begin so, by {@code jstack}. */
+  /** The stacks of the threads with this prefix, by {@code jstack}. */
   public String stackOf(String thread) {
     String jstack = Path.of(System.getProperty("java.home"), "bin", "jstack").toString();
     try {
