@@ -154,7 +154,7 @@ final class BadSignatureTest {
             " " + right,
             right.toLowerCase(Locale.ROOT),
             (right.charAt(0) == 'A' ? "B" : "A") + right.substring(1),
-            right.substring(0, right.length() - 2) + "A=",
+            right.substring(0, right.length() - 2) + (right.endsWith("A=") ? "E=" : "A="),
             right + right,
             "\u00e9",
             "null",
