@@ -5,6 +5,7 @@ import io.sealift.protocol.StrictJson;
 import io.sealift.signature.Acs3Signature;
 import io.sealift.signature.SignedRequest;
 import io.sealift.tls.TrustedAuthorities;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -213,6 +214,10 @@ public final class RestClient {
     }
     if (answer.length > MAX_ANSWER_BYTES) {
       throw new IOException("the answer has more than %d bytes".formatted(MAX_ANSWER_BYTES));
+    }
+    // The JDK does not report an answer that is shorter than its head says.
+    if (answer.length < connection.getContentLengthLong()) {
+      throw unreachable("its answer ended early", new EOFException());
     }
     return read(status, answer);
   }

@@ -43,6 +43,22 @@ class RestClientTest {
         .hasMessageContaining("the answer has more than 67108864 bytes");
   }
 
+  /** Otherwise a command that waits would take the empty answer for a job that has failed. */
+  @Test
+  void anAnswerThatEndsAfterItsHeadIsABrokenConnection() {
+    RestClient client =
+        clientOf(
+            exchange -> {
+              exchange.sendResponseHeaders(200, 100);
+              exchange.getResponseBody().flush();
+              throw new IOException("the coordinator stops");
+            });
+
+    assertThatThrownBy(() -> client.get("/v1/jobs/j-1", Map.of()))
+        .isInstanceOf(IOException.class)
+        .hasMessageStartingWith("cannot reach " + client.endpoint());
+  }
+
   @Test
   void aChangeIsRequestedOnceEvenIfTheConnectionBreaks() {
     AtomicInteger requests = new AtomicInteger();
