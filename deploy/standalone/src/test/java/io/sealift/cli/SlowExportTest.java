@@ -136,6 +136,26 @@ class SlowExportTest extends WithTransfers {
   }
 
   @Test
+  void aContinuedExportIsCheckingUntilItReceives() throws Exception {
+    imported(random(8 * BLOCK, 1));
+    interruptAt(agent.requests.get() + 2);
+    exporting("m-t1", output(), "--connections", "1");
+    agent.fault = n -> 0;
+    TransferOffer offer =
+        TransferOffer.read(StrictJson.mapper().readTree(coordinator.offer("j-t1", "dataSegments")));
+    Path file = directory.resolve("out.raw.part");
+    try (PartialDisk part = PartialDisk.open(file, offer.disks().get(0))) {
+      DiskDownload download =
+          new DiskDownload(part, Optional.empty(), 1, Duration.ZERO, Transfer.PLAIN, () -> 0);
+      assertThat(download.isChecking()).isTrue();
+
+      download.run(0, offer, () -> offer, (done, total) -> {});
+
+      assertThat(download.isChecking()).isFalse();
+    }
+  }
+
+  @Test
   void anExportDoesNotWriteThroughALinkThatSomebodyPlaced() throws IOException {
     importedText();
     Path victim = Files.writeString(directory.resolve("notes"), "precious\n");

@@ -19,6 +19,7 @@ import java.util.stream.IntStream;
  */
 public final class DiskDownload {
   private final PartialDisk part;
+  private final boolean continues;
   private final Optional<DiskFile> older;
   private final Optional<OlderFile> olderPages;
   private final AgentLink link;
@@ -42,6 +43,7 @@ public final class DiskDownload {
       Transfer transfer,
       LongSupplier nanoTime) {
     this.part = part;
+    this.continues = !part.isEmpty();
     this.link = new AgentLink(transfer, nanoTime);
     this.older = link.comparesBlocks() ? older : Optional.empty();
     this.olderPages =
@@ -60,7 +62,6 @@ public final class DiskDownload {
       throws IOException, InterruptedException {
     TransferOffer.OfferedDisk disk = part.disk();
     SnapshotGeometry geometry = disk.geometry();
-    boolean continues = !part.isEmpty();
     // Opening loads a native library, which would delay a new export.
     try (DiskFile earlier = continues ? DiskFile.open(part.file(), geometry.sizeBytes()) : null) {
       // Damage can also be in segments where the image is empty.
@@ -103,6 +104,11 @@ public final class DiskDownload {
           DiskFile.positionOf(geometry, segment, block));
     }
     return false;
+  }
+
+  /** Whether the file of an earlier export is being checked, and nothing was received yet. */
+  public boolean isChecking() {
+    return continues && received.get() == 0;
   }
 
   /** Whether a finished segment of an earlier export had to be received again. */

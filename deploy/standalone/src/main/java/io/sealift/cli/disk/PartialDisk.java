@@ -6,7 +6,6 @@ import io.sealift.cli.terminal.ExitCode;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.file.Directories;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -37,12 +36,12 @@ public final class PartialDisk implements AutoCloseable {
   private final Path stateFile;
   private final TransferOffer.OfferedDisk disk;
   private final FileChannel state;
-  private final RandomAccessFile data;
+  private final FileChannel data;
   private final Map<Integer, Long> done;
   private boolean published;
 
   private PartialDisk(Path file, TransferOffer.OfferedDisk disk, FileChannel state)
-      throws IOException {
+      throws IOException, CommandFailure {
     this.file = file;
     this.stateFile = stateFile(file);
     this.disk = disk;
@@ -55,17 +54,29 @@ public final class PartialDisk implements AutoCloseable {
       state.truncate(0);
       append(head());
     }
-    this.data = new RandomAccessFile(file.toFile(), "rw");
+    this.data = done.isEmpty() ? create(sizeBytes) : reopen();
+  }
+
+  /** Fails if another user has created the file since it was checked. */
+  private FileChannel create(long sizeBytes) throws IOException {
+    FileChannel created =
+        FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
     try {
-      data.setLength(sizeBytes);
+      // A channel makes a file longer only by writing.
+      created.write(ByteBuffer.allocate(1), sizeBytes - 1);
+      return created;
     } catch (IOException e) {
-      data.close();
+      created.close();
       LocalFileException failure = cannotWrite(e);
-      if (done.isEmpty()) {
-        Files.deleteIfExists(file);
-      }
+      Files.deleteIfExists(file);
       throw failure;
     }
+  }
+
+  /** Checks the owner again, because the file may not have existed at the first check. */
+  private FileChannel reopen() throws IOException, CommandFailure {
+    requireOwn(file);
+    return FileChannel.open(file, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
   }
 
   /** Continues an earlier export of the same snapshot, or starts a new one. */
@@ -220,7 +231,7 @@ public final class PartialDisk implements AutoCloseable {
     try {
       long end = position + bytes.remaining();
       while (bytes.hasRemaining()) {
-        data.getChannel().write(bytes, end - bytes.remaining());
+        data.write(bytes, end - bytes.remaining());
       }
     } catch (IOException e) {
       throw cannotWrite(e);
@@ -230,7 +241,7 @@ public final class PartialDisk implements AutoCloseable {
   /** Writes the segment's data to the physical disk, and then records the segment as finished. */
   void add(int segment, long bytes) throws LocalFileException {
     try {
-      data.getChannel().force(false);
+      data.force(false);
       synchronized (this) {
         append(segment + " " + bytes);
         done.put(segment, bytes);

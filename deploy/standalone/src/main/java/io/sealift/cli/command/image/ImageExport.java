@@ -144,7 +144,12 @@ public final class ImageExport extends ClientCommand {
           new DiskDownload(
               part, older, connections.count, JobWatcher.PATIENCE, chosen, System::nanoTime);
       download.run(
-          disk, first, offers, (done, total) -> display.report("export", "receiving", done, total));
+          disk,
+          first,
+          offers,
+          (done, total) ->
+              display.report(
+                  "export", download.isChecking() ? "checking" : "receiving", done, total));
       return download;
     } finally {
       if (older.isPresent()) {
@@ -231,6 +236,8 @@ public final class ImageExport extends ClientCommand {
   private static void convert(PartialDisk part, Path converted)
       throws IOException, InterruptedException {
     try {
+      // Otherwise qemu-img would write into a file that another user creates first.
+      Files.createFile(converted);
       new QemuImg().convert(InspectedImage.raw(part.file()), ImageFormat.QCOW2, converted);
     } catch (IOException e) {
       throw part.cannotWrite(converted, e);
