@@ -41,7 +41,10 @@ export function ago(iso) {
 /** Time of day, from seconds since 1970. */
 export const clock = (seconds) => new Intl.DateTimeFormat(locale(), { timeStyle: 'medium' }).format(new Date(seconds * 1000));
 
-export function duration(seconds) {
+/** No line breaks between a number and its unit. */
+export const duration = (seconds) => durationText(seconds).replaceAll(' ', '\u00a0');
+
+function durationText(seconds) {
   if (seconds < 60) return t('seconds', { n: Math.max(1, Math.round(seconds)) });
   if (seconds < 3600) return t('minutes', { n: Math.round(seconds / 60) });
   return t('hours', { n: Math.floor(seconds / 3600), m: Math.round((seconds % 3600) / 60) });
