@@ -13,6 +13,7 @@ import io.sealift.agent.store.StoreException;
 import io.sealift.agent.transfer.BrokenTransfers;
 import io.sealift.agent.transfer.RefusedException;
 import io.sealift.agent.transfer.StopSignal;
+import io.sealift.agent.transfer.WrappedBytes;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotGeometry;
@@ -22,9 +23,9 @@ import io.sealift.protocol.MessageFormatException;
 import io.sealift.protocol.SegmentReceipt;
 import io.sealift.protocol.SegmentTransfer;
 import io.vertx.core.Future;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerResponse;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
 import java.util.Optional;
@@ -108,9 +109,10 @@ final class DownloadHandler {
     }
     Future<Void> previous = Future.succeededFuture();
     // Each message is sent after the next block was opened. So if the first block does not open,
-    // the answer is a refusal. At most three blocks are in memory.
-    Buffer next =
-        answer.seal(bitmap, bitmap.length, new byte[bitmap.length + TransferCipher.OVERHEAD]);
+    // the answer is a refusal. Two buffers take turns: one is filled while the other one is sent.
+    ByteBuffer next = messageBuffer(Math.max(blockBytes, bitmap.length));
+    ByteBuffer sending = messageBuffer(blockBytes);
+    answer.seal(bitmap, bitmap.length, next);
     try (BlockBuffers.Loan buffers = tools.buffers().borrow(blockBytes)) {
       for (int block = blocks.nextSetBit(0); block >= 0; block = blocks.nextSetBit(block + 1)) {
         int length = stored.openBlock(block, buffers.cipher(), buffers.plain());
@@ -118,29 +120,37 @@ final class DownloadHandler {
           length =
               part.get().replace(block, buffers.plain(), length, answer.cipher(), buffers.cipher());
           // The length precedes its message.
-          next.appendInt(length);
+          next.putInt(length);
           if (!response.headWritten()) {
             response.setChunked(true);
           }
         }
         answer.await(previous);
-        previous = response.write(next);
-        next = answer.seal(buffers.plain(), length, buffers.cipher());
+        previous = response.write(WrappedBytes.written(next));
+        ByteBuffer free = sending;
+        sending = next;
+        next = free;
+        answer.seal(buffers.plain(), length, next);
         tools.metrics().bytes("downloaded").increment(length);
       }
     }
     answer.await(previous);
-    answer.await(response.end(next));
+    answer.await(response.end(WrappedBytes.written(next)));
+  }
+
+  /** Not from a pool, because the server may still read the buffer after a download has failed. */
+  private static ByteBuffer messageBuffer(int plainBytes) {
+    return ByteBuffer.allocate(plainBytes + TransferCipher.OVERHEAD + Integer.BYTES);
   }
 
   /** A response to a client that may read slowly, or may lose its permission meanwhile. */
   private record Answer(
       HttpServerResponse response, AnnouncedTransfers.Announced transfer, TransferCipher cipher) {
-    /** Returns the next message. */
-    Buffer seal(byte[] plain, int length, byte[] sealed) {
-      cipher.seal(plain, length, sealed);
-      int sealedLength = length + TransferCipher.OVERHEAD;
-      return Buffer.buffer(sealedLength + Integer.BYTES).appendBytes(sealed, 0, sealedLength);
+    /** Replaces the content of {@code message} by the next message. */
+    @SuppressWarnings("ByteBufferBackingArray") // The buffer has its own array.
+    void seal(byte[] plain, int length, ByteBuffer message) {
+      cipher.seal(plain, length, message.array());
+      message.position(length + TransferCipher.OVERHEAD);
     }
 
     void await(Future<Void> written)
