@@ -33,6 +33,12 @@ java_options() {
       # These commands end before the second compiler's work would pay, and most of the first one's.
       options+=(-Xmx384m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4) ;;
   esac
+  # An agent has few and large objects. With G1, it needs more memory, and more processor time at rest.
+  # Java refuses two collectors, so the operator's choice replaces this one.
+  local chosen="${SEALIFT_JAVA_OPTS-} ${JAVA_TOOL_OPTIONS-} ${JDK_JAVA_OPTIONS-} ${_JAVA_OPTIONS-}"
+  if [ "${1-}" = region-agent ] && ! [[ $chosen =~ -XX:\+Use(Serial|Parallel|G1|Z|Shenandoah)GC ]]; then
+    options+=(-XX:+UseSerialGC -Xms96m -Xmn32m)
+  fi
   # Newer Javas warn of libraries with native code (ciphers, sparse files) unless they are allowed.
   if [ "$release" -ge 22 ]; then options+=(--enable-native-access=ALL-UNNAMED); fi
   # Java ignores an archive that does not fit its version or the jars. The log would only warn of that.

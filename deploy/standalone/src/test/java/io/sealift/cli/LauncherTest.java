@@ -13,6 +13,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The script that starts Java, with a program in its place that prints what it was given. */
@@ -38,6 +39,7 @@ class LauncherTest {
         case "$*" in
           *-XshowSettings*) echo 'java.specification.version = 17' ;;
           *" import "*) readlink /proc/$$/fd/0 ;;
+          *" region-agent") echo "$*" ;;
           *) echo $LC_ALL ;;
         esac
         """);
@@ -57,6 +59,16 @@ class LauncherTest {
   @Test
   void aClosedStandardInputIsEmpty() throws Exception {
     assertThat(printed("C.UTF-8", "exec bash \"$0\" image import - <&-")).isEqualTo("/dev/null");
+  }
+
+  /** Java does not start with two collectors. */
+  @ParameterizedTest
+  @CsvSource({"-Xmx2g, -XX:+UseSerialGC", "-XX:+UseG1GC, -XX:+UseG1GC"})
+  void anAgentHasOneCollector(String options, String collector) throws Exception {
+    String line =
+        printed("C.UTF-8", "SEALIFT_JAVA_OPTS=%s exec bash \"$0\" region-agent".formatted(options));
+
+    assertThat(line.split(" ", -1)).filteredOn(word -> word.endsWith("GC")).containsOnly(collector);
   }
 
   @Test

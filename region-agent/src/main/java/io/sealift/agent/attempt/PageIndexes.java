@@ -19,6 +19,12 @@ public final class PageIndexes {
   /** An index that was unused for this time makes room for another one. */
   private static final long KEPT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+  /**
+   * 64 MiB for 32 GiB of data. The index of a larger disk omits pages, and {@link BaseDisk} finds
+   * them through their neighbours. So one disk does not take the memory of all other copies.
+   */
+  private static final long MAX_PAGES_OF_DISK = 8 << 20;
+
   /** The older version, and the content and the job that the fingerprints belong to. */
   public record Use(SnapshotId base, SealId source, CopyJobId job) {}
 
@@ -63,7 +69,7 @@ public final class PageIndexes {
     try {
       @Nullable Kept known = kept.get(use);
       if (known == null) {
-        long wanted = Math.min(pages, maxPages);
+        long wanted = Math.min(pages, Math.min(MAX_PAGES_OF_DISK, maxPages));
         if (wanted > room()) {
           return new PageIndex(0);
         }

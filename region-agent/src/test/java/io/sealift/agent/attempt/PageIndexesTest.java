@@ -47,6 +47,19 @@ class PageIndexesTest {
   }
 
   @Test
+  void aDiskOf100GiBLeavesRoomForOthers() throws Exception {
+    PageIndexes large = PageIndexes.ofBytes(128 << 20);
+    for (String base : List.of("s-one", "s-two")) {
+      PageIndexes.Use use =
+          new PageIndexes.Use(new SnapshotId(base), new SealId("c-1"), new CopyJobId("j-1"));
+
+      PageIndex index = large.of(use, 25 << 20, empty -> {}, StopSignal.NONE);
+
+      assertThat(index.pages() * PageIndex.BYTES_PER_PAGE).isEqualTo(64 << 20);
+    }
+  }
+
+  @Test
   void anotherDiskIsNotReadWhileThereIsNoRoomForItsIndex() throws Exception {
     assertThat(of("s-large", "c-1", 900).pages()).isEqualTo(900);
 

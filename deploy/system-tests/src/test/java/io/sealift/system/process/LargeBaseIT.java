@@ -44,10 +44,8 @@ class LargeBaseIT {
    */
   private static final int EVERY = Integer.getInteger("sealift.every", 16);
 
-  /** By default, those of the agents in {@code deploy/compose}. */
-  private static final String JAVA_OPTIONS =
-      System.getProperty(
-          "sealift.java", "-Xms128m -Xmx192m -XX:MaxDirectMemorySize=96m -XX:+UseSerialGC");
+  /** In addition to those of the launcher. */
+  private static final String JAVA_OPTIONS = System.getProperty("sealift.java", "");
 
   @TempDir Path work;
   private final Deque<SealiftProcess> processes = new ArrayDeque<>();
