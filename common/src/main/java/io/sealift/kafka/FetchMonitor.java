@@ -2,10 +2,12 @@ package io.sealift.kafka;
 
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +27,7 @@ public final class FetchMonitor {
   private static final double MANY_FETCHES = 20;
 
   private @Nullable KafkaConsumer<?, ?> watched;
+  private List<? extends Metric> counters = List.of();
   private double fetches;
   private Map<TopicPartition, Long> behind = Map.of();
   private long checkedAt = System.nanoTime();
@@ -50,9 +53,13 @@ public final class FetchMonitor {
 
   private void check(KafkaConsumer<?, ?> consumer) {
     checkedAt = System.nanoTime();
-    double before = consumer.equals(watched) ? fetches : 0;
-    watched = consumer;
-    fetches = fetches(consumer);
+    if (!consumer.equals(watched)) {
+      watched = consumer;
+      counters = counters(consumer);
+      fetches = 0;
+    }
+    double before = fetches;
+    fetches = counters.stream().mapToDouble(metric -> (Double) metric.metricValue()).sum();
     try {
       behind = fetches - before < MANY_FETCHES ? Map.of() : behind(consumer);
     } catch (TimeoutException e) {
@@ -61,11 +68,10 @@ public final class FetchMonitor {
     }
   }
 
-  private static double fetches(KafkaConsumer<?, ?> consumer) {
+  private static List<? extends Metric> counters(KafkaConsumer<?, ?> consumer) {
     return consumer.metrics().values().stream()
         .filter(metric -> metric.metricName().name().equals("fetch-total"))
-        .mapToDouble(metric -> (Double) metric.metricValue())
-        .sum();
+        .toList();
   }
 
   private Map<TopicPartition, Long> behind(KafkaConsumer<?, ?> consumer) {

@@ -109,8 +109,8 @@ public final class KafkaSettings {
           ByteArrayDeserializer.class.getName());
 
   // How long a broker waits for records before it answers a fetch; new records are sent at once.
-  // Kafka's default of 500 ms keeps a processor busy in an idle cluster. Members of groups keep the
-  // default, because they can only stop after their last fetch was answered. Members that take
+  // Kafka's default of 500 ms keeps a processor busy in an idle cluster. Members of groups wait
+  // less, because they can only stop after their last fetch was answered. Members that take
   // single records also ask one broker after the other.
   private static final int IDLE_FETCH_MILLIS = 2_000;
 

@@ -19,7 +19,7 @@ final class WallClock {
   private static final Logger LOGGER = LoggerFactory.getLogger(WallClock.class);
 
   // Before SYSTEM, which needs it.
-  private static final Duration LOOK = Duration.ofMillis(200);
+  private static final Duration LOOK = Duration.ofSeconds(1);
 
   /** The clock of this machine. */
   static final WallClock SYSTEM = watched();

@@ -190,8 +190,7 @@ final class AgentServices implements AutoCloseable {
         snapshots.on(KeyWork.of("sweep", Optional.empty())),
         found -> reporter.hint(new StoreInventory(settings.agentId(), settings.region(), found)),
         settings.limits().strayAge(),
-        clock,
-        steady);
+        clock);
   }
 
   private ManagementPort management(Telemetry telemetry, BooleanSupplier ready) {

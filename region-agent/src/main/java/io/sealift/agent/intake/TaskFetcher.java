@@ -22,12 +22,16 @@ import org.slf4j.LoggerFactory;
  * the attempt: a share consumer that holds a record gets no other ones (seen in 4.4.0). Owns the
  * agent's only share consumer, and is confined to one thread.
  */
-final class TaskFetcher implements Runnable {
+public final class TaskFetcher implements Runnable {
   private static final Logger LOGGER = LoggerFactory.getLogger(TaskFetcher.class);
-  // How often the thread checks whether it must stop. A new task or a free place ends a wait.
-  private static final Duration POLL = Duration.ofMillis(200);
-  // As long as a broker waits for tasks. Each poll wakes two threads.
-  private static final Duration FETCH = Duration.ofMillis(500);
+  // How long an acknowledgement waits for the next poll, which would carry it.
+  private static final Duration ACKNOWLEDGE = Duration.ofMillis(200);
+  // How often a busy agent checks its connections. A free place ends the wait.
+  private static final Duration BUSY = Duration.ofSeconds(1);
+  // How long a broker waits for tasks; a new task is sent at once. These requests are most of the
+  // work of an idle agent. But an agent can stop only when its last request is answered.
+  private static final Duration FETCH = Duration.ofSeconds(1);
+  private static final int FETCH_BYTES = 32 << 10;
   private static final long RETRY_MILLIS = 500;
   private static final String PART = "taking tasks";
   private static final long TROUBLE_MILLIS = 2_000;
@@ -40,7 +44,7 @@ final class TaskFetcher implements Runnable {
   private final KafkaHealth health;
 
   /** Run the tasks. */
-  interface Workers {
+  public interface Workers {
     /** Waits until a task would start at once. Returns false if that takes too long. */
     boolean awaitPlace(Duration patience) throws InterruptedException;
 
@@ -48,7 +52,8 @@ final class TaskFetcher implements Runnable {
     boolean start(ConsumerRecord<String, byte[]> record);
   }
 
-  TaskFetcher(
+  /** Creates a fetcher that runs until {@code stopped} is 0. The group must be configured. */
+  public TaskFetcher(
       KafkaSettings kafka,
       ShareGroup group,
       Workers workers,
@@ -77,6 +82,10 @@ final class TaskFetcher implements Runnable {
     Map<String, Object> properties = kafka.shareConsumer(group.name());
     properties.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 1);
     properties.put(ConsumerConfig.SHARE_ACQUIRE_MODE_CONFIG, "record_limit");
+    // A broker walks through this many bytes of waiting tasks for each fetch. It always sends the
+    // first batch, even a larger one.
+    properties.put(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, FETCH_BYTES);
+    properties.putIfAbsent(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, (int) FETCH.toMillis());
     // The thread does not poll while all places are taken.
     properties.put(ConsumerConfig.MAX_POLL_INTERVAL_MS_CONFIG, MAX_POLL_INTERVAL_MILLIS);
     // Otherwise Kafka warns that a connection may be closed between two polls.
@@ -97,12 +106,15 @@ final class TaskFetcher implements Runnable {
       consumer.setAcknowledgementCommitCallback((records, problem) -> logFailure(problem));
       consumer.subscribe(List.of(group.topic()));
       BrokerReachability brokers = new BrokerReachability(consumer);
+      boolean mustCommit = false;
       while (stopped.getCount() > 0 && !brokers.isLost()) {
-        if (workers.awaitPlace(POLL)) {
+        if (workers.awaitPlace(mustCommit ? ACKNOWLEDGE : BUSY) && stopped.getCount() > 0) {
           clock.poll(() -> consumer.poll(FETCH)).forEach(record -> handle(consumer, record));
-        } else {
-          // The next poll carries the acknowledgement, but may come after the end of the lock.
+          mustCommit = true;
+        } else if (mustCommit) {
+          // The next poll may come after the end of the lock.
           consumer.commitAsync();
+          mustCommit = false;
         }
       }
       if (brokers.isLost()) {

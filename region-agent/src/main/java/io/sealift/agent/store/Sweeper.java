@@ -6,12 +6,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +31,15 @@ public final class Sweeper implements Runnable {
   /** Two changes of a directory may have the same time if they are closer than this. */
   private static final Duration EXACTNESS = Duration.ofSeconds(10);
 
+  /**
+   * How many clean snapshots a sweep checks for late files. All 100,000 of a large store would take
+   * seconds. With a sweep every 20 s, each of them has its turn within three hours.
+   */
+  static final int CLEAN_PER_SWEEP = 200;
+
+  /** Some file systems do not show that a directory has changed. With 20 s, this is an hour. */
+  private static final int SWEEPS_PER_LIST = 180;
+
   /** Knows which files belong to a committed snapshot. */
   public interface NamedFiles {
     /** Returns the files that the manifest names. */
@@ -43,20 +54,16 @@ public final class Sweeper implements Runnable {
   private final Consumer<List<SnapshotId>> inventory;
   private final Duration strayAge;
   private final InstantSource clock;
-  private final InstantSource steady;
 
   // The committed snapshots without stray files, with the time of their last change. They are not
-  // read again until they change.
-  private final Map<SnapshotId, Instant> clean = new HashMap<>();
+  // read again until they change. In the order of their last check.
+  private final Map<SnapshotId, Instant> clean = new LinkedHashMap<>();
 
-  /**
-   * The snapshots of the last list that are not clean. While the store gets no other snapshots, the
-   * sweeps look only at these.
-   */
+  /** The snapshots of the last list that are not clean. */
   private List<SnapshotId> unsettled = List.of();
 
   private Optional<Instant> listedChange = Optional.empty();
-  private Instant nextList = Instant.MIN;
+  private long sweeps;
 
   /**
    * Creates a sweeper for a store.
@@ -64,21 +71,18 @@ public final class Sweeper implements Runnable {
    * @param inventory receives the uncommitted snapshots of each sweep
    * @param strayAge minimum age of a stray file to be deleted
    * @param clock this machine's clock, to compare with the times of files
-   * @param steady a clock that does not jump, for the time between two lists of all snapshots
    */
   public Sweeper(
       RegionStore store,
       NamedFiles namedFiles,
       Consumer<List<SnapshotId>> inventory,
       Duration strayAge,
-      InstantSource clock,
-      InstantSource steady) {
+      InstantSource clock) {
     this.store = store;
     this.namedFiles = namedFiles;
     this.inventory = inventory;
     this.strayAge = strayAge;
     this.clock = clock;
-    this.steady = steady;
   }
 
   /** Runs one sweep. Errors are logged, and the next sweep tries again. */
@@ -86,12 +90,13 @@ public final class Sweeper implements Runnable {
   public void run() {
     List<SnapshotId> uncommitted = new ArrayList<>();
     try {
-      for (SnapshotId snapshot : toSweep()) {
+      List<SnapshotId> due = toSweep();
+      for (SnapshotId snapshot : due) {
         if (!isCommitted(snapshot)) {
           uncommitted.add(snapshot);
         }
       }
-      unsettled = unsettled.stream().filter(snapshot -> !clean.containsKey(snapshot)).toList();
+      unsettled = withoutClean(due);
     } catch (StoreException e) {
       LOGGER.atWarn().setCause(e).log("sweep of the store ended early");
       return;
@@ -99,24 +104,23 @@ public final class Sweeper implements Runnable {
     inventory.accept(uncommitted);
   }
 
-  /**
-   * Returns all snapshots if some were added or removed, and otherwise the unsettled ones. Looking
-   * at 100,000 directories takes a second. So a late file in a clean snapshot is found only after
-   * the stray age, when all are listed again.
-   */
+  /** Returns the unsettled snapshots, and the clean ones that were not checked for longest. */
   private List<SnapshotId> toSweep() throws StoreException {
-    Instant now = steady.instant();
     Optional<Instant> changed = store.changedAt();
-    if (changed.isPresent() && changed.equals(listedChange) && now.isBefore(nextList)) {
-      return unsettled;
+    sweeps++;
+    if (changed.isEmpty() || !changed.equals(listedChange) || sweeps % SWEEPS_PER_LIST == 0) {
+      List<SnapshotId> all = store.snapshots();
+      clean.keySet().retainAll(Set.copyOf(all));
+      unsettled = withoutClean(all);
+      // File times are not exact: a snapshot that is added at almost the same time would be missed.
+      listedChange = changed.filter(clock.instant().minus(EXACTNESS)::isAfter);
     }
-    List<SnapshotId> all = store.snapshots();
-    clean.keySet().retainAll(Set.copyOf(all));
-    unsettled = all;
-    // File times are not exact: a snapshot that is added at almost the same time would be missed.
-    listedChange = changed.filter(clock.instant().minus(EXACTNESS)::isAfter);
-    nextList = now.plus(strayAge);
-    return all;
+    return Stream.concat(unsettled.stream(), clean.keySet().stream().limit(CLEAN_PER_SWEEP))
+        .toList();
+  }
+
+  private List<SnapshotId> withoutClean(List<SnapshotId> snapshots) {
+    return snapshots.stream().filter(snapshot -> !clean.containsKey(snapshot)).toList();
   }
 
   // A damaged manifest must not prevent the sweep of other snapshots.
@@ -131,12 +135,13 @@ public final class Sweeper implements Runnable {
 
   private boolean sweepCommitted(SnapshotId snapshot) throws StoreException {
     Instant old = clock.instant().minus(strayAge);
+    @Nullable Instant known = clean.remove(snapshot);
     // Read before the files are listed, so that no later change is missed.
     Optional<Instant> changed = store.changedAt(snapshot);
-    if (changed.isPresent() && changed.get().equals(clean.get(snapshot))) {
+    if (changed.isPresent() && changed.get().equals(known)) {
+      clean.put(snapshot, changed.get());
       return true;
     }
-    clean.remove(snapshot);
     // List the files before reading the manifest. A manifest never changes, so an old file that it
     // does not name is never needed.
     List<SegmentFileName> files = store.filesWrittenBefore(snapshot, Instant.MAX);

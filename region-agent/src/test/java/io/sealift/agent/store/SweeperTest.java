@@ -32,8 +32,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class SweeperTest {
   @TempDir Path directory;
-  private Instant now = Instant.now();
-  private final InstantSource steady = () -> now;
 
   private RegionStore newStore() throws Exception {
     return new RegionStore(directory);
@@ -133,11 +131,11 @@ class SweeperTest {
     Clock later = Clock.offset(Clock.systemUTC(), Duration.ofHours(1));
 
     Sweeper.NamedFiles doubtful = new Named(Set.of(named), false);
-    new Sweeper(store, doubtful, ids -> {}, Duration.ofMinutes(10), later, later).run();
+    new Sweeper(store, doubtful, ids -> {}, Duration.ofMinutes(10), later).run();
     assertThat(store.filesWrittenBefore(SNAPSHOT, later.instant())).hasSize(2);
 
     Sweeper.NamedFiles certain = new Named(Set.of(named), true);
-    new Sweeper(store, certain, reported::addAll, Duration.ofMinutes(10), later, later).run();
+    new Sweeper(store, certain, reported::addAll, Duration.ofMinutes(10), later).run();
 
     assertThat(reported).containsExactly(open);
     assertThat(store.filesWrittenBefore(SNAPSHOT, later.instant())).containsExactly(named);
@@ -153,8 +151,7 @@ class SweeperTest {
     store.commit(SNAPSHOT, new byte[] {1});
 
     Sweeper.NamedFiles none = new Named(Set.of(), true);
-    new Sweeper(store, none, ids -> {}, Duration.ofMinutes(10), InstantSource.system(), steady)
-        .run();
+    new Sweeper(store, none, ids -> {}, Duration.ofMinutes(10), InstantSource.system()).run();
 
     assertThat(store.filesWrittenBefore(SNAPSHOT, Instant.parse("2999-01-01T00:00:00Z")))
         .hasSize(1);
@@ -191,8 +188,7 @@ class SweeperTest {
             counting,
             ids -> {},
             Duration.ofMinutes(10),
-            () -> Instant.now().plus(ahead.get()),
-            steady);
+            () -> Instant.now().plus(ahead.get()));
 
     sweeper.run();
     sweeper.run();
@@ -201,10 +197,39 @@ class SweeperTest {
     write(store, SNAPSHOT, stray);
     ahead.updateAndGet(before -> before.plusHours(hours));
     sweeper.run();
-    assertThat(read).hasValue(1);
-    now = now.plus(Duration.ofMinutes(10));
-    sweeper.run();
     assertThat(store.filesWrittenBefore(SNAPSHOT, Instant.MAX)).containsExactly(kept);
+  }
+
+  @Test
+  void cleanSnapshotsTakeTurnsAlsoWhileTheStoreGetsNewOnes() throws Exception {
+    RegionStore store = newStore();
+    List<SnapshotId> all = new ArrayList<>();
+    for (int i = 0; i < Sweeper.CLEAN_PER_SWEEP + 10; i++) {
+      all.add(new SnapshotId("s-" + i));
+      store.prepare(all.get(i));
+      store.commit(all.get(i), new byte[] {1});
+    }
+    Clock later = Clock.offset(Clock.systemUTC(), Duration.ofHours(1));
+    Sweeper sweeper =
+        new Sweeper(store, new Named(Set.of(), true), ids -> {}, Duration.ofMinutes(10), later);
+    sweeper.run();
+    for (SnapshotId snapshot : all) {
+      write(store, snapshot, new SegmentFileName(0, ATTEMPT));
+    }
+    store.prepare(new SnapshotId("s-new"));
+
+    sweeper.run();
+    assertThat(files(store, all)).isEqualTo(10);
+    sweeper.run();
+    assertThat(files(store, all)).isZero();
+  }
+
+  private static int files(RegionStore store, List<SnapshotId> snapshots) throws StoreException {
+    int files = 0;
+    for (SnapshotId snapshot : snapshots) {
+      files += store.files(snapshot, 0).size();
+    }
+    return files;
   }
 
   @Test
@@ -215,12 +240,7 @@ class SweeperTest {
     Clock later = Clock.offset(Clock.systemUTC(), Duration.ofHours(1));
     Sweeper sweeper =
         new Sweeper(
-            store,
-            new Named(Set.of(), true),
-            reported::addAll,
-            Duration.ofMinutes(10),
-            later,
-            steady);
+            store, new Named(Set.of(), true), reported::addAll, Duration.ofMinutes(10), later);
 
     sweeper.run();
     sweeper.run();
@@ -253,13 +273,7 @@ class SweeperTest {
           }
         };
 
-    new Sweeper(
-            store,
-            damaged,
-            reported::addAll,
-            Duration.ofMinutes(10),
-            InstantSource.system(),
-            steady)
+    new Sweeper(store, damaged, reported::addAll, Duration.ofMinutes(10), InstantSource.system())
         .run();
 
     assertThat(reported).containsExactly(open);
