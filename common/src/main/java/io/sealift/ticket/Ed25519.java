@@ -8,11 +8,16 @@ import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
+import java.security.interfaces.EdECPrivateKey;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.X509EncodedKeySpec;
+import java.util.Arrays;
 import java.util.Base64;
 
-/** Ed25519 signatures (RFC 8032) by the JDK, with keys as base64 text. */
+/**
+ * Ed25519 signatures (RFC 8032), with keys as base64 text. BouncyCastle signs, because it is
+ * several times as fast as the JDK. Both give the same bytes.
+ */
 public final class Ed25519 {
   private static final String ALGORITHM = "Ed25519";
 
@@ -55,6 +60,21 @@ public final class Ed25519 {
   }
 
   public static byte[] sign(PrivateKey key, byte[] message) {
+    byte[] secret = ((EdECPrivateKey) key).getBytes().orElseThrow();
+    try {
+      byte[] signature = new byte[org.bouncycastle.math.ec.rfc8032.Ed25519.SIGNATURE_SIZE];
+      org.bouncycastle.math.ec.rfc8032.Ed25519.sign(
+          secret, 0, message, 0, message.length, signature, 0);
+      return signature;
+    } catch (LinkageError e) {
+      // BouncyCastle does not start if programs may not run from the temporary directory.
+      return signByJdk(key, message);
+    } finally {
+      Arrays.fill(secret, (byte) 0);
+    }
+  }
+
+  static byte[] signByJdk(PrivateKey key, byte[] message) {
     try {
       Signature signature = Signature.getInstance(ALGORITHM);
       signature.initSign(key);

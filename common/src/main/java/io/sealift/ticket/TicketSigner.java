@@ -28,7 +28,8 @@ public final class TicketSigner {
   private final KeyPair keyPair;
   private final InstantSource clock;
 
-  // A signature takes half a millisecond, and the tasks of one snapshot contain the same tickets.
+  // A signature takes longer than the rest of a task, and the tasks of one snapshot contain the
+  // same tickets.
   private final Map<TransferTicket, String> signed =
       Collections.synchronizedMap(
           new LinkedHashMap<>(16, 0.75f, true) {
@@ -57,6 +58,8 @@ public final class TicketSigner {
     this.keyPair = Ed25519.newKeyPair();
     this.keyId = Ed25519.nameOf(keyPair.getPublic());
     this.clock = clock;
+    // The first signature takes half a second. A standby must not need that after a takeover.
+    byte[] unused = Ed25519.sign(keyPair.getPrivate(), new byte[0]);
   }
 
   /**

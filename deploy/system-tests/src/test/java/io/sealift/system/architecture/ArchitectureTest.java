@@ -121,14 +121,14 @@ class ArchitectureTest {
   }
 
   @Test
-  void commonKnowsNoRoleAndNeitherVertxNorBouncyCastle() {
+  void commonKnowsNoRoleAndNoVertx() {
     holds(
         noClasses()
             .that()
             .resideInAnyPackage(COMMON)
             .should()
             .dependOnClassesThat(
-                resideInAnyPackage("io.vertx..", "io.netty..", "org.bouncycastle..")
+                resideInAnyPackage("io.vertx..", "io.netty..")
                     .or(
                         resideInAPackage("io.sealift..")
                             .and(resideInAnyPackage(COMMON).negate().as("outside common")))));
@@ -154,6 +154,7 @@ class ArchitectureTest {
         noClasses()
             .that()
             .resideOutsideOfPackages(
+                "io.sealift.ticket..",
                 "io.sealift.agent.certificate..",
                 "io.sealift.agent.envelope..",
                 "io.sealift.agent.grant..",
