@@ -11,7 +11,6 @@ public record AccountId(@JsonValue String value) implements ComparableId<Account
   @JsonCreator
   public AccountId {
     IdFormat.requireName("account id", value);
-    value = value.intern(); // Millions of entities name the same few accounts.
   }
 
   @Override

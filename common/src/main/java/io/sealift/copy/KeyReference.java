@@ -19,7 +19,6 @@ public record KeyReference(@JsonValue String value) {
     if (!value.equals("alias/sealift/storage") && !value.equals("alias/acs/ecs")) {
       IdFormat.requirePrefixed("key id", KeyId.PREFIX, value);
     }
-    value = value.intern(); // Millions of entities name the same few keys.
   }
 
   public static KeyReference of(KeyId keyId) {

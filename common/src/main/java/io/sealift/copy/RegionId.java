@@ -11,7 +11,6 @@ public record RegionId(@JsonValue String value) implements ComparableId<RegionId
   @JsonCreator
   public RegionId {
     IdFormat.requireName("region id", value);
-    value = value.intern(); // Millions of entities name the same few regions.
   }
 
   @Override

@@ -2,18 +2,19 @@ package io.sealift.copy;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
-import java.util.regex.Pattern;
 
 /**
  * A client's idempotency token: repeating a request with the same token returns the same job. Form:
  * 1 to 64 visible ASCII characters.
  */
 public record RequestToken(@JsonValue String value) {
-  private static final Pattern FORM = Pattern.compile("[\\x21-\\x7e]{1,64}");
+  private static final int MAX_CHARACTERS = 64;
 
   @JsonCreator
   public RequestToken {
-    if (!FORM.matcher(value).matches()) {
+    if (value.isEmpty()
+        || value.length() > MAX_CHARACTERS
+        || value.chars().anyMatch(c -> c < '!' || c > '~')) {
       throw new IllegalArgumentException("request token must be 1 to 64 visible ASCII characters");
     }
   }

@@ -3,8 +3,6 @@ package io.sealift.copy;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * A trace and its current span. It is the value of the header {@code traceparent} of W3C Trace
@@ -26,11 +24,9 @@ public record TraceParent(String traceId, String spanId, boolean sampled) {
   /** Name of the header, in HTTP requests and Kafka records. */
   public static final String HEADER = "traceparent";
 
-  private static final Pattern TRACE_ID = Pattern.compile("[0-9a-f]{32}");
-  private static final Pattern SPAN_ID = Pattern.compile("[0-9a-f]{16}");
-  // Later versions may have more fields after the flags.
-  private static final Pattern FORM =
-      Pattern.compile("([0-9a-f]{2})-([0-9a-f]{32})-([0-9a-f]{16})-([0-9a-f]{2})(-.*)?");
+  /** Later versions may have more fields after the flags. */
+  private static final int FIELDS = 4;
+
   private static final int MAX_CHARACTERS = 512;
   private static final String VERSION = "00";
   private static final String NO_VERSION = "ff";
@@ -40,11 +36,11 @@ public record TraceParent(String traceId, String spanId, boolean sampled) {
   private static final int HEXADECIMAL = 16;
 
   public TraceParent {
-    if (!TRACE_ID.matcher(traceId).matches() || traceId.equals(NO_TRACE)) {
+    if (!isHexOtherThan(traceId, NO_TRACE)) {
       throw new IllegalArgumentException(
           "trace id must be 32 lower-case hexadecimal digits, not all zero");
     }
-    if (!SPAN_ID.matcher(spanId).matches() || spanId.equals(NO_SPAN)) {
+    if (!isHexOtherThan(spanId, NO_SPAN)) {
       throw new IllegalArgumentException(
           "span id must be 16 lower-case hexadecimal digits, not all zero");
     }
@@ -58,16 +54,26 @@ public record TraceParent(String traceId, String spanId, boolean sampled) {
     if (header.length() > MAX_CHARACTERS) {
       return Optional.empty();
     }
-    Matcher form = FORM.matcher(header);
-    if (!form.matches()
-        || form.group(1).equals(NO_VERSION)
-        || (form.group(1).equals(VERSION) && form.group(5) != null)
-        || form.group(2).equals(NO_TRACE)
-        || form.group(3).equals(NO_SPAN)) {
+    String[] fields = header.split("-", FIELDS + 1);
+    if (fields.length < FIELDS
+        || !isHexOtherThan(fields[0], NO_VERSION)
+        || (fields.length > FIELDS && (fields[0].equals(VERSION) || hasControl(fields[FIELDS])))
+        || !isHexOtherThan(fields[1], NO_TRACE)
+        || !isHexOtherThan(fields[2], NO_SPAN)
+        || !Hex.hasDigits(fields[3], 2)) {
       return Optional.empty();
     }
-    boolean sampled = (Integer.parseInt(form.group(4), HEXADECIMAL) & SAMPLED) == SAMPLED;
-    return Optional.of(new TraceParent(form.group(2), form.group(3), sampled));
+    boolean sampled = (Integer.parseInt(fields[3], HEXADECIMAL) & SAMPLED) == SAMPLED;
+    return Optional.of(new TraceParent(fields[1], fields[2], sampled));
+  }
+
+  private static boolean hasControl(String text) {
+    return text.chars().anyMatch(Character::isISOControl);
+  }
+
+  /** Whether the text has as many digits as the forbidden value, and differs from it. */
+  private static boolean isHexOtherThan(String text, String forbidden) {
+    return Hex.hasDigits(text, forbidden.length()) && !text.equals(forbidden);
   }
 
   /** Parses a value that this program has written. */

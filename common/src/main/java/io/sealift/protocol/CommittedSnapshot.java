@@ -1,10 +1,10 @@
 package io.sealift.protocol;
 
+import io.sealift.copy.Hex;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import java.util.BitSet;
 import java.util.Collection;
-import java.util.regex.Pattern;
 
 /**
  * A snapshot with a durable manifest.
@@ -21,14 +21,12 @@ public record CommittedSnapshot(
     String dataSegments,
     long plainBytes,
     long storedBytes) {
-  private static final Pattern SHA256_HEX = Pattern.compile("[0-9a-f]{64}");
-  private static final Pattern HEX = Pattern.compile("[0-9a-f]+");
-
   public CommittedSnapshot {
-    if (!SHA256_HEX.matcher(manifestDigest).matches()) {
+    if (!Hex.hasDigits(manifestDigest, 64)) {
       throw new IllegalArgumentException("manifest digest must be 64 hexadecimal digits");
     }
-    if (!HEX.matcher(dataSegments).matches() || dataSegments.length() % 2 != 0) {
+    int digits = dataSegments.length();
+    if (digits == 0 || digits % 2 != 0 || !Hex.hasDigits(dataSegments, digits)) {
       throw new IllegalArgumentException("data segments must be bytes in hexadecimal digits");
     }
     if (plainBytes < 0 || storedBytes <= plainBytes) {

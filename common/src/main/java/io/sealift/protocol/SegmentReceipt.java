@@ -1,7 +1,7 @@
 package io.sealift.protocol;
 
 import io.sealift.copy.AttemptId;
-import java.util.regex.Pattern;
+import io.sealift.copy.Hex;
 
 /**
  * Describes one sealed segment file that is durable in its region's store.
@@ -21,15 +21,13 @@ public record SegmentReceipt(
     long plainBytes,
     long storedBytes,
     String digest) {
-  private static final Pattern SHA256_HEX = Pattern.compile("[0-9a-f]{64}");
-
   public SegmentReceipt {
     if (segment < 0 || sealedBlocks < 1 || plainBytes < 1 || storedBytes < plainBytes) {
       throw new IllegalArgumentException(
           "segment receipt out of range: segment %d, %d blocks, %d bytes plain, %d stored"
               .formatted(segment, sealedBlocks, plainBytes, storedBytes));
     }
-    if (!SHA256_HEX.matcher(digest).matches()) {
+    if (!Hex.hasDigits(digest, 64)) {
       throw new IllegalArgumentException("segment digest must be 64 hexadecimal digits");
     }
   }

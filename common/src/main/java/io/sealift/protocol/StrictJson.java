@@ -66,6 +66,7 @@ public final class StrictJson {
             .defaultSetterInfo(JsonSetter.Value.forContentNulls(Nulls.FAIL))
             .addModule(new Jdk8Module())
             .addModule(new JavaTimeModule().addDeserializer(Instant.class, new InstantReader()))
+            .addModule(RecentValues.module())
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)

@@ -8,6 +8,7 @@ import io.sealift.coordinator.api.rest.DryRun.Verdict;
 import io.sealift.coordinator.job.Policy;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Snapshot;
@@ -18,6 +19,7 @@ import io.sealift.copy.CopyJobId;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
+import io.sealift.copy.RequestToken;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.CommittedSnapshot;
@@ -216,6 +218,22 @@ class AdmissionDryRunTest {
             1,
             NOW.minusSeconds(10),
             Transfer.AUTO));
+    put(
+        new CopyJob(
+            new CopyJobId("j-2"),
+            ALICE,
+            CopyJob.Kind.COPY,
+            CopyJob.State.SUCCEEDED,
+            new RequestToken("t-2"),
+            Optional.empty(),
+            Optional.empty(),
+            List.of(),
+            List.of(WEST),
+            0,
+            Optional.empty(),
+            NOW.minusSeconds(10),
+            Optional.of(NOW),
+            Optional.empty()));
   }
 
   @Test

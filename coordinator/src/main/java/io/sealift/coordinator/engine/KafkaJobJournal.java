@@ -119,7 +119,7 @@ public final class KafkaJobJournal implements JobJournal {
       journal.ignored().forEach(key -> records.put(key, state.find(key)));
       append(records, Outbox.EMPTY);
       state.apply(claim.key(), claim);
-      LOGGER.atInfo().addKeyValue("entities", state.entities().size()).log("journal claimed");
+      LOGGER.atInfo().addKeyValue("entities", state.size()).log("journal claimed");
       return new Claimed(generation, state, journal.lock());
     } finally {
       journal.lock().unlock();

@@ -1,7 +1,6 @@
 package io.sealift.coordinator.job;
 
 import io.sealift.coordinator.state.RegionStore;
-import io.sealift.coordinator.state.Snapshot;
 import io.sealift.copy.ClusterId;
 import io.sealift.copy.IdSource;
 import io.sealift.copy.RegionId;
@@ -63,7 +62,7 @@ record StoreDecider(Changes changes, AgentRoster roster, IdSource ids, Instant n
     Optional<ClusterId> cluster = others.stream().map(RegionStore::clusterId).findFirst();
     boolean foreign =
         cluster.isPresent() && store.clusterId().isPresent() && !cluster.equals(store.clusterId());
-    if (foreign && !changes.state().all(Snapshot.class, Snapshot.KIND).isEmpty()) {
+    if (foreign && !changes.state().snapshots().isEmpty()) {
       return false;
     }
     ClusterId own =

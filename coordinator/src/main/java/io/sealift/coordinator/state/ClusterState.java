@@ -3,11 +3,9 @@ package io.sealift.coordinator.state;
 import io.sealift.copy.KeyReference;
 import io.sealift.protocol.KeyState;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public final class ClusterState {
-  private final TreeMap<String, Entity> entities = new TreeMap<>();
+  private final EntityTable entities = new EntityTable();
   private final SegmentIndex segments = new SegmentIndex(this);
   private final AccessKeyIndex accessKeys = new AccessKeyIndex();
   private final WorkIndex work = new WorkIndex(this);
@@ -34,7 +32,7 @@ public final class ClusterState {
 
   /** Replaces the entity with this key; null removes it. */
   public void apply(String key, @Nullable Entity entity) {
-    @Nullable Entity before = entity == null ? entities.remove(key) : entities.put(key, entity);
+    @Nullable Entity before = entities.put(key, entity);
     segments.changed(before, entity);
     work.changed(before, entity);
     queue.changed(before, entity);
@@ -113,21 +111,26 @@ public final class ClusterState {
 
   /**
    * Returns all entities of one kind, ordered by key. {@code kind} is the first part of the key,
-   * with its slash.
+   * with its slash. For a million images, snapshots, jobs or targets, the first call takes seconds.
    */
   @SuppressWarnings("unchecked") // All keys of one kind hold entities of the same type.
   public <E extends Entity> Collection<E> all(Class<E> type, String kind) {
     return (Collection<E>) byPrefix(kind).values();
   }
 
-  /** Returns all entities, ordered by key. */
+  /** Returns a copy of all entities, ordered by key. */
   public NavigableMap<String, Entity> entities() {
-    return Collections.unmodifiableNavigableMap(entities);
+    return entities.copy();
   }
 
+  /** Returns the number of entities. */
+  public int size() {
+    return entities.size();
+  }
+
+  /** Returns the entities with this prefix, which starts with a whole kind, ordered by key. */
   public NavigableMap<String, Entity> byPrefix(String prefix) {
-    return Collections.unmodifiableNavigableMap(
-        entities.subMap(prefix, true, prefix + Character.MAX_VALUE, false));
+    return entities.byPrefix(prefix);
   }
 
   public SegmentIndex segments() {

@@ -42,9 +42,9 @@ public final class FileIndex {
       if (entity instanceof TargetCopy target && mayHavePlace(target)) {
         lookAgain(target.id());
       } else if (entity instanceof ImportSource source) {
-        state.byPrefix(TargetCopy.KIND + source.jobId() + "/").values().stream()
-            .map(target -> ((TargetCopy) target).id())
-            .toList()
+        state.work().creatingRegions().stream()
+            .map(region -> new TargetId(source.jobId(), region))
+            .filter(places::containsKey)
             .forEach(this::lookAgain);
       } else if (entity instanceof Operation operation
           && operation.kind() instanceof Operation.Export) {

@@ -22,15 +22,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Derived index: the images that each account sees in a region, in list order, and the images by
- * name and by snapshot. With it, the cost of a query or decision does not grow with the number of
- * images.
+ * name and by snapshot. With it, a query or decision does not visit all images.
  */
 public final class ImageIndex {
   /** The order of lists: newest first, then by id. */
   public static final Comparator<Image> NEWEST_FIRST =
       Comparator.comparing(Image::createdAt).reversed().thenComparing(Image::imageId);
 
-  // New images mostly go to the end, where an array list adds them without moving others.
+  // New images go to the end of an array list. A deletion moves the references to newer images.
   private static final Comparator<Image> OLDEST_FIRST = NEWEST_FIRST.reversed();
 
   /** Why an account sees an image. */
@@ -75,7 +74,11 @@ public final class ImageIndex {
   private final ClusterState state;
   private final Map<Shelf, List<Image>> shelves = new HashMap<>();
   private final Map<Named, Set<ImageId>> named = new HashMap<>();
-  private final Map<SnapshotId, TreeSet<ImageId>> users = new HashMap<>();
+
+  // Almost all snapshots have one image, and a tree for it needs five times the memory. Only the
+  // others have a tree.
+  private final Map<SnapshotId, Set<ImageId>> users = new HashMap<>();
+
   private final Set<RegionId> withoutStore = new HashSet<>();
   private final Set<RegionId> regions = new TreeSet<>();
 
@@ -132,17 +135,28 @@ public final class ImageIndex {
 
   private void add(Image image, ImageProfile profile) {
     shelves(image, profile)
-        .forEach(
-            shelf -> {
-              List<Image> images = shelves.computeIfAbsent(shelf, key -> new ArrayList<>());
-              int place = Collections.binarySearch(images, image, OLDEST_FIRST);
-              images.add(-place - 1, image);
-            });
+        .map(shelf -> shelves.computeIfAbsent(shelf, key -> new ArrayList<>()))
+        .forEach(images -> Groups.insert(images, image, OLDEST_FIRST));
     regions.add(image.region());
     named.computeIfAbsent(Named.of(image), key -> new TreeSet<>()).add(image.imageId());
     for (SnapshotId snapshot : image.snapshots()) {
-      users.computeIfAbsent(snapshot, key -> new TreeSet<>()).add(image.imageId());
+      users.merge(snapshot, Set.of(image.imageId()), ImageIndex::union);
     }
+  }
+
+  private static Set<ImageId> union(Set<ImageId> known, Set<ImageId> added) {
+    Set<ImageId> all = known.size() == 1 ? new TreeSet<>(known) : known;
+    all.addAll(added);
+    return all;
+  }
+
+  /** Returns null for an empty set. */
+  private static @Nullable Set<ImageId> without(Set<ImageId> known, ImageId removed) {
+    if (known.size() == 1) {
+      return known.contains(removed) ? null : known;
+    }
+    known.remove(removed);
+    return known;
   }
 
   private void remove(Image image, ImageProfile profile) {
@@ -157,7 +171,7 @@ public final class ImageIndex {
                     }));
     Groups.remove(named, Named.of(image), image.imageId());
     for (SnapshotId snapshot : image.snapshots()) {
-      Groups.remove(users, snapshot, image.imageId());
+      users.computeIfPresent(snapshot, (same, known) -> without(known, image.imageId()));
     }
   }
 
@@ -234,6 +248,6 @@ public final class ImageIndex {
 
   /** Returns the images that use a snapshot, ordered by id. */
   public Set<ImageId> madeOf(SnapshotId snapshotId) {
-    return Collections.unmodifiableSet(users.getOrDefault(snapshotId, new TreeSet<>()));
+    return Collections.unmodifiableSet(users.getOrDefault(snapshotId, Set.of()));
   }
 }

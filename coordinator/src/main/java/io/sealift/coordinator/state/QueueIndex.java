@@ -70,9 +70,12 @@ public final class QueueIndex {
       enter(target);
     } else if (after instanceof CopyJob job) {
       // The job's priority may have changed, or may have been unknown until now.
-      state.targets(job).stream()
-          .filter(target -> queued.containsKey(target.id()))
-          .forEach(this::enterAnew);
+      for (RegionId region : job.targets()) {
+        TargetId id = new TargetId(job.jobId(), region);
+        if (queued.containsKey(id)) {
+          state.target(id).ifPresent(this::enterAnew);
+        }
+      }
     }
   }
 

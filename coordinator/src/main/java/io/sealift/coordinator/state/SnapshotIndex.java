@@ -45,8 +45,7 @@ public final class SnapshotIndex {
       remove(snapshot);
     }
     if (after instanceof Snapshot snapshot) {
-      List<Snapshot> snapshots = of(snapshot);
-      snapshots.add(-place(snapshots, snapshot) - 1, snapshot);
+      Groups.insert(of(snapshot), snapshot, OLDEST_FIRST);
       source(snapshot)
           .forEach(
               id -> copies.computeIfAbsent(id, key -> new TreeSet<>()).add(snapshot.snapshotId()));
@@ -92,7 +91,12 @@ public final class SnapshotIndex {
         .map(source -> source.snapshotId());
   }
 
-  /** Whether the journal knows any snapshot of the region. */
+  /** Whether the journal knows no snapshot at all. */
+  public boolean isEmpty() {
+    return regions.isEmpty();
+  }
+
+  /** Whether the journal knows no snapshot of the region. */
   public boolean isEmpty(RegionId region) {
     return !regions.containsKey(region);
   }

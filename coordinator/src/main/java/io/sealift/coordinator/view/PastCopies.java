@@ -3,11 +3,13 @@ package io.sealift.coordinator.view;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.CopyMode;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +22,10 @@ import java.util.function.ToLongFunction;
  */
 public final class PastCopies {
   private static final int LAST = 20;
+
+  /** Only this many of the account's newest jobs in each state are searched. */
+  private static final int JOBS = 1_000;
+
   private static final double MILLIS = 1_000;
   private final List<TargetCopy> last;
   private final List<TargetCopy> similar;
@@ -38,8 +44,10 @@ public final class PastCopies {
       RegionId region,
       boolean usesOlderVersion) {
     List<TargetCopy> all =
-        state.all(TargetCopy.class, TargetCopy.KIND).stream()
-            .filter(target -> target.account().equals(account) && target.region().equals(region))
+        Arrays.stream(CopyJob.State.values())
+            .flatMap(each -> state.jobs().newest(account, List.of(each)).stream().limit(JOBS))
+            .filter(job -> job.targets().contains(region))
+            .flatMap(job -> state.target(new TargetId(job.jobId(), region)).stream())
             .filter(target -> target.mode() != CopyMode.IMPORTED && target.bytesTotal() > 0)
             .filter(target -> target.state() instanceof TargetState.Available)
             .sorted(Comparator.comparing((TargetCopy target) -> target.state().since()).reversed())

@@ -80,6 +80,9 @@ class DecisionCostTest {
       for (int i = 1; i < waiting; i++) {
         repeat(cluster.job(last.jobId()), last);
       }
+      for (int i = 0; i < waiting / 10; i++) {
+        image();
+      }
       cluster.journal.clear();
     }
 

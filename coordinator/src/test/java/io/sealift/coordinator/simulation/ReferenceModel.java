@@ -350,7 +350,7 @@ final class ReferenceModel {
   /** Returns the entities of a kind, except for the images that no user touches. */
   <E extends Entity> Stream<E> all(Class<E> type, String kind) {
     String end = kind + (type == Image.class ? SimulatedCrowd.LIBRARY : "~");
-    return view.entities().subMap(kind, end).values().stream().map(type::cast);
+    return view.byPrefix(kind).headMap(end).values().stream().map(type::cast);
   }
 
   List<RegionId> regions(CopyJobId job) {

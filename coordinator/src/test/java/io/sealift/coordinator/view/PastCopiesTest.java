@@ -48,7 +48,7 @@ class PastCopiesTest {
             1,
             at(began),
             Transfer.AUTO);
-    state.apply(target.key(), target);
+    add(target, "north");
   }
 
   private void copied(long bytes, int began, int ended) {
@@ -121,7 +121,7 @@ class PastCopiesTest {
             1,
             at(100),
             Transfer.AUTO);
-    state.apply(target.key(), target);
+    add(target, "north");
   }
 
   @Test
@@ -148,23 +148,42 @@ class PastCopiesTest {
 
   private void copiedFrom(String source, long bytes, int began, int ended) {
     copied(bytes, began, ended);
+    add(state.target("j-%d/east".formatted(jobs)).orElseThrow(), source);
+  }
+
+  private void add(TargetCopy target, String source) {
     CopyJob job =
         new CopyJob(
-            new CopyJobId("j-" + jobs),
-            ALICE,
+            target.jobId(),
+            target.account(),
             CopyJob.Kind.COPY,
             CopyJob.State.SUCCEEDED,
             new RequestToken("t-" + jobs),
             Optional.of(new RegionId(source)),
             Optional.empty(),
             List.of(),
-            List.of(EAST),
+            List.of(target.region()),
             0,
             Optional.empty(),
-            at(began),
-            Optional.of(at(ended)),
+            target.createdAt(),
+            Optional.of(target.state().since()),
             Optional.empty());
     state.apply(job.key(), job);
+    state.apply(target.key(), target);
+  }
+
+  @Test
+  void onlyTheLastThousandJobsAreSearched() {
+    copied(1_000, 0, 10);
+    TargetState done = new TargetState.Available(at(30), 0);
+    for (int i = 0; i < 999; i++) {
+      copied("alice", "west", CopyMode.VERBATIM, 1_000, 20, done);
+    }
+    assertThat(secondsFor(1_000)).hasValue(10L);
+
+    copied("alice", "west", CopyMode.VERBATIM, 1_000, 20, done);
+
+    assertThat(secondsFor(1_000)).isEmpty();
   }
 
   @Test

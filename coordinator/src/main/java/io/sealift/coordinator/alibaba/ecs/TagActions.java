@@ -18,9 +18,8 @@ import io.sealift.coordinator.command.CatalogCommand.JoinGroup;
 import io.sealift.coordinator.command.CatalogCommand.Removed;
 import io.sealift.coordinator.command.CatalogCommand.Resource;
 import io.sealift.coordinator.state.ClusterState;
-import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.ImageIndex;
 import io.sealift.coordinator.state.SnapshotProfile;
 import io.sealift.copy.RegionId;
 import java.time.Instant;
@@ -30,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Lists and changes the tags and resource groups of images and snapshots. */
@@ -75,10 +75,11 @@ record TagActions(EcsServices services) {
       return new Wanted(region, ids, tags, filters, group);
     }
 
-    <E extends Entity> Stream<E> of(ClusterState state, Class<E> type, String kind) {
+    /** Returns the named resources. Without ids, these are all of the account in the region. */
+    <E> Stream<E> of(List<E> own, Function<String, Optional<E>> find) {
       return ids.isEmpty()
-          ? state.all(type, kind).stream()
-          : ids.stream().distinct().sorted().flatMap(id -> state.find(type, kind + id).stream());
+          ? own.stream()
+          : ids.stream().distinct().flatMap(find.andThen(Optional::stream));
     }
 
     Stream<Tagged> of(String id, Optional<String> ownGroup, Map<String, String> own) {
@@ -305,8 +306,16 @@ record TagActions(EcsServices services) {
   }
 
   private static Stream<Tagged> images(ClusterState state, RpcCall call, Wanted wanted) {
+    List<Image> own =
+        state
+            .images()
+            .seenBy(
+                call.account(),
+                wanted.region(),
+                List.of(ImageIndex.Relation.OWN),
+                List.of(ImageIndex.Stage.values()));
     return wanted
-        .of(state, Image.class, Image.KIND)
+        .of(own, state::image)
         .filter(image -> image.account().equals(call.account()))
         .filter(image -> image.region().equals(wanted.region()))
         .flatMap(
@@ -319,7 +328,7 @@ record TagActions(EcsServices services) {
 
   private static Stream<Tagged> snapshots(ClusterState state, RpcCall call, Wanted wanted) {
     return wanted
-        .of(state, Snapshot.class, Snapshot.KIND)
+        .of(state.snapshots().newest(call.account(), wanted.region()), state::snapshot)
         .filter(snapshot -> snapshot.account().equals(call.account()))
         .filter(snapshot -> snapshot.region().equals(wanted.region()))
         .map(snapshot -> SnapshotProfile.of(state, snapshot.snapshotId()))
