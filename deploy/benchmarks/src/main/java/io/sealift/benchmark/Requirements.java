@@ -33,7 +33,9 @@ final class Requirements {
             0.5,
             Optional.empty()),
         new Requirement.Speed(UserTransfers.IMPORT, Peer.OPENSSL.label(), 1.5, Optional.empty()),
-        new Requirement.Speed(UserTransfers.EXPORT, Peer.OPENSSL.label(), 1.5, Optional.empty()));
+        new Requirement.Speed(UserTransfers.EXPORT, Peer.OPENSSL.label(), 1.5, Optional.empty()),
+        new Requirement.Limit(UserTransfers.IMPORT, false, 0.8),
+        new Requirement.Limit(UserTransfers.EXPORT, false, 0.8));
   }
 
   /** For versions of a Debian disk, over a link of 100 Mbit/s. */

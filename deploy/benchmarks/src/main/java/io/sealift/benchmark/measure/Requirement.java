@@ -46,7 +46,7 @@ public sealed interface Requirement {
   }
 
   /**
-   * A limit for a measured value.
+   * A limit for a measured value, or for the speed of a case in GB/s.
    *
    * @param isMost whether the value must be below the limit, and not above it
    */
@@ -61,6 +61,7 @@ public sealed interface Requirement {
                       ? Stream.of(value.value())
                       : Stream.<Double>empty())
           .findFirst()
+          .or(() -> find(outcomes, product).map(series -> series.rate() / 1e9))
           .map(value -> new Judgement(this, value, isMost ? value <= limit : value >= limit));
     }
   }

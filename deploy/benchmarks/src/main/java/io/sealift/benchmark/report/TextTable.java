@@ -4,6 +4,7 @@ import io.sealift.benchmark.measure.Group;
 import io.sealift.benchmark.measure.Outcome;
 import io.sealift.benchmark.measure.Requirement;
 import io.sealift.benchmark.measure.Series;
+import java.math.BigDecimal;
 import java.util.Locale;
 
 /** Shows a group as text. */
@@ -54,8 +55,8 @@ public final class TextTable {
           speed.aim().map(aim -> ", aim %.1f x".formatted(aim)).orElse(""));
     }
     if (judgement.requirement() instanceof Requirement.Limit limit) {
-      return String.format(
-          Locale.ROOT, "%s %.0f", limit.isMost() ? "at most" : "at least", limit.limit());
+      return (limit.isMost() ? "at most " : "at least ")
+          + BigDecimal.valueOf(limit.limit()).stripTrailingZeros().toPlainString();
     }
     Requirement.Sent sent = (Requirement.Sent) judgement.requirement();
     return String.format(

@@ -20,13 +20,7 @@ import java.util.stream.Stream;
  * its own process.
  */
 final class AgentAtRest {
-  /**
-   * The first look at the store takes longer than the next ones, and Java compiles code in the
-   * first minutes.
-   */
-  private static final long SETTLE_SECONDS = 120;
-
-  private static final long MEASURED_SECONDS = 60;
+  private static final long MEASURED_SECONDS = 120;
   private static final double PERCENT = 100;
 
   /** Ext4 allows 65,000 links to a file. */
@@ -69,7 +63,8 @@ final class AgentAtRest {
   }
 
   /**
-   * Needs the addresses of Kafka and the region's directory. The result is in percent of one core.
+   * Needs the addresses of Kafka, the region's directory, and the seconds before the measurement.
+   * The result is in percent of one core.
    */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     OperatingSystemMXBean system =
@@ -77,7 +72,9 @@ final class AgentAtRest {
     BenchAgent unused =
         BenchAgent.start(
             BenchCluster.SOURCE, Path.of(arguments[1]), KafkaSettings.of(arguments[0]));
-    TimeUnit.SECONDS.sleep(SETTLE_SECONDS);
+    long settled = System.nanoTime() + TimeUnit.SECONDS.toNanos(Long.parseLong(arguments[2]));
+    ChildProcess.awaitParent();
+    TimeUnit.NANOSECONDS.sleep(settled - System.nanoTime());
     long before = system.getProcessCpuTime();
     TimeUnit.SECONDS.sleep(MEASURED_SECONDS);
     double seconds = (system.getProcessCpuTime() - before) / 1e9;

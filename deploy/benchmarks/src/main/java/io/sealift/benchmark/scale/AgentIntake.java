@@ -2,7 +2,7 @@ package io.sealift.benchmark.scale;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.agent.intake.ShareGroup;
-import io.sealift.agent.intake.TaskConsumer;
+import io.sealift.agent.intake.TaskFetcher;
 import io.sealift.benchmark.product.BenchCluster;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.IdSource;
@@ -16,12 +16,14 @@ import io.sealift.protocol.JsonMessageCodec;
 import io.sealift.protocol.TaskHead;
 import io.sealift.protocol.TaskMessage;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -33,62 +35,106 @@ import org.apache.kafka.clients.producer.RecordMetadata;
  */
 final class AgentIntake {
   private static final RegionId REGION = BenchCluster.TARGET;
-  private static final int SLOTS = 16;
 
-  /** An agent takes one task more than it has slots. Some tasks remain for the last agent. */
-  private static final int TASKS_PER_AGENT = SLOTS + 2;
+  /** An agent with 16 slots takes one more task. */
+  private static final int PLACES = 17;
 
-  /** Agents that join each second. All of them share this machine. */
+  /** Some tasks remain for the last agent. */
+  private static final int TASKS_PER_AGENT = PLACES + 1;
+
+  /**
+   * Agents that join at the same time. The next one starts when one of them is fully busy. With a
+   * fixed rate, the result would show whether this machine can run all agents' clients at once.
+   */
   private static final int JOINING = 25;
 
   private static final long PATIENCE_SECONDS = 60;
+  private static final Waits STARVED =
+      new Waits(Double.POSITIVE_INFINITY, Double.POSITIVE_INFINITY);
 
   private AgentIntake() {}
 
   /**
-   * Needs the addresses of Kafka and the number of agents. The result is the longest wait in
-   * seconds.
+   * The result, as the process reports it. Both times are infinite if an agent gets too few tasks.
+   *
+   * @param longestSeconds the longest wait of an agent for its first task
+   * @param allSeconds the time until all slots of all agents have work
    */
+  record Waits(double longestSeconds, double allSeconds) {
+    static Waits parse(String text) {
+      String[] words = text.split(" ", -1);
+      return new Waits(Double.parseDouble(words[0]), Double.parseDouble(words[1]));
+    }
+  }
+
+  /** Needs the addresses of Kafka and the number of agents. */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     KafkaSettings kafka = KafkaSettings.of(arguments[0]);
     int agents = Integer.parseInt(arguments[1]);
     ShareGroup group = new ShareGroup(REGION);
     group.configure(kafka);
     publish(kafka, TASKS_PER_AGENT * agents);
-    CountDownLatch working = new CountDownLatch(agents);
-    CountDownLatch end = new CountDownLatch(1);
-    AtomicLong longest = new AtomicLong();
-    for (int agent = 0; agent < agents; agent++) {
-      long start = System.nanoTime();
-      AtomicBoolean works = new AtomicBoolean();
-      TaskConsumer consumer =
-          new TaskConsumer(
-              kafka,
-              group,
-              (task, trace) -> {
-                if (works.compareAndSet(false, true)) {
-                  longest.accumulateAndGet(System.nanoTime() - start, Math::max);
-                  working.countDown();
-                }
-                await(end);
-              },
-              new TaskConsumer.Capacity(SLOTS, job -> false),
-              new KafkaHealth(new SimpleMeterRegistry()),
-              new SimpleMeterRegistry());
-      consumer.start();
-      TimeUnit.MILLISECONDS.sleep(TimeUnit.SECONDS.toMillis(1) / JOINING);
-    }
-    boolean all = working.await(PATIENCE_SECONDS, TimeUnit.SECONDS);
-    double seconds = all ? longest.get() / 1e9 : Double.POSITIVE_INFINITY;
+    Waits waits = join(kafka, group, agents);
     // The consumers would need a minute to leave the group one after the other.
-    ChildProcess.finish(Double.toString(seconds));
+    ChildProcess.finish(waits.longestSeconds() + " " + waits.allSeconds());
   }
 
-  private static void await(CountDownLatch end) {
-    try {
-      end.await();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+  private static Waits join(KafkaSettings kafka, ShareGroup group, int agents)
+      throws InterruptedException {
+    CountDownLatch never = new CountDownLatch(1);
+    AtomicLong longest = new AtomicLong();
+    Semaphore joining = new Semaphore(JOINING);
+    long first = System.nanoTime();
+    for (int agent = 0; agent < agents; agent++) {
+      if (!joining.tryAcquire(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+        return STARVED;
+      }
+      long start = System.nanoTime();
+      Places places =
+          new Places(
+              () -> longest.accumulateAndGet(System.nanoTime() - start, Math::max),
+              joining::release);
+      KafkaHealth health = new KafkaHealth(new SimpleMeterRegistry());
+      new Thread(new TaskFetcher(kafka, group, places, never, health), "task-fetcher").start();
+    }
+    return joining.tryAcquire(JOINING, PATIENCE_SECONDS, TimeUnit.SECONDS)
+        ? new Waits(longest.get() / 1e9, (System.nanoTime() - first) / 1e9)
+        : STARVED;
+  }
+
+  /**
+   * Takes tasks, and never ends them. Has no threads for them: 15,000 threads in one process would
+   * use most of the processor time. Confined to the fetcher's thread.
+   */
+  private static final class Places implements TaskFetcher.Workers {
+    private final Runnable firstTask;
+    private final Runnable lastTask;
+    private int taken;
+
+    Places(Runnable firstTask, Runnable lastTask) {
+      this.firstTask = firstTask;
+      this.lastTask = lastTask;
+    }
+
+    @Override
+    public boolean awaitPlace(Duration patience) throws InterruptedException {
+      if (taken < PLACES) {
+        return true;
+      }
+      TimeUnit.NANOSECONDS.sleep(patience.toNanos());
+      return false;
+    }
+
+    @Override
+    public boolean start(ConsumerRecord<String, byte[]> record) {
+      if (taken == 0) {
+        firstTask.run();
+      }
+      taken++;
+      if (taken == PLACES) {
+        lastTask.run();
+      }
+      return true;
     }
   }
 

@@ -49,6 +49,19 @@ record ChildProcess(String name, Process process, Path resultFile) implements Au
     return new ChildProcess(program.getSimpleName(), process, result);
   }
 
+  /** Ends the child's wait in {@link #awaitParent}. */
+  void proceed() throws IOException {
+    process.getOutputStream().write('\n');
+    process.getOutputStream().flush();
+  }
+
+  /** Waits until the parent calls {@link #proceed}. Ends this process if the parent ends first. */
+  static void awaitParent() throws IOException {
+    if (System.in.read() < 0) {
+      Runtime.getRuntime().halt(1);
+    }
+  }
+
   /** Waits for the text that the class passes to {@link #finish}. */
   String result() throws IOException, InterruptedException, TimeoutException {
     long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(PATIENCE_MINUTES);

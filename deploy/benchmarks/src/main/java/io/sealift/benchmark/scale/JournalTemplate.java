@@ -12,20 +12,27 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,10 +51,13 @@ final class JournalTemplate {
 
   private static final int TIME = 1;
 
-  /** Length of the end of an id, which differs in each copy, and its first value. */
-  private static final int COUNTER = 7;
+  private static final int PREFIX_LENGTH = "j-".length();
 
-  private static final int FIRST = 1_000_000;
+  /** Each copy replaces this many characters after an id's prefix. */
+  private static final int DIGITS = 2 * Integer.BYTES;
+
+  /** Odd, so all copies differ. Real ids are random, and ids in order would be faster to index. */
+  private static final int SHUFFLE = 0x9E3779B1;
 
   private final List<ConsumerRecord<String, byte[]>> records;
 
@@ -82,7 +92,8 @@ final class JournalTemplate {
   }
 
   /** Appends copies to the journal until there are this many more images. */
-  void fill(KafkaSettings kafka, int images) throws IOException {
+  void fill(KafkaSettings kafka, int images) throws IOException, InterruptedException {
+    postponeCompaction(kafka);
     Map<String, Object> properties = kafka.producer();
     properties.put(ProducerConfig.LINGER_MS_CONFIG, 20);
     properties.put(ProducerConfig.BATCH_SIZE_CONFIG, 1 << 20);
@@ -114,11 +125,33 @@ final class JournalTemplate {
     }
   }
 
+  /**
+   * Each key is written once, as in a journal that was compacted over time. The broker would
+   * compact it all at once, and use one core for that during the measurements.
+   */
+  private static void postponeCompaction(KafkaSettings kafka)
+      throws IOException, InterruptedException {
+    ConfigEntry lag =
+        new ConfigEntry(
+            TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG, Long.toString(Duration.ofDays(1).toMillis()));
+    try (Admin admin = Admin.create(kafka.admin())) {
+      admin
+          .incrementalAlterConfigs(
+              Map.of(
+                  new ConfigResource(ConfigResource.Type.TOPIC, Topics.JOURNAL),
+                  List.of(new AlterConfigOp(lag, AlterConfigOp.OpType.SET))))
+          .all()
+          .get();
+    } catch (ExecutionException e) {
+      throw new IOException("cannot configure the journal", e);
+    }
+  }
+
   /** A text with ids and times that can be replaced. */
   private static final class Text {
     private final List<String> fixed = new ArrayList<>();
 
-    /** The time after each fixed part; empty where an id ends instead. */
+    /** The time after each fixed part; empty where an id starts instead. */
     private final List<Optional<Instant>> variable = new ArrayList<>();
 
     Text(String text) {
@@ -126,19 +159,19 @@ final class JournalTemplate {
       int end = 0;
       while (matcher.find()) {
         boolean isTime = matcher.group(TIME) != null;
-        fixed.add(text.substring(end, isTime ? matcher.start() : matcher.end() - COUNTER));
+        fixed.add(text.substring(end, matcher.start() + (isTime ? 0 : PREFIX_LENGTH)));
         variable.add(isTime ? Optional.of(Instant.parse(matcher.group())) : Optional.empty());
-        end = matcher.end();
+        end = isTime ? matcher.end() : matcher.start() + PREFIX_LENGTH + DIGITS;
       }
       fixed.add(text.substring(end));
     }
 
     String copy(int number, Duration age) {
-      String counter = Integer.toString(FIRST + number);
+      String digits = HexFormat.of().toHexDigits(number * SHUFFLE);
       StringBuilder text = new StringBuilder();
       for (int i = 0; i < variable.size(); i++) {
         text.append(fixed.get(i));
-        text.append(variable.get(i).map(time -> time.minus(age).toString()).orElse(counter));
+        text.append(variable.get(i).map(time -> time.minus(age).toString()).orElse(digits));
       }
       return text.append(fixed.get(variable.size())).toString();
     }

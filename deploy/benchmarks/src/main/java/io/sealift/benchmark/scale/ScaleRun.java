@@ -27,6 +27,7 @@ public final class ScaleRun {
   private static final String TAKEOVER = "a standby takes over, s";
   private static final String AT_REST = "agent at rest, % of a core";
   private static final String FIRST_TASK = "a new agent waits for work, s";
+  private static final String ALL_BUSY = "until all agents are fully busy, s";
   private static final String TASKS = "decided tasks per second";
   private static final String SLOW = "99 % of decisions take at most, ms";
 
@@ -35,7 +36,19 @@ public final class ScaleRun {
 
   /** The options that docs/operations/run.md recommends. */
   private static final String LARGE_COORDINATOR =
-      "-Xmx8g -XX:+UseTransparentHugePages -XX:MaxTenuringThreshold=0";
+      "-Xms8g -Xmx8g -XX:+UseTransparentHugePages -XX:MaxTenuringThreshold=0";
+
+  /** The heap and the collector of the launcher. {@link ChildProcess} adds its other options. */
+  private static final String AGENT = "-XX:+UseSerialGC -Xms96m -Xmn32m -Xmx1g";
+
+  /**
+   * How long the agent runs before it counts as at rest. The other measurements run meanwhile. Java
+   * compiles code after about 250 calls, and an idle agent makes most calls every two seconds.
+   */
+  private static final int SETTLE_SECONDS = 600;
+
+  /** The result then includes some work of the compiler. */
+  private static final int QUICK_SETTLE_SECONDS = 120;
 
   private final boolean quick;
   private final Consumer<String> progress;
@@ -55,11 +68,10 @@ public final class ScaleRun {
     List<Outcome> outcomes = new ArrayList<>();
     Path work = Files.createTempDirectory(parent, "sealift-bench");
     try {
-      measureStart(work, outcomes);
+      measureIn(work, outcomes);
     } finally {
       Durable.delete(work);
     }
-    measureDecisions(outcomes);
     String title =
         "%,d images; 30 regions, %,d agents, %,d waiting targets"
             .formatted(size(1_000_000), size(1_000), size(100_000));
@@ -85,39 +97,47 @@ public final class ScaleRun {
         Decisions.Speed.parse(
             ChildProcess.run(
                 Decisions.class,
-                "-Xmx4g",
+                LARGE_COORDINATOR,
                 Integer.toString(size(1_000)),
                 Integer.toString(size(100_000))));
     outcomes.add(new Outcome.Value(TASKS, speed.tasksPerSecond(), "tasks/s"));
     outcomes.add(new Outcome.Value(SLOW, speed.slowMillis(), "ms"));
   }
 
-  private void measureStart(Path work, List<Outcome> outcomes)
+  private void measureIn(Path work, List<Outcome> outcomes)
       throws IOException, InterruptedException, TimeoutException {
     int images = size(1_000_000);
     progress.accept("creating a journal with %,d images".formatted(images));
     try (EmbeddedKafka broker = new EmbeddedKafka(work.resolve("kafka"), 0)) {
+      String servers = broker.bootstrapServers();
       Path cluster = work.resolve("cluster");
-      copyOneImage(cluster, broker.bootstrapServers(), new ImageMaker(work));
-      KafkaSettings kafka = KafkaSettings.of(broker.bootstrapServers());
-      JournalTemplate template = JournalTemplate.read(kafka);
-      template.fill(kafka, images);
-      measureCoordinators(
-          broker.bootstrapServers(), cluster.resolve("coordinator").toString(), images, outcomes);
-      progress.accept("an agent at rest");
+      copyOneImage(cluster, servers, new ImageMaker(work));
       Path region = cluster.resolve("regions").resolve(BenchCluster.SOURCE.value());
       AgentAtRest.fill(region, size(100_000));
-      String percent =
-          ChildProcess.run(
-              AgentAtRest.class, "-Xmx384m", broker.bootstrapServers(), region.toString());
-      outcomes.add(new Outcome.Value(AT_REST, Double.parseDouble(percent), "%"));
-      int agents = size(900);
-      progress.accept("%d agents join a region".formatted(agents));
-      String wait =
-          ChildProcess.run(
-              AgentIntake.class, "-Xmx3g", broker.bootstrapServers(), Integer.toString(agents));
-      outcomes.add(new Outcome.Value(FIRST_TASK, Double.parseDouble(wait), "s"));
+      String settle = Integer.toString(quick ? QUICK_SETTLE_SECONDS : SETTLE_SECONDS);
+      try (ChildProcess resting =
+          ChildProcess.start(AgentAtRest.class, AGENT, servers, region.toString(), settle)) {
+        KafkaSettings kafka = KafkaSettings.of(servers);
+        JournalTemplate.read(kafka).fill(kafka, images);
+        measureCoordinators(servers, cluster.resolve("coordinator").toString(), images, outcomes);
+        measureDecisions(outcomes);
+        measureIntake(servers, outcomes);
+        progress.accept("an agent at rest");
+        resting.proceed();
+        outcomes.add(new Outcome.Value(AT_REST, Double.parseDouble(resting.result()), "%"));
+      }
     }
+  }
+
+  private void measureIntake(String kafka, List<Outcome> outcomes)
+      throws IOException, InterruptedException, TimeoutException {
+    int agents = size(900);
+    progress.accept("%d agents join a region".formatted(agents));
+    AgentIntake.Waits waits =
+        AgentIntake.Waits.parse(
+            ChildProcess.run(AgentIntake.class, "-Xmx3g", kafka, Integer.toString(agents)));
+    outcomes.add(new Outcome.Value(FIRST_TASK, waits.longestSeconds(), "s"));
+    outcomes.add(new Outcome.Value(ALL_BUSY, waits.allSeconds(), "s"));
   }
 
   private void measureCoordinators(

@@ -26,6 +26,9 @@ class LongLinkIT {
   /** The oldest algorithm is on every system, so the result does not depend on the settings. */
   private static final String CONGESTION = System.getProperty("sealift.congestion", "reno");
 
+  /** Replaces the comparison with one connection, which is fast if few packets are lost. */
+  private static final long LEAST_BYTES_PER_SECOND = Long.getLong("sealift.least", 0);
+
   @TempDir Path work;
   private final Deque<SealiftProcess> processes = new ArrayDeque<>();
 
@@ -49,7 +52,8 @@ class LongLinkIT {
 
       System.out.printf(
           "copy: %.1f MB/s, one connection: %.1f MB/s%n", copied / 1_000_000, one / 1_000_000);
-      assertThat(copied).isGreaterThan(5 * one);
+      assertThat(copied)
+          .isGreaterThan(LEAST_BYTES_PER_SECOND > 0 ? LEAST_BYTES_PER_SECOND : 5 * one);
     } finally {
       processes.forEach(SealiftProcess::close);
     }
