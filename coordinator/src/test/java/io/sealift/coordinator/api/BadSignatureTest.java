@@ -74,7 +74,7 @@ final class BadSignatureTest {
     assertThat(reply.text()).doesNotContain(KEY.secret(), "Exception");
   }
 
-  /** Signed as it is said, but what is said is no good. */
+  /** The signature is correct, but a signed value is not valid. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -284,7 +284,7 @@ final class BadSignatureTest {
     requireRefused(post(headers), "IncompleteSignature");
   }
 
-  /** Signed with what is said, but what is said is no good. */
+  /** The signature is correct, but a signed value is not valid. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
