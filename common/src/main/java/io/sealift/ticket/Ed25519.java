@@ -66,22 +66,8 @@ public final class Ed25519 {
       org.bouncycastle.math.ec.rfc8032.Ed25519.sign(
           secret, 0, message, 0, message.length, signature, 0);
       return signature;
-    } catch (LinkageError e) {
-      // BouncyCastle does not start if programs may not run from the temporary directory.
-      return signByJdk(key, message);
     } finally {
       Arrays.fill(secret, (byte) 0);
-    }
-  }
-
-  static byte[] signByJdk(PrivateKey key, byte[] message) {
-    try {
-      Signature signature = Signature.getInstance(ALGORITHM);
-      signature.initSign(key);
-      signature.update(message);
-      return signature.sign();
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("cannot sign", e);
     }
   }
 

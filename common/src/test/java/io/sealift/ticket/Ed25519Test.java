@@ -3,6 +3,7 @@ package io.sealift.ticket;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.security.KeyPair;
+import java.security.Signature;
 import java.util.SplittableRandom;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -10,14 +11,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 class Ed25519Test {
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 400})
-  void bouncyCastleAndTheJdkGiveTheSameSignature(int length) {
+  void bouncyCastleAndTheJdkGiveTheSameSignature(int length) throws Exception {
     KeyPair pair = Ed25519.newKeyPair();
     byte[] message = new byte[length];
     new SplittableRandom(length).nextBytes(message);
 
+    Signature jdk = Signature.getInstance("Ed25519");
+    jdk.initSign(pair.getPrivate());
+    jdk.update(message);
+
     byte[] signature = Ed25519.sign(pair.getPrivate(), message);
 
-    assertThat(signature).isEqualTo(Ed25519.signByJdk(pair.getPrivate(), message));
+    assertThat(signature).isEqualTo(jdk.sign());
     assertThat(Ed25519.verifies(pair.getPublic(), message, signature)).isTrue();
   }
 }

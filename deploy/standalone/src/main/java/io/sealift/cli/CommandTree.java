@@ -94,7 +94,8 @@ final class CommandTree {
     root.setParameterExceptionHandler(failures);
     root.setCaseInsensitiveEnumValuesAllowed(true);
     root.registerConverter(Path.class, new PathConverter());
-    root.setExecutionStrategy(new OutputCheck());
+    Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
+    root.setExecutionStrategy(new NativeCodeCheck(temporary, new OutputCheck()));
     return root;
   }
 
