@@ -11,6 +11,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.CopyOption;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -57,10 +58,14 @@ public final class PartialDisk implements AutoCloseable {
     this.data = done.isEmpty() ? create(sizeBytes) : reopen();
   }
 
-  /** Fails if another user has created the file since it was checked. */
-  private FileChannel create(long sizeBytes) throws IOException {
-    FileChannel created =
-        FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+  private FileChannel create(long sizeBytes) throws IOException, CommandFailure {
+    FileChannel created;
+    try {
+      created = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+    } catch (FileAlreadyExistsException e) {
+      // Another program has created the file since it was checked.
+      throw taken(file);
+    }
     try {
       // A channel makes a file longer only by writing.
       created.write(ByteBuffer.allocate(1), sizeBytes - 1);
