@@ -7,6 +7,7 @@ import io.sealift.coordinator.account.Credentials.Stored;
 import io.sealift.coordinator.refusal.Reason;
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.view.ClusterView;
+import io.sealift.copy.Hex;
 import io.sealift.signature.Acs3Signature;
 import io.sealift.signature.Acs3Signature.Authorization;
 import io.sealift.signature.RpcSignature;
@@ -41,7 +42,7 @@ public final class Authenticator {
   private static final String SIGNED_HEADERS = "SignedHeaders";
   private static final String NONCE_HEADER = "x-acs-signature-nonce";
   private static final Pattern NONCE = Pattern.compile("[\\x21-\\x7e]{1,128}");
-  private static final Pattern SHA256 = Pattern.compile("[0-9a-f]{64}");
+  private static final int SHA256_DIGITS = 64;
   private static final int MAX_SIGNED_HEADERS = 32;
 
   private final ClusterView view;
@@ -219,7 +220,7 @@ public final class Authenticator {
     if (!NONCE.matcher(header(head, NONCE_HEADER)).matches()) {
       throw malformed(NONCE_HEADER, "must be 1 to 128 visible ASCII characters");
     }
-    if (!SHA256.matcher(header(head, "x-acs-content-sha256")).matches()) {
+    if (!Hex.hasDigits(header(head, "x-acs-content-sha256"), SHA256_DIGITS)) {
       throw malformed("x-acs-content-sha256", "must be 64 lower-case hexadecimal digits");
     }
   }

@@ -3,6 +3,7 @@ package io.sealift.agent.envelope;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.copy.Hex;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SealId;
 import io.sealift.copy.SnapshotGeometry;
@@ -76,7 +77,7 @@ public final class ManifestCodec {
     requireText(file, file.length - END.length, END);
     byte[] body = Arrays.copyOfRange(file, START.length, bodyEnd);
     String hmac = new String(file, hmacStart, 2 * HMAC_LENGTH, StandardCharsets.ISO_8859_1);
-    if (!hmac.matches("[0-9a-f]{64}")) {
+    if (!Hex.hasDigits(hmac, 2 * HMAC_LENGTH)) {
       throw new EnvelopeException("hmac: must be 64 lower-case hexadecimal digits");
     }
     return new UnverifiedManifest(
