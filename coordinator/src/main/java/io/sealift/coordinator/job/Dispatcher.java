@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 
 /**
@@ -55,10 +56,14 @@ final class Dispatcher {
 
   List<Decision> dispatches() {
     List<Decision> dispatches = new ArrayList<>();
+    Set<RegionId> busy = new TreeSet<>(state().segmentQueue().regions());
     for (TargetId id : state().queue().next(policy.runningPerAccountAndRegion())) {
       dispatches.add(admission(TargetCopy.KIND + id));
+      // A resumed target has segments at once.
+      busy.add(id.region());
     }
-    List<RegionId> regions = new ArrayList<>(new TreeSet<>(policy.regions()));
+    busy.retainAll(policy.regions());
+    List<RegionId> regions = new ArrayList<>(busy);
     Collections.rotate(regions, turn);
     for (RegionId region : regions) {
       dispatches.add(Decision.repeated("segments of region " + region, () -> fillWindow(region)));

@@ -77,7 +77,9 @@ public final class TaskLiveness {
     return regions.computeIfAbsent(id, key -> new Region());
   }
 
+  /** Returns the regions that may have published tasks. */
   Set<RegionId> regions() {
+    regions.values().removeIf(region -> region.waiting.isEmpty() && region.running.isEmpty());
     return regions.keySet();
   }
 

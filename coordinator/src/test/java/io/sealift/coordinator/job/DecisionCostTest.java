@@ -19,14 +19,17 @@ import io.sealift.copy.CopyJobId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.KeyId;
+import io.sealift.copy.RegionId;
 import io.sealift.copy.RequestToken;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.TaskMessage;
 import io.sealift.protocol.TaskMessage.KeyAction;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -49,18 +52,27 @@ class DecisionCostTest {
   private static final double RATIO = 1.5;
 
   private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-  private final Size small = new Size(10, 1, 20);
-  private final Size large = new Size(100_000, 400, 300);
+  private final Size small = new Size(10, 1, 20, 0);
+  private final Size large = new Size(100_000, 400, 300, 1_000);
 
-  /** A cluster with waiting and running targets. Each running target has another account. */
+  /**
+   * A cluster with waiting and running targets, and further regions without work. Each running
+   * target has another account.
+   */
   private static final class Size {
-    final TestCluster cluster = new TestCluster();
-    final Image source = cluster.image(0, 1, 2, 3);
+    final TestCluster cluster;
+    final Image source;
     final int waiting;
     final int agents;
     final int running;
 
-    Size(int waiting, int agents, int running) {
+    Size(int waiting, int agents, int running, int idleRegions) {
+      Set<RegionId> regions = new HashSet<>(Set.of(TestCluster.NORTH, SOUTH, TestCluster.WEST));
+      for (int i = 0; i < idleRegions; i++) {
+        regions.add(new RegionId("idle-" + i));
+      }
+      this.cluster = new TestCluster(Policy.defaults(regions));
+      this.source = cluster.image(0, 1, 2, 3);
       this.waiting = waiting;
       this.agents = agents;
       this.running = running;
