@@ -28,6 +28,8 @@ import picocli.CommandLine;
 /** A cluster with two regions in one directory, used through its API. */
 public final class BenchCluster implements AutoCloseable {
   /** The region for imports. */
+  public static final String IMAGE_NAME = "bench-image";
+
   public static final RegionId SOURCE = new RegionId("north");
 
   /** The region for copies. */
@@ -131,7 +133,7 @@ public final class BenchCluster implements AutoCloseable {
             "--region",
             region.value(),
             "--name",
-            "bench-image",
+            IMAGE_NAME,
             "--format",
             "raw",
             image.file().toString())

@@ -1,5 +1,6 @@
 package io.sealift.benchmark.scale;
 
+import io.sealift.benchmark.product.BenchCluster;
 import io.sealift.coordinator.state.AcceptedRequest;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyTask;
@@ -51,6 +52,9 @@ final class JournalTemplate {
 
   private static final int TIME = 1;
 
+  /** The images of an account need different names. An id in the name changes with each copy. */
+  private static final String VARIABLE_NAME = "image-m-" + "0".repeat(20);
+
   private static final int PREFIX_LENGTH = "j-".length();
 
   /** Each copy replaces this many characters after an id's prefix. */
@@ -100,7 +104,8 @@ final class JournalTemplate {
     List<Text> keys = records.stream().map(record -> new Text(record.key())).toList();
     List<Text> values =
         records.stream()
-            .map(record -> new Text(new String(record.value(), StandardCharsets.UTF_8)))
+            .map(record -> new String(record.value(), StandardCharsets.UTF_8))
+            .map(json -> new Text(json.replace(BenchCluster.IMAGE_NAME, VARIABLE_NAME)))
             .toList();
     AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
     int copies = images / images();
