@@ -1,6 +1,8 @@
 package io.sealift.protocol;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -36,6 +38,21 @@ public final class JsonMessageCodec<M> {
   /** Creates a codec that refuses unknown fields. */
   public static <M> JsonMessageCodec<M> of(Class<M> family) {
     return new JsonMessageCodec<>(family, StrictJson.mapper().readerFor(family));
+  }
+
+  /**
+   * Creates a codec for texts that only {@link #encode} writes. It refuses unknown fields, but does
+   * not look for duplicate ones. That would take a tenth of its time.
+   */
+  public static <M> JsonMessageCodec<M> ofOwnTexts(Class<M> family) {
+    // ObjectReader.without cannot switch this feature off.
+    JsonFactory parsers =
+        StrictJson.mapper()
+            .getFactory()
+            .rebuild()
+            .disable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .build();
+    return new JsonMessageCodec<>(family, StrictJson.mapper().readerFor(family).with(parsers));
   }
 
   /** Creates a codec that reads like {@link StrictJson#lenient}. */

@@ -1,10 +1,12 @@
 package io.sealift.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -19,6 +21,20 @@ class JsonMessageCodecTest {
       JsonMessageCodec.of(CopyRequest.class);
   private static final String HEAD =
       "'head':{'taskId':'t-1','dispatch':1,'jobId':'j-1','region':'south'}";
+
+  @Test
+  void ownTextsAreNotSearchedForDuplicatesButForUnknownFields() throws MessageFormatException {
+    JsonMessageCodec<Tagged> own = JsonMessageCodec.ofOwnTexts(Tagged.class);
+    byte[] twice = "{\"version\":1,\"tags\":{\"a\":1,\"a\":2}}".getBytes(StandardCharsets.UTF_8);
+    byte[] unknown = "{\"version\":1,\"tags\":{},\"x\":1}".getBytes(StandardCharsets.UTF_8);
+
+    assertThat(own.decode(twice).tags()).containsEntry("a", 2);
+    assertThatThrownBy(() -> own.decode(unknown)).hasMessage("x: is not a known field");
+    assertThatThrownBy(() -> JsonMessageCodec.of(Tagged.class).decode(twice))
+        .isInstanceOf(MessageFormatException.class);
+  }
+
+  record Tagged(Map<String, Integer> tags) {}
 
   @ParameterizedTest
   @CsvSource(

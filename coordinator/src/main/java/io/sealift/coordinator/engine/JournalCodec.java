@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class JournalCodec {
   static final String GENERATION_HEADER = "generation";
-  private static final JsonMessageCodec<Entity> ENTITIES = JsonMessageCodec.of(Entity.class);
+  private static final JsonMessageCodec<Entity> ENTITIES =
+      JsonMessageCodec.ofOwnTexts(Entity.class);
   private static final JsonMessageCodec<Entity> SHOWN = JsonMessageCodec.lenient(Entity.class);
 
   private JournalCodec() {}

@@ -41,7 +41,7 @@ public final class ClusterState {
     segmentQueue.changed(before, entity);
     files.changed(before, entity);
     garbage.changed(before, entity);
-    expiry.changed(before, entity);
+    expiry.changed(key, before, entity);
     references.changed(key, before, entity);
     snapshots.changed(before, entity);
     images.changed(before, entity);

@@ -2,6 +2,7 @@ package io.sealift.coordinator.state;
 
 import io.sealift.copy.CopyJobId;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +21,7 @@ public final class ExpiryIndex {
   private final ClusterState state;
   private final NavigableSet<Timed<String>> outcomes = new TreeSet<>();
   private final NavigableSet<Timed<String>> requests = new TreeSet<>();
-  private final NavigableSet<Timed<String>> ended = new TreeSet<>();
+  private final SortedChunks<Timed<String>> ended = new SortedChunks<>(Timed::compareTo);
 
   /** The request tokens of running jobs, which do not expire. */
   private final NavigableSet<Timed<String>> heldRequests = new TreeSet<>();
@@ -32,7 +33,7 @@ public final class ExpiryIndex {
     this.state = state;
   }
 
-  void changed(@Nullable Entity before, @Nullable Entity after) {
+  void changed(String key, @Nullable Entity before, @Nullable Entity after) {
     if (before instanceof CommandOutcome outcome) {
       outcomes.remove(timed(outcome));
     } else if (before instanceof AcceptedRequest request) {
@@ -43,8 +44,8 @@ public final class ExpiryIndex {
       watchedStacks.remove(stack.jobId());
       state.job(stack.jobId()).flatMap(ExpiryIndex::end).ifPresent(ended::add);
     }
-    end(before).ifPresent(ended::remove);
-    end(after).ifPresent(ended::add);
+    end(key, before).ifPresent(ended::remove);
+    end(key, after).ifPresent(ended::add);
     if (after instanceof CommandOutcome outcome) {
       outcomes.add(timed(outcome));
     } else if (after instanceof AcceptedRequest request) {
@@ -91,12 +92,17 @@ public final class ExpiryIndex {
     }
   }
 
-  private static Optional<Timed<String>> end(@Nullable Entity entity) {
+  private static Optional<Timed<String>> end(CopyJob job) {
+    return end(job.key(), job);
+  }
+
+  // Takes the record's key, because a new text for each job would stay in memory.
+  private static Optional<Timed<String>> end(String key, @Nullable Entity entity) {
     if (entity instanceof CopyJob job) {
-      return job.finishedAt().map(at -> new Timed<>(at, job.key()));
+      return job.finishedAt().map(at -> new Timed<>(at, key));
     }
     return entity instanceof Operation operation
-        ? operation.endedAt().map(at -> new Timed<>(at, operation.key()))
+        ? operation.endedAt().map(at -> new Timed<>(at, key))
         : Optional.empty();
   }
 
@@ -142,7 +148,7 @@ public final class ExpiryIndex {
         .max(Instant::compareTo);
   }
 
-  private static Stream<String> before(NavigableSet<Timed<String>> keys, Instant time) {
+  private static Stream<String> before(Collection<Timed<String>> keys, Instant time) {
     return keys.stream().takeWhile(key -> key.at().isBefore(time)).map(Timed::id);
   }
 }

@@ -2,20 +2,39 @@ package io.sealift.coordinator.state;
 
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** Changes maps of collections that contain no empty collection. */
 final class Groups {
   private Groups() {}
 
-  /** Adds a value to a sorted list that does not contain it. Most values go to the end. */
-  static <V> void insert(List<V> sorted, V value, Comparator<V> order) {
-    if (sorted.isEmpty() || order.compare(sorted.get(sorted.size() - 1), value) < 0) {
-      sorted.add(value);
-    } else {
-      sorted.add(-Collections.binarySearch(sorted, value, order) - 1, value);
+  /** Returns a key's group in order. */
+  static <K extends Comparable<K>, V> Set<V> of(LargeMap<K, Set<V>> groups, K key) {
+    @Nullable Set<V> group = groups.get(key);
+    return group == null ? Set.of() : Collections.unmodifiableSet(group);
+  }
+
+  /** Almost all groups have one value. A tree for it would need five times the memory. */
+  static <K extends Comparable<K>, V extends Comparable<V>> void add(
+      LargeMap<K, Set<V>> groups, K key, V value) {
+    @Nullable Set<V> known = groups.put(key, Set.of(value));
+    if (known != null) {
+      Set<V> all = known.size() == 1 ? new TreeSet<>(known) : known;
+      all.add(value);
+      groups.put(key, all);
+    }
+  }
+
+  /** Removes a value from its group, and the group if it is empty then. */
+  static <K extends Comparable<K>, V> void remove(LargeMap<K, Set<V>> groups, K key, V value) {
+    @Nullable Set<V> known = groups.get(key);
+    if (known != null && known.size() > 1) {
+      known.remove(value);
+    } else if (known != null && known.contains(value)) {
+      groups.put(key, null);
     }
   }
 

@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +28,6 @@ public final class ImageIndex {
   public static final Comparator<Image> NEWEST_FIRST =
       Comparator.comparing(Image::createdAt).reversed().thenComparing(Image::imageId);
 
-  // New images go to the end of an array list. A deletion moves the references to newer images.
   private static final Comparator<Image> OLDEST_FIRST = NEWEST_FIRST.reversed();
 
   /** Why an account sees an image. */
@@ -65,20 +63,27 @@ public final class ImageIndex {
   /** The stages of the images that cannot be reached without the region's store. */
   private static final Set<Stage> UNREACHABLE = EnumSet.of(Stage.AVAILABLE, Stage.DEPRECATED);
 
-  private record Named(AccountId account, RegionId region, String name) {
+  private record Named(AccountId account, RegionId region, String name)
+      implements Comparable<Named> {
+    private static final Comparator<Named> ORDER =
+        Comparator.comparing(Named::name)
+            .thenComparing(Named::account)
+            .thenComparing(Named::region);
+
     static Named of(Image image) {
       return new Named(image.account(), image.region(), image.attributes().name());
+    }
+
+    @Override
+    public int compareTo(Named other) {
+      return ORDER.compare(this, other);
     }
   }
 
   private final ClusterState state;
-  private final Map<Shelf, List<Image>> shelves = new HashMap<>();
-  private final Map<Named, Set<ImageId>> named = new HashMap<>();
-
-  // Almost all snapshots have one image, and a tree for it needs five times the memory. Only the
-  // others have a tree.
-  private final Map<SnapshotId, Set<ImageId>> users = new HashMap<>();
-
+  private final Map<Shelf, SortedChunks<Image>> shelves = new HashMap<>();
+  private final LargeMap<Named, Set<ImageId>> named = new LargeMap<>();
+  private final LargeMap<SnapshotId, Set<ImageId>> users = new LargeMap<>();
   private final Set<RegionId> withoutStore = new HashSet<>();
   private final Set<RegionId> regions = new TreeSet<>();
 
@@ -134,57 +139,30 @@ public final class ImageIndex {
   }
 
   private void add(Image image, ImageProfile profile) {
-    shelves(image, profile)
-        .map(shelf -> shelves.computeIfAbsent(shelf, key -> new ArrayList<>()))
-        .forEach(images -> Groups.insert(images, image, OLDEST_FIRST));
+    for (Shelf shelf : shelves(image, profile)) {
+      shelves.computeIfAbsent(shelf, key -> new SortedChunks<>(OLDEST_FIRST)).add(image);
+    }
     regions.add(image.region());
-    named.computeIfAbsent(Named.of(image), key -> new TreeSet<>()).add(image.imageId());
-    for (SnapshotId snapshot : image.snapshots()) {
-      users.merge(snapshot, Set.of(image.imageId()), ImageIndex::union);
-    }
-  }
-
-  private static Set<ImageId> union(Set<ImageId> known, Set<ImageId> added) {
-    Set<ImageId> all = known.size() == 1 ? new TreeSet<>(known) : known;
-    all.addAll(added);
-    return all;
-  }
-
-  /** Returns null for an empty set. */
-  private static @Nullable Set<ImageId> without(Set<ImageId> known, ImageId removed) {
-    if (known.size() == 1) {
-      return known.contains(removed) ? null : known;
-    }
-    known.remove(removed);
-    return known;
+    Groups.add(named, Named.of(image), image.imageId());
+    image.snapshots().forEach(snapshot -> Groups.add(users, snapshot, image.imageId()));
   }
 
   private void remove(Image image, ImageProfile profile) {
-    shelves(image, profile)
-        .forEach(
-            shelf ->
-                shelves.computeIfPresent(
-                    shelf,
-                    (key, images) -> {
-                      images.remove(Collections.binarySearch(images, image, OLDEST_FIRST));
-                      return images.isEmpty() ? null : images;
-                    }));
+    shelves(image, profile).forEach(shelf -> Groups.remove(shelves, shelf, image));
     Groups.remove(named, Named.of(image), image.imageId());
-    for (SnapshotId snapshot : image.snapshots()) {
-      users.computeIfPresent(snapshot, (same, known) -> without(known, image.imageId()));
-    }
+    image.snapshots().forEach(snapshot -> Groups.remove(users, snapshot, image.imageId()));
   }
 
-  private Stream<Shelf> shelves(Image image, ImageProfile profile) {
+  private static List<Shelf> shelves(Image image, ImageProfile profile) {
     Stage stage = ownStage(image, profile);
-    Shelf own = new Shelf(image.account(), image.region(), Relation.OWN, stage);
-    return Stream.concat(
-        Stream.of(own),
-        profile.shares().stream()
-            .map(ImageProfile.Share::account)
-            .filter(account -> !account.equals(image.account()))
-            .distinct()
-            .map(account -> new Shelf(account, image.region(), Relation.SHARED, stage)));
+    List<Shelf> all = new ArrayList<>();
+    all.add(new Shelf(image.account(), image.region(), Relation.OWN, stage));
+    for (ImageProfile.Share share : profile.shares()) {
+      if (!share.account().equals(image.account())) {
+        all.add(new Shelf(share.account(), image.region(), Relation.SHARED, stage));
+      }
+    }
+    return all;
   }
 
   /**
@@ -196,9 +174,10 @@ public final class ImageIndex {
     List<List<Image>> found = new ArrayList<>();
     for (Relation relation : relations) {
       for (Stage stage : stored(region, stages)) {
-        @Nullable List<Image> images = shelves.get(new Shelf(viewer, region, relation, stage));
+        @Nullable SortedChunks<Image> images =
+            shelves.get(new Shelf(viewer, region, relation, stage));
         if (images != null) {
-          found.add(new ReversedList<>(images, image -> image.seenBy(viewer)));
+          found.add(images.reversed(image -> image.seenBy(viewer)));
         }
       }
     }
@@ -235,19 +214,19 @@ public final class ImageIndex {
   public int count(AccountId account, RegionId region) {
     int count = 0;
     for (Stage stage : Stage.values()) {
-      count +=
-          shelves.getOrDefault(new Shelf(account, region, Relation.OWN, stage), List.of()).size();
+      @Nullable SortedChunks<Image> images =
+          shelves.get(new Shelf(account, region, Relation.OWN, stage));
+      count += images == null ? 0 : images.size();
     }
     return count;
   }
 
   public Set<ImageId> named(AccountId account, RegionId region, String name) {
-    return Collections.unmodifiableSet(
-        named.getOrDefault(new Named(account, region, name), Set.of()));
+    return Groups.of(named, new Named(account, region, name));
   }
 
   /** Returns the images that use a snapshot, ordered by id. */
   public Set<ImageId> madeOf(SnapshotId snapshotId) {
-    return Collections.unmodifiableSet(users.getOrDefault(snapshotId, Set.of()));
+    return Groups.of(users, snapshotId);
   }
 }

@@ -6,8 +6,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Derived index: the jobs of each account by state, in list order. */
@@ -18,10 +17,11 @@ public final class JobIndex {
         return byAge != 0 ? byAge : one.jobId().compareTo(other.jobId());
       };
 
+  private static final Comparator<CopyJob> OLDEST_FIRST = NEWEST_FIRST.reversed();
+
   private record Group(AccountId account, CopyJob.State state) {}
 
-  // Trees, because the archive takes the oldest jobs. An array would move all others each time.
-  private final Map<Group, Set<CopyJob>> groups = new HashMap<>();
+  private final Map<Group, SortedChunks<CopyJob>> groups = new HashMap<>();
 
   JobIndex() {}
 
@@ -32,7 +32,7 @@ public final class JobIndex {
     if (after instanceof CopyJob job) {
       groups
           .computeIfAbsent(
-              new Group(job.account(), job.state()), key -> new TreeSet<>(NEWEST_FIRST))
+              new Group(job.account(), job.state()), key -> new SortedChunks<>(OLDEST_FIRST))
           .add(job);
     }
   }
@@ -43,7 +43,8 @@ public final class JobIndex {
   public List<CopyJob> newest(AccountId account, Collection<CopyJob.State> states) {
     return new MergedList<>(
         states.stream()
-            .map(state -> groups.getOrDefault(new Group(account, state), Set.of()))
+            .flatMap(state -> Stream.ofNullable(groups.get(new Group(account, state))))
+            .map(jobs -> jobs.reversed(same -> same))
             .toList(),
         NEWEST_FIRST);
   }

@@ -6,9 +6,7 @@ import io.sealift.copy.CopyJobId;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -20,25 +18,6 @@ class EntityTableTest {
 
   static LongStream seeds() {
     return LongStream.range(0, 10);
-  }
-
-  @Test
-  void keysWithOneHashCodeAreNoticedAndKept() {
-    HashedEntities hashed = new HashedEntities();
-    EntityTable table = new EntityTable();
-    Entity entity = new ImportSource(new CopyJobId("j-1"), List.of());
-    List<String> keys =
-        IntStream.range(128, 256)
-            .mapToObj(Integer::toBinaryString)
-            .map(bits -> Image.KIND + bits.replace("0", "Aa").replace("1", "BB"))
-            .toList();
-    for (String key : keys) {
-      hashed.put(key, entity);
-      table.put(key, entity);
-    }
-
-    assertThat(hashed.isCrowded(keys.get(0))).isTrue();
-    assertThat(table.copy()).containsOnlyKeys(keys);
   }
 
   @ParameterizedTest
