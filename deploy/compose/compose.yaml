@@ -121,6 +121,7 @@ x-coordinator: &coordinator
   mem_limit: 448m
   cpus: 2
   stop_grace_period: 30s
+  # The library for signatures unpacks native code there.
   tmpfs: ["/tmp:exec,size=64m"]
   volumes:
     - coordinator:/var/lib/sealift/coordinator

@@ -19,34 +19,51 @@ record NativeCodeCheck(Path directory, CommandLine.IExecutionStrategy next)
   private static final Set<String> COMMANDS =
       Set.of("up", "demo", "coordinator", "region-agent", "certificates", "import", "export");
 
+  /** More than the unpacked libraries need together. */
+  private static final int ROOM_BYTES = 4 << 20;
+
   @Override
   public int execute(CommandLine.ParseResult parsed) {
     List<CommandLine> words = parsed.asCommandLineList();
     CommandLine command = words.get(words.size() - 1);
-    if (!COMMANDS.contains(command.getCommandName())
-        || words.stream().anyMatch(CommandLine::isUsageHelpRequested)
-        || !forbidsPrograms()) {
+    boolean onlyPrints =
+        words.stream()
+            .anyMatch(word -> word.isUsageHelpRequested() || word.isVersionHelpRequested());
+    if (onlyPrints || !COMMANDS.contains(command.getCommandName())) {
       return next.execute(parsed);
     }
-    CommandFailures.print(
-        command.getErr(),
-        ("programs cannot run from %s (noexec), but Sealift unpacks its ciphers there; "
-                + "add -Djava.io.tmpdir=DIRECTORY to SEALIFT_JAVA_OPTS")
-            .formatted(directory));
-    return ExitCode.USAGE.value();
-  }
-
-  private boolean forbidsPrograms() {
+    if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
+      return refuse(command, ExitCode.USAGE, directory + " is not a writable directory");
+    }
     try {
-      Path probe = Files.createTempFile(directory, "sealift", "");
-      try {
-        return probe.toFile().setExecutable(true) && !Files.isExecutable(probe);
-      } finally {
-        Files.delete(probe);
+      if (!allowsPrograms()) {
+        return refuse(
+            command, ExitCode.USAGE, "programs cannot run from %s (noexec)".formatted(directory));
       }
     } catch (IOException e) {
-      // If BouncyCastle cannot unpack its code, it works without it.
-      return false;
+      // A full disk may have room again soon. With this exit code, systemd tries again.
+      return refuse(
+          command, ExitCode.FAILED, "cannot write to %s (%s)".formatted(directory, e.getMessage()));
+    }
+    return next.execute(parsed);
+  }
+
+  private static int refuse(CommandLine command, ExitCode code, String problem) {
+    CommandFailures.print(
+        command.getErr(),
+        problem
+            + ", but Sealift unpacks native code there; add -Djava.io.tmpdir=DIRECTORY to"
+            + " SEALIFT_JAVA_OPTS");
+    return code.value();
+  }
+
+  private boolean allowsPrograms() throws IOException {
+    Path probe = Files.createTempFile(directory, "sealift", "");
+    try {
+      Files.write(probe, new byte[ROOM_BYTES]);
+      return !probe.toFile().setExecutable(true) || Files.isExecutable(probe);
+    } finally {
+      Files.delete(probe);
     }
   }
 }

@@ -25,16 +25,16 @@ class NativeCodeCheckTest {
   private final StringWriter errors = new StringWriter();
   private boolean isMounted;
 
-  private int run(String line) {
+  private int run(Path temporary, String line) {
     CommandLine program = Sealift.program(Map.of(), InputStream.nullInputStream());
     program.setErr(new PrintWriter(errors));
-    program.setExecutionStrategy(new NativeCodeCheck(directory, parsed -> STARTED));
+    program.setExecutionStrategy(new NativeCodeCheck(temporary, parsed -> STARTED));
     return program.execute(line.split(" ", -1));
   }
 
-  private void forbidPrograms() throws Exception {
-    isMounted = succeeds("mount -t tmpfs -o noexec,size=1m none \"$0\"");
-    assumeTrue(isMounted, "only root can mount a directory with noexec");
+  private void mount(String options) throws Exception {
+    isMounted = succeeds("mount -t tmpfs -o %s none \"$0\"".formatted(options));
+    assumeTrue(isMounted, "only root can mount a directory");
   }
 
   private boolean succeeds(String script) throws Exception {
@@ -51,23 +51,36 @@ class NativeCodeCheckTest {
   @ParameterizedTest
   @ValueSource(strings = {"up", "demo", "image import web.raw --region north"})
   void aCommandWithNativeCodeIsRefusedInOneLine(String line) throws Exception {
-    forbidPrograms();
+    mount("noexec");
 
-    assertThat(run(line)).isEqualTo(2);
+    assertThat(run(directory, line)).isEqualTo(2);
     assertThat(errors.toString()).hasLineCount(1).contains(directory + " (noexec)", "tmpdir");
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"image list", "up --help"})
-  void otherCommandsAndHelpNeedNoNativeCode(String line) throws Exception {
-    forbidPrograms();
+  @ValueSource(strings = {"image list", "up --help", "up --version"})
+  void otherCommandsAndHelpNeedNoNativeCode(String line) {
+    assertThat(run(directory.resolve("missing"), line)).isEqualTo(STARTED);
+  }
 
-    assertThat(run(line)).isEqualTo(STARTED);
+  @Test
+  void aFullDirectoryIsRefused() throws Exception {
+    mount("size=64k");
+
+    assertThat(run(directory, "up")).isEqualTo(1);
+    assertThat(errors.toString()).hasLineCount(1).contains("cannot write to " + directory);
+    assertThat(directory).isEmptyDirectory();
+  }
+
+  @Test
+  void aMissingDirectoryIsRefused() {
+    assertThat(run(directory.resolve("missing"), "up")).isEqualTo(2);
+    assertThat(errors.toString()).hasLineCount(1).contains("missing is not a writable directory");
   }
 
   @Test
   void theCheckLeavesNoFile() {
-    assertThat(run("up")).isEqualTo(STARTED);
+    assertThat(run(directory, "up")).isEqualTo(STARTED);
     assertThat(directory).isEmptyDirectory();
   }
 }
