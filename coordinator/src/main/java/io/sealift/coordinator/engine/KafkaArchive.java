@@ -19,7 +19,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -56,8 +55,20 @@ public final class KafkaArchive implements Archive, AutoCloseable {
   private final TopicReader reader;
   private final Semaphore readers = new Semaphore(READERS);
 
-  /** The offset of each id, the oldest first, by the part of the key before it. Guards itself. */
-  private final Map<String, Map<String, Long>> places = new HashMap<>();
+  /** By the part of the key before the id. Guards itself and its values. */
+  private final Map<String, Offsets> places = new HashMap<>();
+
+  /** The offsets of one account's jobs or operations. */
+  private record Offsets(Map<String, Long> byId, List<Long> oldestFirst) {
+    static final Offsets NONE = new Offsets(Map.of(), List.of());
+
+    void put(String id, Long offset) {
+      // After a restored backup, a job may be archived once more.
+      Optional.ofNullable(byId.put(id, offset))
+          .ifPresent(old -> oldestFirst.remove(Collections.binarySearch(oldestFirst, old)));
+      oldestFirst.add(offset);
+    }
+  }
 
   private KafkaArchive(KafkaSettings settings, KafkaHealth health) {
     this.settings = settings;
@@ -76,11 +87,11 @@ public final class KafkaArchive implements Archive, AutoCloseable {
       int end = record.key().lastIndexOf('/') + 1;
       String id = record.key().substring(end);
       synchronized (places) {
-        Map<String, Long> offsets =
-            places.computeIfAbsent(record.key().substring(0, end), start -> new LinkedHashMap<>());
-        // After a restored backup, a job may be archived once more.
-        offsets.remove(id);
-        offsets.put(id, record.offset());
+        places
+            .computeIfAbsent(
+                record.key().substring(0, end),
+                start -> new Offsets(new HashMap<>(), new ArrayList<>()))
+            .put(id, record.offset());
       }
     }
 
@@ -102,7 +113,7 @@ public final class KafkaArchive implements Archive, AutoCloseable {
     requireCaughtUp();
     Optional<Long> offset;
     synchronized (places) {
-      offset = Optional.ofNullable(places(kind, account).get(id.value()));
+      offset = Optional.ofNullable(places(kind, account).byId().get(id.value()));
     }
     return offset.flatMap(wanted -> read(List.of(wanted)).stream().findFirst());
   }
@@ -110,18 +121,21 @@ public final class KafkaArchive implements Archive, AutoCloseable {
   @Override
   public ListPage.Part<ArchivedWork> jobs(AccountId account, ListPage page) {
     requireCaughtUp();
-    List<Long> all;
-    synchronized (places) {
-      all = new ArrayList<>(places(CopyJob.KIND, account).values());
-    }
-    Collections.reverse(all);
     int most = Math.min(page.limit().orElse(MOST_JOBS), MOST_JOBS);
-    List<Long> wanted = all.stream().skip(page.offset().orElse(0)).limit(most).toList();
-    return new ListPage.Part<>(read(wanted), all.size());
+    int total;
+    List<Long> wanted;
+    synchronized (places) {
+      List<Long> all = places(CopyJob.KIND, account).oldestFirst();
+      total = all.size();
+      int end = Math.max(0, total - page.offset().orElse(0));
+      wanted = new ArrayList<>(all.subList(Math.max(0, end - most), end));
+    }
+    Collections.reverse(wanted);
+    return new ListPage.Part<>(read(wanted), total);
   }
 
-  private Map<String, Long> places(String kind, AccountId account) {
-    return places.getOrDefault(kind + account + "/", Map.of());
+  private Offsets places(String kind, AccountId account) {
+    return places.getOrDefault(kind + account + "/", Offsets.NONE);
   }
 
   private void requireCaughtUp() {

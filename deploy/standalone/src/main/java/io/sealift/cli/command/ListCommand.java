@@ -1,15 +1,18 @@
 package io.sealift.cli.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import picocli.CommandLine.Command;
 
@@ -18,6 +21,7 @@ import picocli.CommandLine.Command;
 public final class ListCommand extends ClientCommand {
   private static final String REGION = "region";
   private static final String STATE = "state";
+  private static final String LIMIT = "limit";
 
   private final Listing listing;
 
@@ -39,6 +43,9 @@ public final class ListCommand extends ClientCommand {
       }
     }
     JsonNode answer = client.get(listing.path(), query);
+    if ("ARCHIVED".equals(query.get(STATE))) {
+      addFurtherPages(client, query, (ObjectNode) answer);
+    }
     List<List<String>> rows = new ArrayList<>();
     for (JsonNode row : answer.path(listing.field())) {
       rows.add(listing.columns().stream().map(column -> column.text().apply(row)).toList());
@@ -50,6 +57,30 @@ public final class ListCommand extends ClientCommand {
     printout.result(answer);
     printout.table(listing.columns().stream().map(Listing.Column::head).toList(), rows);
     return ExitCode.DONE;
+  }
+
+  /** The archive answers with short pages, also if the limit is higher. */
+  private void addFurtherPages(RestClient client, Map<String, String> query, ObjectNode answer)
+      throws IOException, InterruptedException {
+    int total = answer.path("total").asInt();
+    int wanted =
+        query.containsKey(LIMIT)
+            ? Math.min(total, Integer.parseInt(query.get(LIMIT).strip()))
+            : total;
+    // A job appears twice if others are archived between two pages.
+    Set<JsonNode> found = new LinkedHashSet<>();
+    JsonNode page = answer.path(listing.field());
+    page.forEach(found::add);
+    Map<String, String> next = new TreeMap<>(query);
+    for (int offset = page.size();
+        !page.isEmpty() && found.size() < wanted;
+        offset += page.size()) {
+      next.put("offset", Integer.toString(offset));
+      next.computeIfPresent(LIMIT, (name, all) -> Integer.toString(wanted - found.size()));
+      page = client.get(listing.path(), next).path(listing.field());
+      page.forEach(found::add);
+    }
+    answer.putArray(listing.field()).addAll(found);
   }
 
   private static String constant(String words) {

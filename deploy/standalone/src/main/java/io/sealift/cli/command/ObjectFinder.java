@@ -182,9 +182,12 @@ public final class ObjectFinder {
 
   private static CommandFailure notFound(Kind kind, String given, Optional<String> region) {
     String where = region.map(id -> " in region " + id).orElse("");
+    String advice =
+        kind == Kind.JOB
+            ? "'job list' shows recent jobs, and an archived job needs its whole id"
+            : "'%s list' shows all".formatted(kind.noun());
     return new CommandFailure(
-        ExitCode.NOT_FOUND,
-        "no %1$s \"%2$s\"%3$s; '%1$s list' shows all".formatted(kind.noun(), given, where));
+        ExitCode.NOT_FOUND, "no %s \"%s\"%s; %s".formatted(kind.noun(), given, where, advice));
   }
 
   private Optional<JsonNode> byId(Kind kind, String id) throws IOException, InterruptedException {

@@ -2,13 +2,31 @@ package io.sealift.system.cluster;
 
 import static io.sealift.system.cluster.TestCluster.NORTH;
 import static io.sealift.system.cluster.TestCluster.SOUTH;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.cli.Sealift;
+import io.sealift.coordinator.state.CopyJob;
+import io.sealift.kafka.KafkaSettings;
+import io.sealift.kafka.Topics;
+import io.sealift.protocol.StrictJson;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +64,76 @@ class ArchiveIT {
       cluster.stopCoordinator();
       cluster.startCoordinator();
       assertThat(client.job(copy).path("state").asText()).isEqualTo("SUCCEEDED");
+    }
+  }
+
+  @Test
+  void theCommandLineListsAllPages(@TempDir Path work) throws Exception {
+    Path disk = new TestDisk(11, 1, 1).write(work.resolve("disk.raw"));
+    try (TestCluster cluster = TestCluster.start(work.resolve("cluster"))) {
+      cluster.client().importImage(NORTH, "web", disk);
+      cluster.stopCoordinator();
+      cluster.archiveAfter(Duration.ofSeconds(1));
+      cluster.startCoordinator();
+      String first = awaitArchived(cluster, 1).get(0);
+      List<String> ids =
+          new ArrayList<>(IntStream.range(0, 250).mapToObj("j-%020d"::formatted).toList());
+      // The first job is archived a second time, as after a restored backup.
+      ids.add(first);
+
+      archiveCopies(cluster, first, ids);
+
+      // Each page is sorted by the age of its jobs, and these all have the same age.
+      Collections.reverse(ids);
+      Awaitility.await()
+          .atMost(ClusterClient.PATIENCE)
+          .untilAsserted(
+              () -> assertThat(listed(cluster)).containsExactlyInAnyOrderElementsOf(ids));
+      assertThat(listed(cluster, "--limit", "150"))
+          .containsExactlyInAnyOrderElementsOf(ids.subList(0, 150));
+    }
+  }
+
+  private static List<String> awaitArchived(TestCluster cluster, int jobs) {
+    return Awaitility.await()
+        .atMost(ClusterClient.PATIENCE)
+        .until(() -> listed(cluster), ids -> ids.size() == jobs);
+  }
+
+  /** Returns the ids that the command prints; none while the archive cannot be read. */
+  private static List<String> listed(TestCluster cluster, String... options) throws IOException {
+    StringWriter out = new StringWriter();
+    Sealift.program(cluster.client().environment(), InputStream.nullInputStream())
+        .setOut(new PrintWriter(out))
+        .execute(
+            Stream.concat(
+                    Stream.of("job", "list", "--state", "archived", "--json"), Stream.of(options))
+                .toArray(String[]::new));
+    return StrictJson.mapper()
+        .readTree(out.toString())
+        .path("jobs")
+        .valueStream()
+        .map(job -> job.path("jobId").asText())
+        .toList();
+  }
+
+  private static void archiveCopies(TestCluster cluster, String job, List<String> ids) {
+    ConsumerRecord<String, byte[]> original =
+        TopicRecords.read(cluster.kafkaServers(), Topics.ARCHIVE).records().stream()
+            .filter(record -> record.key().startsWith(CopyJob.KIND))
+            .findFirst()
+            .orElseThrow();
+    String json = new String(original.value(), UTF_8);
+    try (var producer =
+        new KafkaProducer<String, byte[]>(KafkaSettings.of(cluster.kafkaServers()).producer())) {
+      for (String id : ids) {
+        var unused =
+            producer.send(
+                new ProducerRecord<>(
+                    Topics.ARCHIVE,
+                    original.key().replace(job, id),
+                    json.replace(job, id).getBytes(UTF_8)));
+      }
     }
   }
 
