@@ -63,7 +63,9 @@ public final class PartialDisk implements AutoCloseable {
     try {
       created = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
     } catch (FileAlreadyExistsException e) {
-      // Another program has created the file since it was checked.
+      // Another program has created the file since it was checked. The next export must not take
+      // it for its own.
+      state.truncate(0);
       throw taken(file);
     }
     try {
