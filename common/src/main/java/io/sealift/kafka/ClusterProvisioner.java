@@ -13,6 +13,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.errors.SecurityDisabledException;
 
 /**
  * Creates the topics and access rules that a cluster needs in Kafka before its roles start. Can run
@@ -146,13 +147,19 @@ public record ClusterProvisioner(KafkaSettings kafka) {
     return new Outcome(topics, made, words(others), warnings);
   }
 
-  private static Collection<AclBinding> present(Admin admin) throws InterruptedException {
-    return AdminAnswers.value(admin.describeAcls(AclBindingFilter.ANY).values());
+  private static Collection<AclBinding> present(Admin admin)
+      throws InterruptedException, IOException {
+    try {
+      return AdminAnswers.value(admin.describeAcls(AclBindingFilter.ANY).values());
+    } catch (SecurityDisabledException e) {
+      throw new IOException(
+          "cannot prepare Kafka: its brokers have no authorizer; set authorizer.class.name", e);
+    }
   }
 
   /** A condition that the brokers can check. */
   private interface Question {
-    boolean isTrue() throws InterruptedException;
+    boolean isTrue() throws InterruptedException, IOException;
   }
 
   // The controller confirms a change before all brokers know it, and the brokers decide.

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.sealift.copy.RegionId;
+import io.sealift.kafka.ClusterProvisioner;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.TopicMismatchException;
 import io.sealift.kafka.TopicProvisioner;
 import io.sealift.kafka.Topics;
 import io.sealift.standalone.EmbeddedKafka;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -88,6 +90,13 @@ class TopicProvisionerIT {
           .hasEntrySatisfying(
               Topics.reports(REGIONS.get(0)), topic -> assertThat(topic.partitions()).hasSize(1));
     }
+  }
+
+  @Test
+  void accessRulesNeedAnAuthorizer() {
+    assertThatExceptionOfType(IOException.class)
+        .isThrownBy(() -> new ClusterProvisioner(settings).remove(List.of(), REGIONS))
+        .withMessageContaining("no authorizer; set authorizer.class.name");
   }
 
   @Test
