@@ -42,9 +42,9 @@ public final class JsonMessageCodec<M> {
 
   /**
    * Creates a codec for texts that only {@link #encode} writes. It refuses unknown fields, but does
-   * not look for duplicate ones. That would take a tenth of its time.
+   * not look for duplicate ones. That check takes a tenth of the decoding time.
    */
-  public static <M> JsonMessageCodec<M> ofOwnTexts(Class<M> family) {
+  public static <M> JsonMessageCodec<M> withoutDuplicateCheck(Class<M> family) {
     // ObjectReader.without cannot switch this feature off.
     JsonFactory parsers =
         StrictJson.mapper()

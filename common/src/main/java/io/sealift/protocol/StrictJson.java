@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The only JSON dialect in Sealift. Unknown, duplicate and missing fields, trailing text and loose
- * types are errors.
+ * types are errors. One exception is {@link JsonMessageCodec#withoutDuplicateCheck}.
  */
 public final class StrictJson {
   static final int MAX_DEPTH = 32;

@@ -24,7 +24,7 @@ class JsonMessageCodecTest {
 
   @Test
   void ownTextsAreNotSearchedForDuplicatesButForUnknownFields() throws MessageFormatException {
-    JsonMessageCodec<Tagged> own = JsonMessageCodec.ofOwnTexts(Tagged.class);
+    JsonMessageCodec<Tagged> own = JsonMessageCodec.withoutDuplicateCheck(Tagged.class);
     byte[] twice = "{\"version\":1,\"tags\":{\"a\":1,\"a\":2}}".getBytes(StandardCharsets.UTF_8);
     byte[] unknown = "{\"version\":1,\"tags\":{},\"x\":1}".getBytes(StandardCharsets.UTF_8);
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class JournalCodec {
   static final String GENERATION_HEADER = "generation";
   private static final JsonMessageCodec<Entity> ENTITIES =
-      JsonMessageCodec.ofOwnTexts(Entity.class);
+      JsonMessageCodec.withoutDuplicateCheck(Entity.class);
   private static final JsonMessageCodec<Entity> SHOWN = JsonMessageCodec.lenient(Entity.class);
 
   private JournalCodec() {}

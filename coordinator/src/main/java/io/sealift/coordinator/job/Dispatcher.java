@@ -56,7 +56,7 @@ final class Dispatcher {
 
   List<Decision> dispatches() {
     List<Decision> dispatches = new ArrayList<>();
-    Set<RegionId> busy = new TreeSet<>(state().segmentQueue().regions());
+    Set<RegionId> busy = new TreeSet<>(state().work().creatingRegions());
     for (TargetId id : state().queue().next(policy.runningPerAccountAndRegion())) {
       dispatches.add(admission(TargetCopy.KIND + id));
       // A resumed target has segments at once.

@@ -230,7 +230,7 @@ public final class JobDecider {
    * divided evenly between them.
    */
   private void shareRatesAnew(Changes changes) {
-    for (RegionId region : changes.state().segmentQueue().regions()) {
+    for (RegionId region : changes.state().work().creatingRegions()) {
       int agents = roster.agents(region, changes.time());
       Integer before = agentsDirected.put(region, agents);
       if (before != null && before == agents) {

@@ -34,10 +34,7 @@ final class Rebuilding {
       throw RefusedException.conflict(
           "region", "another rebuild of region %s is still running".formatted(region));
     }
-    Optional<TargetCopy> open =
-        state.work().openTargets().stream()
-            .filter(target -> target.region().equals(region))
-            .findFirst();
+    Optional<TargetCopy> open = state.references().targetsIn(region).findFirst();
     if (open.isPresent()) {
       throw RefusedException.conflict(
           "region",

@@ -85,17 +85,14 @@ record StoreReplacement(Changes changes, TargetLifecycle lifecycle, IdSource ids
    * lost their source.
    */
   private void endCopies(RegionId region) {
-    for (TargetCopy target : List.copyOf(state().work().openTargets())) {
-      Optional<SnapshotId> source = sourceIn(region, target);
-      if (target.region().equals(region)) {
-        lifecycle.fail(
-            target, FailureCode.STORE_FAILED, "the store of region %s was lost".formatted(region));
-      } else if (source.isPresent()) {
-        lifecycle.fail(
-            target,
-            FailureCode.SOURCE_GONE,
-            "snapshot %s was lost with the store of region %s".formatted(source.get(), region));
-      }
+    for (TargetCopy target : state().references().targetsIn(region).toList()) {
+      lifecycle.fail(
+          target, FailureCode.STORE_FAILED, "the store of region %s was lost".formatted(region));
+    }
+    for (TargetCopy target : state().references().copiesOf(region).toList()) {
+      sourceIn(region, target)
+          .map(id -> "snapshot %s was lost with the store of region %s".formatted(id, region))
+          .ifPresent(reason -> lifecycle.fail(target, FailureCode.SOURCE_GONE, reason));
     }
   }
 
@@ -110,8 +107,7 @@ record StoreReplacement(Changes changes, TargetLifecycle lifecycle, IdSource ids
 
   private List<Image> loseImages(RegionId region) {
     List<Image> images =
-        state().all(Image.class, Image.KIND).stream()
-            .filter(image -> image.region().equals(region))
+        state().images().in(region).stream()
             .filter(image -> image.status() == Image.Status.AVAILABLE)
             .toList();
     images.forEach(image -> changes.put(image.with(Image.Status.LOST)));
@@ -120,8 +116,7 @@ record StoreReplacement(Changes changes, TargetLifecycle lifecycle, IdSource ids
 
   private long loseSnapshots(RegionId region) {
     List<Snapshot> snapshots =
-        state().all(Snapshot.class, Snapshot.KIND).stream()
-            .filter(snapshot -> snapshot.region().equals(region))
+        state().snapshots().in(region).stream()
             .filter(snapshot -> snapshot.status() == Snapshot.Status.AVAILABLE)
             .toList();
     snapshots.forEach(snapshot -> changes.put(snapshot.lost()));

@@ -58,7 +58,7 @@ final class TaskClock {
     List<Decision> checks = new ArrayList<>();
     state().tasks().due(changes.time()).forEach(task -> checks.add(check(task, this::again)));
     liveness.follow(state(), changes.time());
-    for (RegionId region : liveness.regions()) {
+    for (RegionId region : liveness.busyRegions()) {
       roster
           .heardSince(region, changes.time())
           .map(liveness::listening)

@@ -49,7 +49,7 @@ public final class TaskLiveness {
   private Instant followedUntil = Instant.MIN;
   private Instant began = Instant.MAX;
 
-  /** Learns which tasks were published since the last call. */
+  /** Learns which tasks were published since the last call, and forgets idle regions. */
   void follow(ClusterState state, Instant time) {
     began = began.isBefore(time) ? began : time;
     for (CopyTask task : state.tasks().publishedSince(followedUntil)) {
@@ -58,6 +58,7 @@ public final class TaskLiveness {
       }
     }
     followedUntil = time;
+    regions.values().removeIf(region -> region.waiting.isEmpty() && region.running.isEmpty());
   }
 
   /** Learns all published tasks again, because changes of the state were undone. */
@@ -78,8 +79,7 @@ public final class TaskLiveness {
   }
 
   /** Returns the regions that may have published tasks. */
-  Set<RegionId> regions() {
-    regions.values().removeIf(region -> region.waiting.isEmpty() && region.running.isEmpty());
+  Set<RegionId> busyRegions() {
     return regions.keySet();
   }
 

@@ -16,24 +16,24 @@ final class EntityTable {
   private final Map<String, LargeMap<String, Entity>> kinds = new HashMap<>();
 
   /** Returns the entities of a key's kind: its first part, with the slash. */
-  private LargeMap<String, Entity> kindOf(String key) {
+  private LargeMap<String, Entity> tableOf(String key) {
     return kinds.computeIfAbsent(
         key.substring(0, key.indexOf('/') + 1), unused -> new LargeMap<>());
   }
 
   /** Replaces an entity, or removes it for null. Returns the earlier one. */
   @Nullable Entity put(String key, @Nullable Entity entity) {
-    return kindOf(key).put(key, entity);
+    return tableOf(key).put(key, entity);
   }
 
   @Nullable Entity get(String key) {
-    return kindOf(key).get(key);
+    return tableOf(key).get(key);
   }
 
   /** Returns a live view of the entities with this prefix, which starts with a whole kind. */
   NavigableMap<String, Entity> byPrefix(String prefix) {
     return Collections.unmodifiableNavigableMap(
-        kindOf(prefix).sorted().subMap(prefix, true, prefix + Character.MAX_VALUE, false));
+        tableOf(prefix).sorted().subMap(prefix, true, prefix + Character.MAX_VALUE, false));
   }
 
   NavigableMap<String, Entity> copy() {

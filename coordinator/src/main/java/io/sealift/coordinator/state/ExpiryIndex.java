@@ -96,7 +96,7 @@ public final class ExpiryIndex {
     return end(job.key(), job);
   }
 
-  // Takes the record's key, because a new text for each job would stay in memory.
+  // Takes the record's key: job.key() creates another string, which would stay in memory.
   private static Optional<Timed<String>> end(String key, @Nullable Entity entity) {
     if (entity instanceof CopyJob job) {
       return job.finishedAt().map(at -> new Timed<>(at, key));

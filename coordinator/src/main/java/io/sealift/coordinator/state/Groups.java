@@ -17,7 +17,10 @@ final class Groups {
     return group == null ? Set.of() : Collections.unmodifiableSet(group);
   }
 
-  /** Almost all groups have one value. A tree for it would need five times the memory. */
+  /**
+   * Adds a value. Almost all groups have only one. They get no tree, which needs five times the
+   * memory.
+   */
   static <K extends Comparable<K>, V extends Comparable<V>> void add(
       LargeMap<K, Set<V>> groups, K key, V value) {
     @Nullable Set<V> known = groups.put(key, Set.of(value));

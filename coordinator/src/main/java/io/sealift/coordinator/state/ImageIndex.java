@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,7 +58,7 @@ public final class ImageIndex {
   }
 
   // Does not depend on the region's store, so that its loss does not move all images.
-  private record Shelf(AccountId viewer, RegionId region, Relation relation, Stage stage) {}
+  private record Shelf(AccountId viewer, Relation relation, Stage stage) {}
 
   /** The stages of the images that cannot be reached without the region's store. */
   private static final Set<Stage> UNREACHABLE = EnumSet.of(Stage.AVAILABLE, Stage.DEPRECATED);
@@ -81,11 +81,10 @@ public final class ImageIndex {
   }
 
   private final ClusterState state;
-  private final Map<Shelf, SortedChunks<Image>> shelves = new HashMap<>();
+  private final Map<RegionId, Map<Shelf, SortedChunks<Image>>> regions = new TreeMap<>();
   private final LargeMap<Named, Set<ImageId>> named = new LargeMap<>();
   private final LargeMap<SnapshotId, Set<ImageId>> users = new LargeMap<>();
   private final Set<RegionId> withoutStore = new HashSet<>();
-  private final Set<RegionId> regions = new TreeSet<>();
 
   ImageIndex(ClusterState state) {
     this.state = state;
@@ -139,27 +138,30 @@ public final class ImageIndex {
   }
 
   private void add(Image image, ImageProfile profile) {
+    Map<Shelf, SortedChunks<Image>> shelves =
+        regions.computeIfAbsent(image.region(), region -> new HashMap<>());
     for (Shelf shelf : shelves(image, profile)) {
       shelves.computeIfAbsent(shelf, key -> new SortedChunks<>(OLDEST_FIRST)).add(image);
     }
-    regions.add(image.region());
     Groups.add(named, Named.of(image), image.imageId());
     image.snapshots().forEach(snapshot -> Groups.add(users, snapshot, image.imageId()));
   }
 
   private void remove(Image image, ImageProfile profile) {
-    shelves(image, profile).forEach(shelf -> Groups.remove(shelves, shelf, image));
+    shelves(image, profile)
+        .forEach(shelf -> Groups.remove(shelvesIn(image.region()), shelf, image));
     Groups.remove(named, Named.of(image), image.imageId());
     image.snapshots().forEach(snapshot -> Groups.remove(users, snapshot, image.imageId()));
   }
 
+  /** A shelf may appear twice. That does no harm, because shelves are sets. */
   private static List<Shelf> shelves(Image image, ImageProfile profile) {
     Stage stage = ownStage(image, profile);
     List<Shelf> all = new ArrayList<>();
-    all.add(new Shelf(image.account(), image.region(), Relation.OWN, stage));
+    all.add(new Shelf(image.account(), Relation.OWN, stage));
     for (ImageProfile.Share share : profile.shares()) {
       if (!share.account().equals(image.account())) {
-        all.add(new Shelf(share.account(), image.region(), Relation.SHARED, stage));
+        all.add(new Shelf(share.account(), Relation.SHARED, stage));
       }
     }
     return all;
@@ -175,7 +177,7 @@ public final class ImageIndex {
     for (Relation relation : relations) {
       for (Stage stage : stored(region, stages)) {
         @Nullable SortedChunks<Image> images =
-            shelves.get(new Shelf(viewer, region, relation, stage));
+            shelvesIn(region).get(new Shelf(viewer, relation, stage));
         if (images != null) {
           found.add(images.reversed(image -> image.seenBy(viewer)));
         }
@@ -186,7 +188,20 @@ public final class ImageIndex {
 
   /** Returns the regions that have, or had, images. */
   public Set<RegionId> regions() {
-    return Collections.unmodifiableSet(regions);
+    return Collections.unmodifiableSet(regions.keySet());
+  }
+
+  /** Returns all images of a region, ordered by id. */
+  public List<Image> in(RegionId region) {
+    return shelvesIn(region).entrySet().stream()
+        .filter(shelf -> shelf.getKey().relation() == Relation.OWN)
+        .flatMap(shelf -> shelf.getValue().stream())
+        .sorted(Comparator.comparing(Image::imageId))
+        .toList();
+  }
+
+  private Map<Shelf, SortedChunks<Image>> shelvesIn(RegionId region) {
+    return regions.getOrDefault(region, Map.of());
   }
 
   /** Returns the stages of the shelves that hold the images of these stages. */
@@ -215,7 +230,7 @@ public final class ImageIndex {
     int count = 0;
     for (Stage stage : Stage.values()) {
       @Nullable SortedChunks<Image> images =
-          shelves.get(new Shelf(account, region, Relation.OWN, stage));
+          shelvesIn(region).get(new Shelf(account, Relation.OWN, stage));
       count += images == null ? 0 : images.size();
     }
     return count;

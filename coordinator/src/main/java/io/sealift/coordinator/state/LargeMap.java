@@ -13,15 +13,16 @@ import org.jspecify.annotations.Nullable;
  * numbers. A {@code HashMap} or {@code TreeMap} would write references all over the old heap, and
  * the garbage collector examines each of these places.
  *
- * <p>The map becomes a tree at its first read in order, or when an attacker fills one bucket. Users
- * choose names, and some ids are derived from their request tokens. Not thread-safe.
+ * <p>All entries move to a tree at the first read in order. Until then, the tree holds only keys
+ * with a full bucket. An attacker can fill one with chosen names or request tokens. Not
+ * thread-safe.
  */
 final class LargeMap<K extends Comparable<K>, V> {
   private static final int NONE = -1;
   private static final int FIRST_CAPACITY = 8;
 
-  /** Random keys never put this many into one bucket. */
-  private static final int CROWD = 64;
+  /** The size of a full bucket. Random keys almost never reach it. */
+  private static final int CROWD = 16;
 
   private List<K> keys = new ArrayList<>();
   private List<V> values = new ArrayList<>();
@@ -31,8 +32,8 @@ final class LargeMap<K extends Comparable<K>, V> {
   private int[] nextInBucket = new int[FIRST_CAPACITY];
   private int[] hashes = new int[FIRST_CAPACITY];
 
-  /** If it exists, it holds all entries. */
-  private @Nullable NavigableMap<K, V> tree;
+  private final NavigableMap<K, V> tree = new TreeMap<>();
+  private boolean isSorted;
 
   private static int[] emptyBuckets(int capacity) {
     int[] buckets = new int[capacity];
@@ -41,44 +42,38 @@ final class LargeMap<K extends Comparable<K>, V> {
   }
 
   @Nullable V get(K key) {
-    if (tree != null) {
-      return tree.get(key);
-    }
     int number = numberOf(key);
-    return number == NONE ? null : values.get(number);
+    return number == NONE ? tree.get(key) : values.get(number);
   }
 
   /** Replaces the value of a key, or removes it for null. Returns the earlier value. */
   @Nullable V put(K key, @Nullable V value) {
-    if (tree != null) {
-      return value == null ? tree.remove(key) : tree.put(key, value);
-    }
     int number = numberOf(key);
     if (number != NONE) {
       return value == null ? remove(number) : values.set(number, value);
     }
-    if (value != null) {
-      add(key, value);
+    if (value == null) {
+      return tree.remove(key);
     }
+    if (isSorted || isCrowded(key) || tree.containsKey(key)) {
+      return tree.put(key, value);
+    }
+    if (keys.size() == hashes.length) {
+      grow();
+    }
+    hashes[keys.size()] = key.hashCode();
+    link(keys.size());
+    keys.add(key);
+    values.add(value);
     return null;
   }
 
-  private void add(K key, V value) {
-    int number = keys.size();
-    if (number == hashes.length) {
-      grow();
+  private boolean isCrowded(K key) {
+    int count = 0;
+    for (int at = firstOfBucket[bucket(key.hashCode())]; at != NONE; at = nextInBucket[at]) {
+      count++;
     }
-    hashes[number] = key.hashCode();
-    link(number);
-    keys.add(key);
-    values.add(value);
-    int inBucket = 0;
-    for (int at = number; at != NONE; at = nextInBucket[at]) {
-      inBucket++;
-    }
-    if (inBucket >= CROWD) {
-      sorted();
-    }
+    return count >= CROWD;
   }
 
   /** The last entry takes the number of the removed one. */
@@ -99,28 +94,29 @@ final class LargeMap<K extends Comparable<K>, V> {
   }
 
   int size() {
-    return tree == null ? keys.size() : tree.size();
+    return keys.size() + tree.size();
   }
 
   /** Returns a live view. For a million keys, the first call takes seconds. */
   NavigableMap<K, V> sorted() {
-    if (tree == null) {
-      NavigableMap<K, V> all = new TreeMap<>();
-      copyTo(all);
-      tree = all;
+    if (!isSorted) {
+      isSorted = true;
+      copyListsTo(tree);
       keys = List.of();
       values = List.of();
-      firstOfBucket = new int[0];
-      nextInBucket = firstOfBucket;
-      hashes = firstOfBucket;
+      firstOfBucket = emptyBuckets(1);
+      nextInBucket = new int[1];
+      hashes = new int[1];
     }
     return tree;
   }
 
   void copyTo(Map<K, V> target) {
-    if (tree != null) {
-      target.putAll(tree);
-    }
+    target.putAll(tree);
+    copyListsTo(target);
+  }
+
+  private void copyListsTo(Map<K, V> target) {
     for (int number = 0; number < keys.size(); number++) {
       target.put(keys.get(number), values.get(number));
     }

@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derived index: the entities that depend on an image, a snapshot, a key, an account or a name.
- * With it, a decision about one of them visits only the entities that it affects.
+ * Derived index: the entities that depend on an image, a snapshot, a key, an account, a region or a
+ * name. With it, a decision about one of them visits only the entities that it affects.
  */
 public final class ReferenceIndex {
   private record Source(ComparableId<?> id) {}
@@ -59,8 +59,9 @@ public final class ReferenceIndex {
     if (entity instanceof CopyJob job && job.state() == CopyJob.State.RUNNING) {
       Stream.<ComparableId<?>>concat(job.sourceImage().stream(), job.sourceSnapshots().stream())
           .forEach(id -> List.of(new Source(id), new OwnSource(job.account(), id)).forEach(each));
+      job.sourceRegion().map(Source::new).ifPresent(each);
     } else if (entity instanceof TargetCopy target && !target.state().isEnd()) {
-      List.of(target.account(), target.keyReference()).forEach(each);
+      List.of(target.account(), target.keyReference(), target.region()).forEach(each);
     } else if (entity instanceof Snapshot snapshot && isCopied(snapshot.snapshotId())) {
       each.accept(snapshot.keyReference());
     } else if (entity instanceof Operation operation
@@ -115,7 +116,7 @@ public final class ReferenceIndex {
         .filter(target -> !target.state().isEnd());
   }
 
-  /** Returns the open targets that copy an image or a snapshot, ordered by job. */
+  /** Returns the open targets that copy an image, a snapshot or from a region, ordered by job. */
   public Stream<TargetCopy> copiesOf(ComparableId<?> source) {
     return openTargets(new Source(source));
   }
@@ -128,6 +129,11 @@ public final class ReferenceIndex {
   /** Returns the account's open targets. */
   public Stream<TargetCopy> targetsOf(AccountId account) {
     return referring(TargetCopy.class, account);
+  }
+
+  /** Returns the open targets in a region, ordered by job. */
+  public Stream<TargetCopy> targetsIn(RegionId region) {
+    return referring(TargetCopy.class, region);
   }
 
   /** Returns the open targets that have this key, or a source with this key. */

@@ -106,10 +106,8 @@ public final class SegmentQueue {
     final Map<Kind, NavigableSet<Rank>> ranks = new EnumMap<>(Kind.class);
     final NavigableSet<CopyJobId> limitedJobs = new TreeSet<>();
     int limitedTasks;
-    int targets;
 
     void replace(@Nullable Creating before, @Nullable Creating after) {
-      targets += (after == null ? 0 : 1) - (before == null ? 0 : 1);
       AccountId id = (after == null ? Objects.requireNonNull(before) : after).account();
       Account account = accounts.computeIfAbsent(id, key -> new Account());
       account.forEachRank((kind, rank) -> queue(ranks, kind).remove(rank));
@@ -176,9 +174,7 @@ public final class SegmentQueue {
       job.targets().forEach(region -> changed(new TargetId(job.jobId(), region)));
     } else if (after instanceof TargetCopy target
         && target.state() instanceof TargetState.Creating) {
-      if (!creating.containsKey(target.id())) {
-        replace(target.id(), Creating.unseen(target));
-      }
+      creating.computeIfAbsent(target.id(), id -> Creating.unseen(target));
       changed.add(target.id());
     } else if (before instanceof TargetCopy target) {
       changed.remove(target.id());
@@ -195,11 +191,7 @@ public final class SegmentQueue {
   private void replace(TargetId id, @Nullable Creating after) {
     @Nullable Creating before = after == null ? creating.remove(id) : creating.put(id, after);
     if (before != null || after != null) {
-      Region region = regions.computeIfAbsent(id.region(), unused -> new Region());
-      region.replace(before, after);
-      if (region.targets == 0) {
-        regions.remove(id.region());
-      }
+      regions.computeIfAbsent(id.region(), region -> new Region()).replace(before, after);
     }
   }
 
@@ -222,11 +214,6 @@ public final class SegmentQueue {
               new Candidate(job.priority(), tasks, target.createdAt(), id)));
     }
     changed.clear();
-  }
-
-  /** Returns the regions in which a target is being created, ordered by id. */
-  public List<RegionId> regions() {
-    return List.copyOf(regions.keySet());
   }
 
   /**

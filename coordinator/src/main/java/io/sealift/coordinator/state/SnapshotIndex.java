@@ -86,6 +86,14 @@ public final class SnapshotIndex {
         regions.keySet().stream().map(region -> newest(account, region)).toList(), NEWEST_FIRST);
   }
 
+  /** Returns all snapshots of a region, ordered by id. */
+  public List<Snapshot> in(RegionId region) {
+    return regions.getOrDefault(region, Map.of()).values().stream()
+        .flatMap(SortedChunks::stream)
+        .sorted(Comparator.comparing(Snapshot::snapshotId))
+        .toList();
+  }
+
   /** Returns the copies of a snapshot within its own region, ordered by id. */
   public Stream<Snapshot> copiesInRegion(SnapshotId source) {
     return Groups.of(copies, source).stream().flatMap(id -> state.snapshot(id).stream());

@@ -5,6 +5,7 @@ import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.ConcurrentModificationException;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
@@ -13,8 +14,8 @@ import java.util.stream.Stream;
 
 /**
  * A sorted set for millions of items, most of which arrive in order. A change moves only the items
- * of one short list. A {@code TreeSet} needs ten times the memory, and cannot skip to a page. Not
- * thread-safe.
+ * of one short list. A {@code TreeSet} needs ten times the memory, and cannot skip to a page. Only
+ * {@link #add} and {@link #remove} change it. Not thread-safe.
  */
 final class SortedChunks<T> extends AbstractCollection<T> {
   /** A longer chunk is split. */
@@ -26,14 +27,16 @@ final class SortedChunks<T> extends AbstractCollection<T> {
   private final List<List<T>> chunks = new ArrayList<>();
 
   private int size;
+  private int changes;
 
   SortedChunks(Comparator<T> order) {
     this.order = order;
   }
 
-  /** Adds an item. It replaces an item with the same place in the order. */
+  /** Adds an item, or replaces the item with the same place in the order. Always returns true. */
   @Override
   public boolean add(T item) {
+    changes++;
     if (chunks.isEmpty()) {
       chunks.add(new ArrayList<>());
     }
@@ -68,6 +71,7 @@ final class SortedChunks<T> extends AbstractCollection<T> {
     if (place < 0) {
       return false;
     }
+    changes++;
     chunk.remove(place);
     size--;
     if (chunk.isEmpty()) {
@@ -114,7 +118,7 @@ final class SortedChunks<T> extends AbstractCollection<T> {
   }
 
   /**
-   * Returns a view in reverse order, which is valid until the next change.
+   * Returns a view in reverse order, which cannot be read after the next change.
    *
    * @param shown converts each item when it is read
    */
@@ -123,9 +127,13 @@ final class SortedChunks<T> extends AbstractCollection<T> {
       // The chunk that was read last, and the number of items before it.
       private int number = chunks.size();
       private int before = size;
+      private final int knownChanges = changes;
 
       @Override
       public T get(int index) {
+        if (changes != knownChanges) {
+          throw new ConcurrentModificationException();
+        }
         int place = size - 1 - Objects.checkIndex(index, size);
         while (place < before) {
           before -= chunks.get(--number).size();

@@ -190,7 +190,6 @@ class ReplayTest {
   private static List<Object> queues(ClusterState state) {
     return List.of(
         state.queue().next(2),
-        state.segmentQueue().regions(),
         state.tasks().due(Instant.MAX),
         state.tasks().publishedSince(Instant.MIN),
         state.expiry().outcomesBefore(Instant.MAX).toList(),

@@ -44,8 +44,22 @@ class LargeMapTest {
     for (int i = 0; i < keys; i++) {
       comparisons = 0;
       assertThat(map.get(new Key(i))).isEqualTo(i);
-      assertThat(comparisons).isLessThan(30);
+      assertThat(comparisons).isLessThan(50);
     }
     assertThat(map.size()).isEqualTo(keys);
+  }
+
+  @Test
+  void aKeyOfAFullBucketIsReplacedWhenTheBucketHasRoomAgain() {
+    LargeMap<Key, Integer> map = new LargeMap<>();
+    for (int i = 0; i < 100; i++) {
+      map.put(new Key(i), i);
+    }
+    map.put(new Key(0), null);
+
+    assertThat(map.put(new Key(99), -1)).isEqualTo(99);
+    assertThat(map.put(new Key(98), null)).isEqualTo(98);
+    assertThat(map.size()).isEqualTo(98);
+    assertThat(map.sorted()).hasSize(98).containsEntry(new Key(99), -1);
   }
 }

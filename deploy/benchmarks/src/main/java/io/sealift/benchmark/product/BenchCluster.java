@@ -27,9 +27,10 @@ import picocli.CommandLine;
 
 /** A cluster with two regions in one directory, used through its API. */
 public final class BenchCluster implements AutoCloseable {
-  /** The region for imports. */
+  /** The name of imported images. */
   public static final String IMAGE_NAME = "bench-image";
 
+  /** The region for imports. */
   public static final RegionId SOURCE = new RegionId("north");
 
   /** The region for copies. */

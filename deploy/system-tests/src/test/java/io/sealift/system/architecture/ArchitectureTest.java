@@ -94,12 +94,7 @@ class ArchitectureTest {
         .containsOnly(
             "AccountRules.changeKey", // Accounts, until it finds an administrator.
             "EngineTime.after", // Tasks, once at a takeover.
-            "StoreDecider.accept", // Regions, once for each new one.
-            // Repairs by an administrator.
-            "Rebuilding.allowed",
-            "StoreReplacement.loseSnapshots",
-            "StoreReplacement.loseImages",
-            "StoreReplacement.endCopies");
+            "StoreDecider.accept"); // Regions, once for each new one.
   }
 
   @Test
