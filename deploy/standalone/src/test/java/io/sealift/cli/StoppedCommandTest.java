@@ -75,13 +75,13 @@ class StoppedCommandTest extends WithTransfers {
 
   @Test
   void aFileThatCannotBeWrittenEndsAnExportAtOnceByItsName() throws Exception {
-    importing(disk("disk.raw", 1 << 20, 0), "--request-token", "t1");
+    importing(disk("disk.raw", 16 << 20, 0), "--request-token", "t1");
     Path output = directory.resolve("out.raw");
 
-    // The process may write no file of more than 64 KiB.
+    // The process may write no file of more than 8 MiB, which is enough for its native code.
     Process command =
         start(
-            "prlimit --fsize=65536",
+            "prlimit --fsize=8388608",
             "image",
             "export",
             "m-t1",
