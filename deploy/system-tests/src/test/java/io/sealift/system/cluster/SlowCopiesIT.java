@@ -4,6 +4,7 @@ import static io.sealift.system.cluster.TestCluster.NORTH;
 import static io.sealift.system.cluster.TestCluster.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.Topics;
@@ -33,6 +34,8 @@ class SlowCopiesIT {
           .atMost(ClusterClient.PATIENCE)
           .until(() -> cluster.metrics(SOUTH, 1).value("sealift_attempts_running") == 3);
 
+      assertOneReportForAllAttempts(cluster);
+
       client.awaitSucceeded(client.submit(copy(client, "limited", disk).put(LIMIT, 1 << 30)));
       client.awaitSucceeded(client.submit(copy(client, "unlimited", disk)));
 
@@ -44,14 +47,39 @@ class SlowCopiesIT {
     }
   }
 
+  /** While only the three slow attempts run, reports of all types together are that rare. */
+  private static void assertOneReportForAllAttempts(TestCluster cluster) {
+    RegionId region = new RegionId(SOUTH);
+    Awaitility.await("a report of all attempts")
+        .atMost(ClusterClient.PATIENCE)
+        .until(
+            () ->
+                reports(cluster, region).stream()
+                    .anyMatch(report -> report.path("attempts").size() == 3));
+    int firstRegistration = registrations(cluster, region);
+    int firstReport = reports(cluster, region).size();
+    Awaitility.await("further reports")
+        .atMost(ClusterClient.PATIENCE)
+        .until(() -> reports(cluster, region).size() >= firstReport + 6);
+    int reports = reports(cluster, region).size() - firstReport;
+    // The last attempt may have started just now, and a registration follows its report.
+    assertThat(reports).isLessThanOrEqualTo(registrations(cluster, region) - firstRegistration + 2);
+  }
+
   /** An agent sends both every two seconds, however many attempts it runs. */
   private static void assertOneLivenessMessageForEachRegistration(TestCluster cluster) {
     RegionId region = new RegionId(SOUTH);
     Awaitility.await().atMost(ClusterClient.PATIENCE).until(() -> liveness(cluster, region) >= 6);
     int messages = liveness(cluster, region);
-    int registrations =
-        TopicRecords.read(cluster.kafkaServers(), Topics.agents(region)).keysWritten("").size();
-    assertThat(messages).isLessThanOrEqualTo(registrations + 1);
+    assertThat(messages).isLessThanOrEqualTo(registrations(cluster, region) + 1);
+  }
+
+  private static int registrations(TestCluster cluster, RegionId region) {
+    return TopicRecords.read(cluster.kafkaServers(), Topics.agents(region)).keysWritten("").size();
+  }
+
+  private static List<JsonNode> reports(TestCluster cluster, RegionId region) {
+    return TopicRecords.read(cluster.kafkaServers(), Topics.reports(region)).json();
   }
 
   private static int liveness(TestCluster cluster, RegionId region) {
