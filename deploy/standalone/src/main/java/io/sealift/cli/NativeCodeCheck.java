@@ -10,9 +10,9 @@ import java.util.Set;
 import picocli.CommandLine;
 
 /**
- * Refuses commands that need native code if programs cannot run from the temporary directory. The
- * libraries for encryption and compression unpack their code there. They would fail in the middle
- * of the command, with an error that names no cause.
+ * Refuses commands that need native code if the temporary directory is missing, read-only, full or
+ * mounted with {@code noexec}. The libraries for encryption and compression unpack their code
+ * there. They would fail in the middle of the command, with an error that names no cause.
  */
 record NativeCodeCheck(Path directory, CommandLine.IExecutionStrategy next)
     implements CommandLine.IExecutionStrategy {
