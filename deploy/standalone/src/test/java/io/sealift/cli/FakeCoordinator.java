@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 final class FakeCoordinator implements AutoCloseable {
   static final AccessKey KEY = new AccessKey("AKtest", "secret-of-test");
 
-  /** The answer to {@code METHOD path}: its status and its JSON. */
+  /** The answer to {@code METHOD path}, with or without a query: its status and its JSON. */
   record Reply(int status, String json) {}
 
   /** One request as it came. */
@@ -126,7 +126,9 @@ final class FakeCoordinator implements AutoCloseable {
 
   private Reply reply(HttpExchange exchange, byte[] body) throws IOException {
     String path = exchange.getRequestURI().getPath();
-    Reply prepared = replies.get(exchange.getRequestMethod() + " " + path);
+    String method = exchange.getRequestMethod() + " ";
+    Reply prepared =
+        replies.getOrDefault(method + exchange.getRequestURI(), replies.get(method + path));
     if (prepared != null) {
       return prepared;
     }

@@ -1,6 +1,7 @@
 package io.sealift.cli.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.terminal.CommandFailure;
@@ -8,11 +9,9 @@ import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import picocli.CommandLine.Command;
 
@@ -22,6 +21,9 @@ public final class ListCommand extends ClientCommand {
   private static final String REGION = "region";
   private static final String STATE = "state";
   private static final String LIMIT = "limit";
+
+  /** The records in a page of the archive, as docs/rest-api.md says. */
+  private static final int ARCHIVE_PAGE = 100;
 
   private final Listing listing;
 
@@ -67,20 +69,22 @@ public final class ListCommand extends ClientCommand {
         query.containsKey(LIMIT)
             ? Math.min(total, Integer.parseInt(query.get(LIMIT).strip()))
             : total;
-    // A job appears twice if others are archived between two pages.
-    Set<JsonNode> found = new LinkedHashSet<>();
-    JsonNode page = answer.path(listing.field());
-    page.forEach(found::add);
+    ArrayNode jobs = answer.withArrayProperty(listing.field());
     Map<String, String> next = new TreeMap<>(query);
-    for (int offset = page.size();
-        !page.isEmpty() && found.size() < wanted;
-        offset += page.size()) {
-      next.put("offset", Integer.toString(offset));
-      next.computeIfPresent(LIMIT, (name, all) -> Integer.toString(wanted - found.size()));
-      page = client.get(listing.path(), next).path(listing.field());
-      page.forEach(found::add);
+    // Offsets count records, also unreadable ones. Newly archived jobs move all others back.
+    int passed = ARCHIVE_PAGE;
+    int newer = 0;
+    while (passed < wanted) {
+      next.put("offset", Integer.toString(passed + newer));
+      next.replace(LIMIT, Integer.toString(wanted - passed));
+      JsonNode page = client.get(listing.path(), next);
+      int added = page.path("total").asInt() - total;
+      if (added == newer) {
+        page.path(listing.field()).forEach(jobs::add);
+        passed += ARCHIVE_PAGE;
+      }
+      newer = added;
     }
-    answer.putArray(listing.field()).addAll(found);
   }
 
   private static String constant(String words) {
