@@ -4,6 +4,7 @@ import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.BrowserType;
 import com.microsoft.playwright.Playwright;
+import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.ColorScheme;
 import io.sealift.system.process.InstalledProgram;
 import java.nio.file.Path;
@@ -14,12 +15,14 @@ import java.util.stream.Stream;
 
 /** The Chromium that is installed. Belongs to the test's thread. */
 final class Chromium implements AutoCloseable {
+  /** For actions and assertions. Much longer than the 5 s after which pages ask again. */
   private static final int PATIENCE_MILLIS = 30_000;
 
   private final Playwright playwright;
   private final Browser browser;
 
   private Chromium(Path program, Path node) {
+    PlaywrightAssertions.setDefaultAssertionTimeout(PATIENCE_MILLIS);
     playwright =
         Playwright.create(
             new Playwright.CreateOptions()
