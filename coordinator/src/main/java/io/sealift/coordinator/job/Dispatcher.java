@@ -14,11 +14,11 @@ import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.AgentMessage;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * Hands out work: starts waiting targets, keeps a small window of segment tasks in each region, and
@@ -36,41 +36,40 @@ final class Dispatcher {
   private final AgentRoster roster;
   private final TargetLifecycle lifecycle;
   private final TargetRights rights;
-  private final int turn;
+  private final RegionVisits visits;
   private int room = SEGMENTS_AT_ONCE;
 
-  /**
-   * Creates the dispatcher of one turn.
-   *
-   * @param turn grows with each turn. Each time, another region is the first one
-   */
+  /** Creates the dispatcher of one turn. */
   Dispatcher(
-      Changes changes, Policy policy, AgentRoster roster, IdSource ids, Instant now, int turn) {
+      Changes changes,
+      Policy policy,
+      AgentRoster roster,
+      IdSource ids,
+      Instant now,
+      RegionVisits visits) {
     this.changes = changes;
     this.policy = policy;
     this.roster = roster;
     this.lifecycle = new TargetLifecycle(changes, ids, now);
-    this.turn = turn;
+    this.visits = visits;
     this.rights = new TargetRights(changes.state(), policy.catalog());
   }
 
-  List<Decision> dispatches() {
+  /** Returns the decisions that start waiting targets, and that hand out work in these regions. */
+  List<Decision> dispatches(Collection<RegionId> visited) {
     List<Decision> dispatches = new ArrayList<>();
-    Set<RegionId> busy = new TreeSet<>(state().work().creatingRegions());
+    Set<RegionId> regions = new LinkedHashSet<>(visited);
     for (TargetId id : state().queue().next(policy.runningPerAccountAndRegion())) {
       dispatches.add(admission(TargetCopy.KIND + id));
       // A resumed target has segments at once.
-      busy.add(id.region());
+      regions.add(id.region());
     }
-    busy.retainAll(policy.regions());
-    List<RegionId> regions = new ArrayList<>(busy);
-    Collections.rotate(regions, turn);
+    FileWork files = new FileWork(changes, roster, lifecycle);
     for (RegionId region : regions) {
       dispatches.add(Decision.repeated("segments of region " + region, () -> fillWindow(region)));
+      dispatches.add(Decision.repeated("files of region " + region, () -> files.start(region)));
+      dispatches.add(Decision.repeated("garbage of region " + region, () -> deleteGarbage(region)));
     }
-    dispatches.add(
-        Decision.repeated("files", () -> new FileWork(changes, roster, lifecycle).start()));
-    dispatches.add(Decision.repeated("garbage", this::deleteGarbage));
     return dispatches;
   }
 
@@ -108,6 +107,10 @@ final class Dispatcher {
    * slow targets do not wait for each other.
    */
   private void fillWindow(RegionId region) {
+    if (room == 0) {
+      // In the next turn, this region comes before the ones that got segments now.
+      visits.add(region);
+    }
     int slots = roster.slots(region, changes.time());
     int beside = roster.agents(region, changes.time()) * AgentMessage.LIMITED_BESIDE_SLOTS;
     for (; room > 0 && inWindow(region, beside) < slots * Policy.WINDOW_PER_SLOT; room--) {
@@ -126,17 +129,17 @@ final class Dispatcher {
         - Math.min(besideSlots, state().segmentQueue().limitedTasks(region));
   }
 
-  private void deleteGarbage() {
-    for (RegionId region : state().garbage().waitingRegions()) {
-      if (roster.agents(region, changes.time()) > 0 && !state().work().isRebuilding(region)) {
-        List<SnapshotId> some =
-            state().garbage().waiting(region).stream().limit(SNAPSHOTS_PER_DELETION).toList();
-        // A deletion has no job. Its id is derived from its first snapshot.
-        CopyJobId id =
-            new CopyJobId(
-                CopyJobId.PREFIX + some.get(0).value().substring(SnapshotId.PREFIX.length()));
-        lifecycle.start(new TargetId(id, region), new CopyTask.Delete(some));
-      }
+  private void deleteGarbage(RegionId region) {
+    Set<SnapshotId> waiting = state().garbage().waiting(region);
+    if (waiting.isEmpty()
+        || roster.agents(region, changes.time()) == 0
+        || state().work().isRebuilding(region)) {
+      return;
     }
+    List<SnapshotId> some = waiting.stream().limit(SNAPSHOTS_PER_DELETION).toList();
+    // A deletion has no job. Its id is derived from its first snapshot.
+    CopyJobId id =
+        new CopyJobId(CopyJobId.PREFIX + some.get(0).value().substring(SnapshotId.PREFIX.length()));
+    lifecycle.start(new TargetId(id, region), new CopyTask.Delete(some));
   }
 }

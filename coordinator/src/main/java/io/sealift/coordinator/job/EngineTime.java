@@ -2,7 +2,6 @@ package io.sealift.coordinator.job;
 
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
-import io.sealift.coordinator.state.Stack;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.stream.Stream;
@@ -38,13 +37,8 @@ public final class EngineTime {
   public static EngineTime after(ClusterState state, Instant wallClock, long nanos) {
     Stream<Instant> tasks =
         state.all(CopyTask.class, CopyTask.KIND).stream().map(CopyTask::phaseSince);
-
-    Stream<Instant> stacks =
-        state.expiry().watchedStacks().stream()
-            .flatMap(stack -> stack.change().stream())
-            .map(Stack.Change::at);
     Instant newest =
-        Stream.of(tasks, state.expiry().newest().stream(), stacks)
+        Stream.of(tasks, state.expiry().newest().stream(), state.stacks().newest().stream())
             .flatMap(times -> times)
             .max(Instant::compareTo)
             .orElse(wallClock);

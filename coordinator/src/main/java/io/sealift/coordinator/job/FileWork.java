@@ -11,15 +11,13 @@ import java.util.Optional;
  * these tasks use at most half of a region's slots. The other slots stay free for copies.
  */
 record FileWork(Changes changes, AgentRoster roster, TargetLifecycle lifecycle) {
-  void start() {
-    for (RegionId region : state().files().waitingRegions()) {
-      int most = Math.max(1, roster.slots(region, changes.time()) / 2);
-      Optional<TargetId> next = state().files().next(region);
-      while (next.isPresent() && state().files().working(region) < most) {
-        boolean isImport = state().target(next.get()).isPresent();
-        lifecycle.start(next.get(), isImport ? new CopyTask.ReadFiles() : new CopyTask.Operate());
-        next = state().files().next(region);
-      }
+  void start(RegionId region) {
+    int most = Math.max(1, roster.slots(region, changes.time()) / 2);
+    Optional<TargetId> next = state().files().next(region);
+    while (next.isPresent() && state().files().working(region) < most) {
+      boolean isImport = state().target(next.get()).isPresent();
+      lifecycle.start(next.get(), isImport ? new CopyTask.ReadFiles() : new CopyTask.Operate());
+      next = state().files().next(region);
     }
   }
 

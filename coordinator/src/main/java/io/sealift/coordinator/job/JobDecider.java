@@ -25,9 +25,7 @@ import io.sealift.protocol.TaskHead;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -43,9 +41,9 @@ public final class JobDecider {
   private final IdSource ids;
   private final AgentRoster roster = new AgentRoster();
   private final TaskLiveness liveness = new TaskLiveness();
-  private final Map<RegionId, Integer> agentsDirected = new HashMap<>();
+  private final RegionVisits visits = new RegionVisits();
+  private final RateShares shares = new RateShares(visits);
   private Instant lastExpiry = Instant.EPOCH;
-  private int turn;
 
   public JobDecider(Policy policy, IdSource ids) {
     this.policy = policy;
@@ -193,10 +191,12 @@ public final class JobDecider {
    */
   public void agent(AgentMessage.AgentRegistered agent, Instant heardAt) {
     roster.heard(agent, heardAt);
+    visits.add(agent.region());
   }
 
   public void agentLeft(AgentName agent) {
     roster.left(agent);
+    visits.add(agent.region());
   }
 
   /** Makes all decisions that are due after inputs or the passing of time. */
@@ -207,36 +207,30 @@ public final class JobDecider {
   /** Must be called after a whole batch of decisions was undone. */
   public void undone() {
     liveness.followAnew();
-    agentsDirected.clear();
+    shares.forget();
   }
 
   /** Returns the decisions that are due now, to be made one by one in this order. */
   public List<Decision> due(Changes changes, Instant now) {
     TaskClock clock = new TaskClock(changes, policy, roster, liveness, ids, now);
-    List<Decision> due = new ArrayList<>(clock.checks());
+    List<RegionId> regions = visits.next(changes.state());
+    List<Decision> due = new ArrayList<>(clock.checks(regions));
     if (lastExpiry.plus(EXPIRY_INTERVAL).isBefore(changes.time())) {
       if (!clock.isBehind()) {
         lastExpiry = changes.time();
       }
       due.addAll(clock.expiries());
     }
-    due.addAll(new Dispatcher(changes, policy, roster, ids, now, turn++).dispatches());
-    due.add(Decision.repeated("shares of rate limits", () -> shareRatesAnew(changes)));
-    return due;
-  }
-
-  /**
-   * Sends new directives when the number of agents in a region changes, because a rate limit is
-   * divided evenly between them.
-   */
-  private void shareRatesAnew(Changes changes) {
-    for (RegionId region : changes.state().work().creatingRegions()) {
-      int agents = roster.agents(region, changes.time());
-      Integer before = agentsDirected.put(region, agents);
-      if (before != null && before == agents) {
-        continue;
+    due.addAll(new Dispatcher(changes, policy, roster, ids, now, visits).dispatches(regions));
+    for (RegionId region : regions) {
+      List<CopyJobId> jobs =
+          shares.next(changes.state(), region, roster.agents(region, changes.time()));
+      if (!jobs.isEmpty()) {
+        due.add(
+            Decision.repeated(
+                "rate limits of region " + region, () -> jobs.forEach(changes::direct)));
       }
-      changes.state().segmentQueue().limitedJobs(region).forEach(changes::direct);
     }
+    return due;
   }
 }

@@ -56,6 +56,9 @@ public record Policy(
   /** The most outcomes and request tokens that one decision removes. */
   static final int EXPIRED_AT_ONCE = 1_000;
 
+  /** The most stacks that time out, roll back or are removed in one turn. */
+  static final int STACKS_AT_ONCE = 100;
+
   /** How long a stack is shown after it was deleted. */
   static final Duration STACK_RETENTION = Duration.ofMinutes(15);
 

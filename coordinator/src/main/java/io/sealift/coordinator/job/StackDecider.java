@@ -10,23 +10,21 @@ import io.sealift.coordinator.rules.CopyPlan;
 import io.sealift.coordinator.rules.CopyRules;
 import io.sealift.coordinator.rules.DeletionRules;
 import io.sealift.coordinator.rules.StackRules;
-import io.sealift.coordinator.state.AcceptedRequest;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Stack;
 import io.sealift.coordinator.state.Stack.Rollback;
 import io.sealift.coordinator.state.TargetCopy;
-import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Checks commands about stacks against the rules of the ROS interface and carries them out. */
 record StackDecider(Changes changes, Policy policy, JobFactory jobs, TargetLifecycle lifecycle) {
@@ -143,36 +141,30 @@ record StackDecider(Changes changes, Policy policy, JobFactory jobs, TargetLifec
   }
 
   /**
-   * Returns one decision for each stack that needs one. It removes the stack some time after it was
-   * deleted, cancels copies that exceed the timeout, and rolls back after a failed copy.
+   * Returns one decision for each stack that needs one, up to {@link Policy#STACKS_AT_ONCE}. It
+   * cancels copies that exceed the timeout, rolls back after a failed copy, and removes the stack
+   * some time after it was deleted.
    */
   List<Decision> expiries() {
-    return state().expiry().watchedStacks().stream()
+    return Stream.concat(
+            state().stacks().dueBefore(changes.time()),
+            state().stacks().deletedBefore(changes.time().minus(Policy.STACK_RETENTION)))
+        .limit(Policy.STACKS_AT_ONCE)
         .map(stack -> Decision.repeated(stack.key(), () -> expire(stack)))
         .toList();
   }
 
   private void expire(Stack stack) {
     if (stack.isDeleted()) {
-      Instant deletedAt = stack.change().orElseThrow().at();
-      if (deletedAt.plus(Policy.STACK_RETENTION).isBefore(changes.time())) {
-        changes.remove(stack.key());
-      }
+      changes.remove(stack.key());
       return;
     }
-    if (job(stack).state() == CopyJob.State.RUNNING && isOverdue(stack)) {
-      // A retried copy continues: the timeout is for the creation of the stack.
-      end(targets(stack).stream().filter(target -> target.round() == 1).toList());
+    if (state().stacks().deadline(stack).filter(changes.time()::isAfter).isPresent()) {
+      end(state().stacks().underTimeout(stack));
     }
-    if (stack.rollback().equals(Optional.of(Rollback.ON_FAILURE)) && hasFailed(stack)) {
+    if (state().stacks().mustRollBack(stack)) {
       rollBack(stack);
     }
-  }
-
-  private boolean hasFailed(Stack stack) {
-    return targets(stack).stream()
-        .map(TargetCopy::state)
-        .anyMatch(state -> state.isEnd() && !(state instanceof TargetState.Available));
   }
 
   /**
@@ -194,22 +186,5 @@ record StackDecider(Changes changes, Policy policy, JobFactory jobs, TargetLifec
     } catch (RefusedException e) {
       return Optional.empty();
     }
-  }
-
-  private boolean isOverdue(Stack stack) {
-    return stack
-        .timeoutMinutes()
-        .filter(minutes -> isOlderThan(Duration.ofMinutes(minutes), job(stack)))
-        .isPresent();
-  }
-
-  /** Whether the job was accepted, or ended, longer ago than this, in {@link EngineTime}. */
-  private boolean isOlderThan(Duration age, CopyJob job) {
-    return state()
-        .find(AcceptedRequest.class, AcceptedRequest.key(job.account(), job.requestToken()))
-        .map(AcceptedRequest::at)
-        .orElse(Instant.EPOCH)
-        .plus(age)
-        .isBefore(changes.time());
   }
 }

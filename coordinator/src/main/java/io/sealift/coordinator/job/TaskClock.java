@@ -13,6 +13,7 @@ import io.sealift.copy.RegionId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -53,12 +54,16 @@ final class TaskClock {
     return changes.state();
   }
 
-  /** Returns one decision for each task that must be published again or has failed. */
-  List<Decision> checks() {
+  /**
+   * Returns one decision for each task that must be published again or has failed.
+   *
+   * @param regions the regions whose published tasks are checked
+   */
+  List<Decision> checks(Collection<RegionId> regions) {
     List<Decision> checks = new ArrayList<>();
     state().tasks().due(changes.time()).forEach(task -> checks.add(check(task, this::again)));
     liveness.follow(state(), changes.time());
-    for (RegionId region : liveness.busyRegions()) {
+    for (RegionId region : regions) {
       roster
           .heardSince(region, changes.time())
           .map(liveness::listening)
@@ -169,9 +174,10 @@ final class TaskClock {
     expired().forEach(changes::remove);
   }
 
-  /** Whether expired records may remain after {@link #expiries}. */
+  /** Whether expired records or stacks may remain after {@link #expiries}. */
   boolean isBehind() {
-    return expired().size() == Policy.EXPIRED_AT_ONCE;
+    return expired().size() == Policy.EXPIRED_AT_ONCE
+        || stacks.expiries().size() == Policy.STACKS_AT_ONCE;
   }
 
   private List<String> expired() {

@@ -13,8 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -42,14 +40,14 @@ public final class TaskLiveness {
     Instant newestStarted = Instant.EPOCH;
   }
 
-  private final TreeMap<RegionId, Region> regions = new TreeMap<>();
+  private final Map<RegionId, Region> regions = new HashMap<>();
   private final Map<TaskId, Sign> signs = new HashMap<>();
   private final Map<TargetId, Instant> uploads = new HashMap<>();
   private Optional<TargetId> lastUploadChecked = Optional.empty();
   private Instant followedUntil = Instant.MIN;
   private Instant began = Instant.MAX;
 
-  /** Learns which tasks were published since the last call, and forgets idle regions. */
+  /** Learns which tasks were published since the last call. */
   void follow(ClusterState state, Instant time) {
     began = began.isBefore(time) ? began : time;
     for (CopyTask task : state.tasks().publishedSince(followedUntil)) {
@@ -58,7 +56,6 @@ public final class TaskLiveness {
       }
     }
     followedUntil = time;
-    regions.values().removeIf(region -> region.waiting.isEmpty() && region.running.isEmpty());
   }
 
   /** Learns all published tasks again, because changes of the state were undone. */
@@ -76,11 +73,6 @@ public final class TaskLiveness {
 
   private Region of(RegionId id) {
     return regions.computeIfAbsent(id, key -> new Region());
-  }
-
-  /** Returns the regions that may have published tasks. */
-  Set<RegionId> busyRegions() {
-    return regions.keySet();
   }
 
   /** Records a report about a task. */

@@ -24,6 +24,8 @@ public final class ClusterState {
   private final FileIndex files = new FileIndex(this);
   private final GarbageIndex garbage = new GarbageIndex(this);
   private final ExpiryIndex expiry = new ExpiryIndex(this);
+  private final StackIndex stacks = new StackIndex(this);
+  private final ChangedRegions changedRegions = new ChangedRegions();
   private final ReferenceIndex references = new ReferenceIndex(this);
   private final SnapshotIndex snapshots = new SnapshotIndex(this);
   private final ImageIndex images = new ImageIndex(this);
@@ -41,7 +43,9 @@ public final class ClusterState {
     segmentQueue.changed(before, entity);
     files.changed(before, entity);
     garbage.changed(before, entity);
+    stacks.changed(before, entity);
     expiry.changed(key, before, entity);
+    changedRegions.changed(before, entity);
     references.changed(key, before, entity);
     snapshots.changed(before, entity);
     images.changed(before, entity);
@@ -167,6 +171,14 @@ public final class ClusterState {
 
   public ExpiryIndex expiry() {
     return expiry;
+  }
+
+  public StackIndex stacks() {
+    return stacks;
+  }
+
+  public ChangedRegions changedRegions() {
+    return changedRegions;
   }
 
   public ReferenceIndex references() {

@@ -3,19 +3,15 @@ package io.sealift.coordinator.state;
 import io.sealift.copy.CopyJobId;
 import java.time.Instant;
 import java.util.Collection;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Derived index: the outcomes of commands, the request tokens, and the ended jobs and operations,
- * the oldest first. Also the stacks that may need a decision.
+ * the oldest first.
  */
 public final class ExpiryIndex {
   private final ClusterState state;
@@ -25,9 +21,6 @@ public final class ExpiryIndex {
 
   /** The request tokens of running jobs, which do not expire. */
   private final NavigableSet<Timed<String>> heldRequests = new TreeSet<>();
-
-  private final Map<CopyJobId, Stack> stacks = new HashMap<>();
-  private final Map<CopyJobId, Stack> watchedStacks = new TreeMap<>();
 
   ExpiryIndex(ClusterState state) {
     this.state = state;
@@ -40,8 +33,6 @@ public final class ExpiryIndex {
       requests.remove(timed(request));
       heldRequests.remove(timed(request));
     } else if (before instanceof Stack stack) {
-      stacks.remove(stack.jobId());
-      watchedStacks.remove(stack.jobId());
       state.job(stack.jobId()).flatMap(ExpiryIndex::end).ifPresent(ended::add);
     }
     end(key, before).ifPresent(ended::remove);
@@ -51,11 +42,12 @@ public final class ExpiryIndex {
     } else if (after instanceof AcceptedRequest request) {
       place(request);
     } else if (after instanceof Stack stack) {
-      stacks.put(stack.jobId(), stack);
-      place(stack);
+      keep(stack.jobId());
     }
     if ((after == null ? before : after) instanceof CopyJob job) {
-      Optional.ofNullable(stacks.get(job.jobId())).ifPresent(this::place);
+      if (state.stacks().has(job.jobId())) {
+        keep(job.jobId());
+      }
       if (isRunning(before) != isRunning(after)) {
         state
             .find(AcceptedRequest.class, AcceptedRequest.key(job.account(), job.requestToken()))
@@ -79,17 +71,8 @@ public final class ExpiryIndex {
     (isHeld ? heldRequests : requests).add(timed(request));
   }
 
-  private void place(Stack stack) {
-    Optional<CopyJob> job = state.job(stack.jobId());
-    job.flatMap(ExpiryIndex::end).ifPresent(ended::remove);
-    boolean mayRollBack =
-        stack.rollback().equals(Optional.of(Stack.Rollback.ON_FAILURE))
-            && job.filter(found -> found.state() != CopyJob.State.SUCCEEDED).isPresent();
-    if (stack.isDeleted() || job.map(ExpiryIndex::isRunning).orElse(true) || mayRollBack) {
-      watchedStacks.put(stack.jobId(), stack);
-    } else {
-      watchedStacks.remove(stack.jobId());
-    }
+  private void keep(CopyJobId ofStack) {
+    state.job(ofStack).flatMap(ExpiryIndex::end).ifPresent(ended::remove);
   }
 
   private static Optional<Timed<String>> end(CopyJob job) {
@@ -133,11 +116,6 @@ public final class ExpiryIndex {
    */
   public Stream<String> endedBefore(Instant time) {
     return before(ended, time);
-  }
-
-  /** Returns the stacks that are deleted, are being created, or wait for a rollback. */
-  public List<Stack> watchedStacks() {
-    return List.copyOf(watchedStacks.values());
   }
 
   /** Returns the time of the newest outcome or request token. */

@@ -1,14 +1,13 @@
 package io.sealift.coordinator.state;
 
+import io.sealift.copy.CopyJobId;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.CopyMode;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -28,8 +27,11 @@ public final class FileIndex {
   private record Place(Stage stage, Timed<TargetId> work) {}
 
   private final ClusterState state;
-  private final Map<TargetId, Place> places = new HashMap<>();
-  private final TreeMap<RegionId, NavigableSet<Timed<TargetId>>> waiting = new TreeMap<>();
+
+  /** An import or export has only one region. */
+  private final Map<CopyJobId, Place> places = new HashMap<>();
+
+  private final Map<RegionId, NavigableSet<Timed<TargetId>>> waiting = new HashMap<>();
   private final Map<RegionId, Integer> working = new HashMap<>();
   private final NavigableSet<TargetId> uploading = new TreeSet<>();
 
@@ -42,22 +44,23 @@ public final class FileIndex {
       if (entity instanceof TargetCopy target && mayHavePlace(target)) {
         lookAgain(target.id());
       } else if (entity instanceof ImportSource source) {
-        state.work().creatingRegions().stream()
-            .map(region -> new TargetId(source.jobId(), region))
-            .filter(places::containsKey)
-            .forEach(this::lookAgain);
+        lookAgain(source.jobId());
       } else if (entity instanceof Operation operation
           && operation.kind() instanceof Operation.Export) {
         lookAgain(new TargetId(operation.operationId(), operation.region()));
-      } else if (entity instanceof CopyTask task && places.containsKey(task.targetId())) {
-        lookAgain(task.targetId());
+      } else if (entity instanceof CopyTask task) {
+        lookAgain(task.jobId());
       }
     }
   }
 
   private boolean mayHavePlace(TargetCopy target) {
     return target.mode() == CopyMode.IMPORTED
-        && (target.state() instanceof TargetState.Creating || places.containsKey(target.id()));
+        && (target.state() instanceof TargetState.Creating || places.containsKey(target.jobId()));
+  }
+
+  private void lookAgain(CopyJobId id) {
+    Optional.ofNullable(places.get(id)).ifPresent(place -> lookAgain(place.work().id()));
   }
 
   private void lookAgain(TargetId id) {
@@ -73,7 +76,8 @@ public final class FileIndex {
                         .filter(export -> export.state() == Operation.State.RUNNING)
                         .map(
                             export -> new Place(ofFiles(id), new Timed<>(export.createdAt(), id))));
-    @Nullable Place before = place.isPresent() ? places.put(id, place.get()) : places.remove(id);
+    @Nullable Place before =
+        place.isPresent() ? places.put(id.jobId(), place.get()) : places.remove(id.jobId());
     if (before != null) {
       leave(before);
     }
@@ -105,11 +109,6 @@ public final class FileIndex {
       case WORKING -> working.merge(id.region(), -1, Integer::sum);
       case UPLOADING -> uploading.remove(id);
     }
-  }
-
-  /** Returns the regions with an import or export of files that has no task yet. */
-  public List<RegionId> waitingRegions() {
-    return List.copyOf(waiting.keySet());
   }
 
   /** Returns the oldest import or export of files in the region that has no task yet. */

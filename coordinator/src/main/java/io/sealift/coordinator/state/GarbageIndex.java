@@ -9,14 +9,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Derived index: the snapshots of each region that wait for their deletion from its store. */
 public final class GarbageIndex {
   private final ClusterState state;
-  private final TreeMap<RegionId, NavigableSet<SnapshotId>> waiting = new TreeMap<>();
+  private final Map<RegionId, NavigableSet<SnapshotId>> waiting = new HashMap<>();
   private final Set<SnapshotId> handedOut = new HashSet<>();
   private final Map<RegionId, Integer> counts = new HashMap<>();
 
@@ -55,11 +54,6 @@ public final class GarbageIndex {
 
   private void leave(Garbage garbage) {
     Groups.remove(waiting, garbage.region(), garbage.snapshotId());
-  }
-
-  /** Returns the regions with snapshots that no task deletes yet. */
-  public List<RegionId> waitingRegions() {
-    return List.copyOf(waiting.keySet());
   }
 
   /** Returns the snapshots of a region that no task deletes yet, ordered by id. */

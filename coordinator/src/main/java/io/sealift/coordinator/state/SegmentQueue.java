@@ -5,11 +5,11 @@ import io.sealift.copy.CopyJobId;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.CopyMode;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
@@ -245,9 +245,11 @@ public final class SegmentQueue {
   }
 
   /** Returns the jobs with a rate limit that copy to the region now, ordered by id. */
-  public List<CopyJobId> limitedJobs(RegionId region) {
+  public NavigableSet<CopyJobId> limitedJobs(RegionId region) {
     lookAgain();
     @Nullable Region queue = regions.get(region);
-    return queue == null ? List.of() : List.copyOf(queue.limitedJobs);
+    return queue == null
+        ? Collections.emptyNavigableSet()
+        : Collections.unmodifiableNavigableSet(queue.limitedJobs);
   }
 }

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -32,13 +33,12 @@ public final class WorkIndex {
 
   private final ClusterState state;
   private final TreeMap<TargetId, Open> open = new TreeMap<>();
-  private final TreeMap<RegionId, TreeMap<TargetId, TargetCopy>> creating = new TreeMap<>();
   private final Map<SnapshotId, TargetId> owners = new HashMap<>();
   private final TreeMap<TargetId, TreeMap<TaskId, CopyTask>> tasks = new TreeMap<>();
   private final Map<SegmentRef, TaskId> tasksBySegment = new HashMap<>();
   private final TreeMap<RegionId, Integer> dispatchedSegments = new TreeMap<>();
 
-  private final TreeMap<TargetId, Operation> rebuilds = new TreeMap<>();
+  private final Map<RegionId, Set<TargetId>> rebuilds = new HashMap<>();
   private final Map<KeyId, TargetId> keyChanges = new HashMap<>();
 
   WorkIndex(ClusterState state) {
@@ -67,8 +67,7 @@ public final class WorkIndex {
   private void operationChanged(@Nullable Operation before, @Nullable Operation after) {
     if (before != null) {
       TargetId id = new TargetId(before.operationId(), before.region());
-
-      rebuilds.remove(id);
+      Groups.remove(rebuilds, before.region(), id);
       if (before.kind() instanceof Operation.KeyChange change) {
         keyChanges.remove(change.keyId(), id);
       }
@@ -76,7 +75,7 @@ public final class WorkIndex {
     if (after != null && after.state() == Operation.State.RUNNING) {
       TargetId id = new TargetId(after.operationId(), after.region());
       if (after.kind() instanceof Operation.Rebuild) {
-        rebuilds.put(id, after);
+        rebuilds.computeIfAbsent(after.region(), region -> new TreeSet<>()).add(id);
       } else if (after.kind() instanceof Operation.KeyChange change) {
         keyChanges.put(change.keyId(), id);
       }
@@ -84,17 +83,6 @@ public final class WorkIndex {
   }
 
   private void targetChanged(@Nullable TargetCopy before, @Nullable TargetCopy after) {
-    if (before != null) {
-      creating.computeIfPresent(
-          before.region(),
-          (region, targets) -> {
-            targets.remove(before.id());
-            return targets.isEmpty() ? null : targets;
-          });
-    }
-    if (after != null && after.state() instanceof TargetState.Creating) {
-      creating.computeIfAbsent(after.region(), region -> new TreeMap<>()).put(after.id(), after);
-    }
     if (before != null && (after == null || !after.snapshots().equals(before.snapshots()))) {
       before.snapshots().forEach(owners::remove);
     }
@@ -162,21 +150,6 @@ public final class WorkIndex {
   /** Returns the targets that have not ended, ordered by id. */
   public Collection<TargetCopy> openTargets() {
     return open.values().stream().map(entry -> entry.target).toList();
-  }
-
-  /** Returns the regions where segments of targets are being copied or uploaded. */
-  public NavigableSet<RegionId> creatingRegions() {
-    return Collections.unmodifiableNavigableSet(creating.navigableKeySet());
-  }
-
-  /**
-   * Returns the targets of a region with segments that are being copied or uploaded, ordered by id.
-   */
-  public Collection<TargetCopy> creating(RegionId region) {
-    @Nullable SortedMap<TargetId, TargetCopy> targets = creating.get(region);
-    return targets == null
-        ? Collections.emptyList()
-        : Collections.unmodifiableCollection(targets.values());
   }
 
   public Optional<TargetCopy> openTargetOf(SnapshotId snapshotId) {
@@ -260,7 +233,7 @@ public final class WorkIndex {
   }
 
   public boolean isRebuilding(RegionId region) {
-    return rebuilds.values().stream().anyMatch(rebuild -> rebuild.region().equals(region));
+    return rebuilds.containsKey(region);
   }
 
   /** Whether agents are changing the key. */

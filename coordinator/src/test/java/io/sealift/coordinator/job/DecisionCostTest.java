@@ -10,6 +10,9 @@ import com.sun.management.ThreadMXBean;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.CatalogCommand.Retention;
 import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.command.StackCommand.CreateStack;
+import io.sealift.coordinator.command.StackCommand.OnFailure;
+import io.sealift.coordinator.command.StackCommand.StackRequest;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.TargetCopy;
@@ -22,12 +25,15 @@ import io.sealift.copy.KeyId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.RequestToken;
 import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.CopyRequest;
 import io.sealift.protocol.TaskMessage;
 import io.sealift.protocol.TaskMessage.KeyAction;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -53,11 +59,11 @@ class DecisionCostTest {
 
   private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
   private final Size small = new Size(10, 1, 20, 0);
-  private final Size large = new Size(100_000, 400, 300, 1_000);
+  private final Size large = new Size(100_000, 400, 300, 500);
 
   /**
-   * A cluster with waiting and running targets, and further regions without work. Each running
-   * target has another account.
+   * A cluster with waiting and running targets, further regions that each have a copy with a rate
+   * limit and a stack, and as many regions without work. Each running target has another account.
    */
   private static final class Size {
     final TestCluster cluster;
@@ -65,12 +71,15 @@ class DecisionCostTest {
     final int waiting;
     final int agents;
     final int running;
+    final List<RegionId> busyRegions = new ArrayList<>();
 
-    Size(int waiting, int agents, int running, int idleRegions) {
+    Size(int waiting, int agents, int running, int otherRegions) {
       Set<RegionId> regions = new HashSet<>(Set.of(TestCluster.NORTH, SOUTH, TestCluster.WEST));
-      for (int i = 0; i < idleRegions; i++) {
+      for (int i = 0; i < otherRegions; i++) {
         regions.add(new RegionId("idle-" + i));
+        busyRegions.add(new RegionId("busy-" + i));
       }
+      regions.addAll(busyRegions);
       this.cluster = new TestCluster(Policy.defaults(regions));
       this.source = cluster.image(0, 1, 2, 3);
       this.waiting = waiting;
@@ -79,6 +88,7 @@ class DecisionCostTest {
     }
 
     void create() {
+      busyRegions.forEach(this::occupy);
       hear();
       for (int i = 0; i < running; i++) {
         AccountId account = new AccountId("runs-" + i);
@@ -96,6 +106,26 @@ class DecisionCostTest {
         image();
       }
       cluster.journal.clear();
+    }
+
+    private void occupy(RegionId region) {
+      AccountId account = new AccountId(region.value());
+      Image image = cluster.image(account, "import", Optional.empty(), 0, 1, 2, 3);
+      cluster.agents(region, 2, 0);
+      CopyRequest copy = copy("copy", image, 5, Optional.of(1L << 20), to(region));
+      cluster.done(
+          account,
+          new CreateStack(
+              new StackRequest(
+                  "stack",
+                  copy,
+                  Map.of(),
+                  Optional.empty(),
+                  Optional.of(600),
+                  OnFailure.ROLL_BACK,
+                  Map.of())));
+      cluster.perform(cluster.take(TaskMessage.PrepareTarget.class));
+      cluster.take(TaskMessage.CopySegment.class);
     }
 
     Image image() {
@@ -184,6 +214,7 @@ class DecisionCostTest {
   static Stream<Arguments> decisions() {
     return Stream.of(
         decision("time passes", size -> size.cluster.pass(Duration.ofMillis(200))),
+        decision("expiries are due", size -> size.cluster.pass(Duration.ofSeconds(11))),
         decision("an agent is heard", size -> size.cluster.agent(SOUTH, "agent-0", 2, 1)),
         decision("a copy is requested", size -> size.submit(size.image())),
         decision("a segment is copied", Size::copySegment),
@@ -199,6 +230,9 @@ class DecisionCostTest {
   @ParameterizedTest(name = "{0}")
   @MethodSource("decisions")
   void aDecisionCostsTheSameInALargeCluster(String name, Consumer<Size> decision) {
+    small.hear();
+    large.hear();
+
     long inSmall = bytes(small, decision);
     long inLarge = bytes(large, decision);
 

@@ -6,14 +6,21 @@ import static io.sealift.coordinator.job.TestCluster.copy;
 import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.RateLimit;
 import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.CopyJobId;
+import io.sealift.protocol.AgentMessage;
 import io.sealift.protocol.TargetDirective;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A copy ends at any rate that is allowed, however many agents its region has. */
 class RateLimitTest {
@@ -41,6 +48,73 @@ class RateLimitTest {
 
     assertThat(cluster.state.work().tasksOf(target.id())).hasSize(segments);
     assertThat(share(target)).contains(share);
+  }
+
+  /** Returns the jobs that the last turn and the following ones direct. */
+  private List<CopyJobId> directedFromNow() {
+    List<CopyJobId> all = new ArrayList<>();
+    while (!cluster.last.directedJobs().isEmpty()) {
+      assertThat(cluster.last.directedJobs()).hasSizeLessThanOrEqualTo(RateShares.AT_ONCE);
+      all.addAll(cluster.last.directedJobs());
+      cluster.pass(Duration.ZERO);
+    }
+    return all;
+  }
+
+  private List<CopyJobId> limitedCopies(int count) {
+    cluster.agent(SOUTH, "agent-1", 4, 0);
+    List<CopyJobId> jobs = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      AccountId account = new AccountId("account-" + i);
+      Image image = cluster.image(account, "import", Optional.empty(), 0);
+      jobs.add(
+          cluster.creating(copy("t", image, 5, Optional.of(8L << 20), to(SOUTH)), account).jobId());
+    }
+    return jobs;
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, RateShares.AT_ONCE, 2 * RateShares.AT_ONCE + 1})
+  void aNewAgentChangesEachShareOnceInLimitedSteps(int copies) {
+    List<CopyJobId> jobs = limitedCopies(copies);
+
+    cluster.agent(SOUTH, "agent-2", 4, 0);
+
+    assertThat(directedFromNow()).isEqualTo(jobs);
+    cluster.agent(SOUTH, "agent-2", 4, 0);
+    assertThat(cluster.last.directedJobs()).isEmpty();
+  }
+
+  @Test
+  void sharesThatWereSentBeforeAnotherAgentCameAreSentAgain() {
+    List<CopyJobId> jobs = limitedCopies(RateShares.AT_ONCE + 1);
+    cluster.agent(SOUTH, "agent-2", 4, 0);
+
+    cluster.agent(SOUTH, "agent-3", 4, 0);
+
+    assertThat(directedFromNow()).containsAll(jobs);
+  }
+
+  @Test
+  void theOthersGetTheShareOfASilentAgent() {
+    List<CopyJobId> jobs = limitedCopies(1);
+    cluster.agent(SOUTH, "agent-2", 4, 0);
+    cluster.pass(Duration.ofSeconds(AgentMessage.SILENCE_SECONDS + 1));
+
+    cluster.agent(SOUTH, "agent-1", 4, 0);
+
+    assertThat(directedFromNow()).isEqualTo(jobs);
+  }
+
+  @Test
+  void sharesOfAnUndoneBatchAreSentAgain() {
+    List<CopyJobId> jobs = limitedCopies(1);
+    cluster.agent(SOUTH, "agent-2", 4, 0);
+
+    cluster.decider().undone();
+    cluster.pass(Duration.ZERO);
+
+    assertThat(directedFromNow()).isEqualTo(jobs);
   }
 
   @Test

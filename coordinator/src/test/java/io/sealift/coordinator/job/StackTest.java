@@ -307,6 +307,20 @@ class StackTest {
   }
 
   @Test
+  void manyStacksExpireInLimitedStepsWithoutAPause() {
+    for (int i = 0; i <= Policy.STACKS_AT_ONCE; i++) {
+      Stack stack = created(request("stack-" + i, to(SOUTH)));
+      cluster.done(ACME, new DeleteStack(NORTH.value(), stack.stackId(), Kept.ALL));
+    }
+
+    cluster.pass(Duration.ofMinutes(16));
+
+    assertThat(cluster.state.byPrefix(Stack.KIND)).hasSize(1);
+    cluster.pass(Duration.ZERO);
+    assertThat(cluster.state.byPrefix(Stack.KIND)).isEmpty();
+  }
+
+  @Test
   void aCopyThatIsRetriedAfterTheTimeoutGoesOn() {
     agents();
     StackRequest request = request("everywhere", OnFailure.KEEP, Optional.empty(), to(SOUTH));

@@ -195,6 +195,8 @@ class ReplayTest {
         state.expiry().outcomesBefore(Instant.MAX).toList(),
         state.expiry().requestsBefore(Instant.MAX).toList(),
         state.expiry().endedBefore(Instant.MAX).toList(),
+        state.stacks().dueBefore(Instant.MAX).toList(),
+        state.stacks().deletedBefore(Instant.MAX).toList(),
         state.expiry().newest());
   }
 

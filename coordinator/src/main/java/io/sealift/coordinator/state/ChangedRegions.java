@@ -1,0 +1,39 @@
+package io.sealift.coordinator.state;
+
+import io.sealift.copy.RegionId;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The regions whose work has changed since the engine last asked. An undone change counts, too. So
+ * the engine need not look at the other regions.
+ */
+public final class ChangedRegions {
+  private Set<RegionId> regions = new LinkedHashSet<>();
+
+  ChangedRegions() {}
+
+  void changed(@Nullable Entity before, @Nullable Entity after) {
+    @Nullable Entity entity = after == null ? before : after;
+    if (entity instanceof CopyTask task) {
+      regions.add(task.region());
+    } else if (entity instanceof TargetCopy target) {
+      regions.add(target.region());
+    } else if (entity instanceof Operation operation) {
+      regions.add(operation.region());
+    } else if (entity instanceof Garbage garbage) {
+      regions.add(garbage.region());
+    } else if (entity instanceof CopyJob job && job.state() == CopyJob.State.RUNNING) {
+      // Its rate limit may allow more tasks now.
+      regions.addAll(job.targets());
+    }
+  }
+
+  /** Returns the regions and forgets them. Only the engine may call it. */
+  public Set<RegionId> take() {
+    Set<RegionId> taken = regions;
+    regions = new LinkedHashSet<>();
+    return taken;
+  }
+}
