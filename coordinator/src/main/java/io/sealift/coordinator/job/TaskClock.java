@@ -57,7 +57,7 @@ final class TaskClock {
   /**
    * Returns one decision for each task that must be published again or has failed.
    *
-   * @param regions the regions whose published tasks are checked
+   * @param regions only the published tasks of these regions are checked
    */
   List<Decision> checks(Collection<RegionId> regions) {
     List<Decision> checks = new ArrayList<>();

@@ -6,8 +6,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The regions whose work has changed since the engine last asked. An undone change counts, too. So
- * the engine need not look at the other regions.
+ * The regions with work that has changed since the engine last asked. An undone change counts, too.
+ * So the engine need not look at the other regions.
  */
 public final class ChangedRegions {
   private Set<RegionId> regions = new LinkedHashSet<>();

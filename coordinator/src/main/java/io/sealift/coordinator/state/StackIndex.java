@@ -112,7 +112,7 @@ public final class StackIndex {
     return state.job(stack.jobId()).map(state::targets).orElse(List.of()).stream();
   }
 
-  /** Returns the stacks that must roll back, or whose deadline is before this time. */
+  /** Returns the stacks that must roll back, or that have a deadline before this time. */
   public Stream<Stack> dueBefore(Instant time) {
     return before(deadlines, time);
   }

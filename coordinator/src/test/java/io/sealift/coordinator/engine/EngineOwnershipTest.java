@@ -17,7 +17,6 @@ import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
-import io.sealift.coordinator.state.Stack;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.AccountId;
@@ -27,6 +26,7 @@ import io.sealift.copy.KeyReference;
 import io.sealift.copy.RandomIdSource;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.RequestToken;
+import io.sealift.copy.SnapshotId;
 import io.sealift.kafka.Topics;
 import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.JsonMessageCodec;
@@ -291,20 +291,21 @@ class EngineOwnershipTest {
 
   @Test
   void aDefectInWorkThatIsDueKeepsNothingWaiting() throws Exception {
-    Stack orphan =
-        new Stack(
-            "stack-1",
-            ACCOUNT,
-            SOUTH,
-            "its job is gone",
+    TargetCopy orphan =
+        new TargetCopy(
             new CopyJobId("j-gone"),
-            Map.of(),
+            SOUTH,
+            ACCOUNT,
+            CopyMode.RESEALED,
+            KeyReference.STORAGE,
             Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
+            List.of(new SnapshotId("s-gone")),
+            new TargetState.Waiting(Instant.EPOCH),
+            1,
+            0,
+            1,
             Instant.EPOCH,
-            Map.of(),
-            Optional.empty());
+            Transfer.AUTO);
     journal.state.apply(orphan.key(), orphan);
     command("c-1", "first");
 
