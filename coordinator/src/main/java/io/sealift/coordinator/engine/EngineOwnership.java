@@ -179,7 +179,6 @@ final class EngineOwnership implements AutoCloseable {
     Changes changes = batch.changes();
     List<CopyJobId> directed = undirected.stream().limit(MOST_DIRECTED).toList();
     directed.forEach(changes::direct);
-    Map<TopicPartition, OffsetAndMetadata> before = Map.copyOf(decided);
     for (ConsumerRecord<String, byte[]> record : records) {
       decide(inputs.decision(record, changes, batch.now()), changes);
       read(record);
@@ -187,7 +186,8 @@ final class EngineOwnership implements AutoCloseable {
     if (due || !changes.isEmpty()) {
       due(changes, batch.now()).forEach(decision -> decide(decision, changes));
       // After changes, there may be more to do at once: a turn hands out a limited number of tasks.
-      advancedAtNanos = batch.start() - (changes.isEmpty() ? 0 : ADVANCE_INTERVAL.toNanos());
+      boolean isDone = changes.isEmpty() && !decider.hasDueRegions();
+      advancedAtNanos = batch.start() - (isDone ? 0 : ADVANCE_INTERVAL.toNanos());
     }
     try {
       boolean appended = append(batch);
@@ -199,8 +199,11 @@ final class EngineOwnership implements AutoCloseable {
           .addKeyValue("reason", e.getMessage())
           .log("batch cannot be appended, deciding its inputs one by one");
       undo(changes);
-      decided.clear();
-      decided.putAll(before);
+      for (TopicPartition input : records.partitions()) {
+        records.records(input).stream()
+            .findFirst()
+            .ifPresent(first -> decided.put(input, new OffsetAndMetadata(first.offset())));
+      }
       oneByOne(records, batch);
       return true;
     }
@@ -217,9 +220,7 @@ final class EngineOwnership implements AutoCloseable {
 
   private List<Decision> due(Changes changes, Instant now) {
     resting.values().removeIf(since -> System.nanoTime() - since > REST.toNanos());
-    return decider.due(changes, now).stream()
-        .filter(decision -> !resting.containsKey(decision.subject()))
-        .toList();
+    return decider.due(changes, now, resting::containsKey);
   }
 
   private void oneByOne(ConsumerRecords<String, byte[]> records, Batch batch)

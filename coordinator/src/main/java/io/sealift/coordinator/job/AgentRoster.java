@@ -39,6 +39,9 @@ public final class AgentRoster {
     long slots;
     long freeSlots;
 
+    /** How often an agent has joined, left or fallen silent. */
+    long moves;
+
     /** The last time when no slot was free. */
     Instant full = Instant.EPOCH;
 
@@ -47,6 +50,11 @@ public final class AgentRoster {
       byTime.add(heard.agent());
       slots += heard.slots();
       freeSlots += heard.freeSlots();
+    }
+
+    void leave(AgentId id) {
+      moves += agents.containsKey(id) ? 1 : 0;
+      remove(id);
     }
 
     void remove(AgentId id) {
@@ -64,10 +72,12 @@ public final class AgentRoster {
 
   public void heard(AgentRegistered agent, Instant time) {
     Region region = at(agent.region(), time);
+    int known = region.agents.size();
     region.remove(agent.agentId());
     if (region.agents.size() < AgentRegistry.MOST_OF_REGION) {
       region.add(new Heard(new Timed<>(time, agent.agentId()), agent.slots(), agent.freeSlots()));
     }
+    region.moves += region.agents.size() - known;
     if (region.freeSlots <= 0) {
       region.full = time;
     }
@@ -82,7 +92,7 @@ public final class AgentRoster {
   private Region at(RegionId id, Instant time) {
     Region region = regions.computeIfAbsent(id, key -> new Region());
     while (!region.byTime.isEmpty() && region.byTime.first().at().plus(SILENCE).isBefore(time)) {
-      region.remove(region.byTime.first().id());
+      region.leave(region.byTime.first().id());
     }
     return region;
   }
@@ -99,11 +109,19 @@ public final class AgentRoster {
 
   public void left(AgentName agent) {
     Optional.ofNullable(regions.get(agent.region()))
-        .ifPresent(region -> region.remove(agent.agentId()));
+        .ifPresent(region -> region.leave(agent.agentId()));
   }
 
   public int agents(RegionId region, Instant time) {
     return at(region, time).agents.size();
+  }
+
+  /**
+   * Returns a number that grows whenever the number of the region's agents changes, also if it soon
+   * changes back.
+   */
+  long moves(RegionId region, Instant time) {
+    return at(region, time).moves;
   }
 
   /** Returns how many attempts the region's agents can run at once. */

@@ -27,6 +27,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -42,7 +43,7 @@ public final class JobDecider {
   private final AgentRoster roster = new AgentRoster();
   private final TaskLiveness liveness = new TaskLiveness();
   private final RegionVisits visits = new RegionVisits();
-  private final RateShares shares = new RateShares(visits);
+  private final RateShares shares = new RateShares(roster, visits);
   private Instant lastExpiry = Instant.EPOCH;
 
   public JobDecider(Policy policy, IdSource ids) {
@@ -201,7 +202,7 @@ public final class JobDecider {
 
   /** Makes all decisions that are due after inputs or the passing of time. */
   public void advance(Changes changes, Instant now) {
-    due(changes, now).forEach(decision -> decision.work().run());
+    due(changes, now, subject -> false).forEach(decision -> decision.work().run());
   }
 
   /** Must be called after a whole batch of decisions was undone. */
@@ -210,27 +211,29 @@ public final class JobDecider {
     shares.forget();
   }
 
-  /** Returns the decisions that are due now, to be made one by one in this order. */
-  public List<Decision> due(Changes changes, Instant now) {
+  /** Whether regions are left for the next turn. */
+  public boolean hasDueRegions() {
+    return !visits.isEmpty();
+  }
+
+  /**
+   * Returns the decisions that are due now, to be made one by one in this order.
+   *
+   * @param isSkipped whether the decision with this subject is left out
+   */
+  public List<Decision> due(Changes changes, Instant now, Predicate<String> isSkipped) {
     TaskClock clock = new TaskClock(changes, policy, roster, liveness, ids, now);
     List<RegionId> regions = visits.next(changes.state());
     List<Decision> due = new ArrayList<>(clock.checks(regions));
     if (lastExpiry.plus(EXPIRY_INTERVAL).isBefore(changes.time())) {
-      if (!clock.isBehind()) {
+      if (!clock.isBehind(isSkipped)) {
         lastExpiry = changes.time();
       }
-      due.addAll(clock.expiries());
+      due.addAll(clock.expiries(isSkipped));
     }
     due.addAll(new Dispatcher(changes, policy, roster, ids, now, visits).dispatches(regions));
-    for (RegionId region : regions) {
-      List<CopyJobId> jobs =
-          shares.next(changes.state(), region, roster.agents(region, changes.time()));
-      if (!jobs.isEmpty()) {
-        due.add(
-            Decision.repeated(
-                "rate limits of region " + region, () -> jobs.forEach(changes::direct)));
-      }
-    }
+    due.add(Decision.repeated("shares of rate limits", () -> shares.direct(changes, regions)));
+    due.removeIf(decision -> isSkipped.test(decision.subject()));
     return due;
   }
 }

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.job;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.RegionId;
 import java.util.HashMap;
@@ -10,58 +9,67 @@ import java.util.NavigableSet;
 import java.util.Optional;
 
 /**
- * Finds the jobs that need new directives when the number of agents in a region changes, because a
- * rate limit is divided evenly between them. One pass over a region's jobs may take several turns.
- * Confined to the engine's thread.
+ * Sends new directives when the number of agents in a region changes, because a rate limit is
+ * divided evenly between them. One pass over a region's jobs may take several turns. Confined to
+ * the engine's thread.
  */
 final class RateShares {
-  /** The most jobs of a region in one turn. */
+  /** The most jobs in one turn. */
   static final int AT_ONCE = 100;
 
-  private static final class Region {
-    int agents = -1;
+  /**
+   * A region's last pass.
+   *
+   * @param moves the region's {@link AgentRoster#moves} when the pass began
+   * @param last the last job that was directed; empty if the pass has ended
+   */
+  private record Pass(long moves, Optional<CopyJobId> last) {}
 
-    /** Whether the number of agents has changed since the last pass began. */
-    boolean needsPass;
+  private static final Pass NONE = new Pass(-1, Optional.empty());
 
-    /** The last job of the previous turn, while a pass is unfinished. */
-    Optional<CopyJobId> passedTo = Optional.empty();
-  }
-
-  private final Map<RegionId, Region> regions = new HashMap<>();
+  private final Map<RegionId, Pass> passes = new HashMap<>();
+  private final AgentRoster roster;
   private final RegionVisits visits;
 
-  RateShares(RegionVisits visits) {
+  RateShares(AgentRoster roster, RegionVisits visits) {
+    this.roster = roster;
     this.visits = visits;
   }
 
-  /** Returns the next jobs to direct. If more remain, the region is visited again. */
-  List<CopyJobId> next(ClusterState state, RegionId id, int agents) {
-    Region region = regions.computeIfAbsent(id, key -> new Region());
-    region.needsPass |= region.agents != agents;
-    region.agents = agents;
-    if (region.passedTo.isEmpty()) {
-      if (!region.needsPass) {
-        return List.of();
+  /** Directs the next jobs of these regions. A region with further jobs is visited again. */
+  void direct(Changes changes, List<RegionId> regions) {
+    int room = AT_ONCE;
+    for (RegionId region : regions) {
+      if (room > 0 && isBehind(changes, region)) {
+        room -= direct(changes, region, room);
       }
-      // A pass is never cut short. Otherwise frequent changes would keep it from the last jobs.
-      region.needsPass = false;
+      if (isBehind(changes, region)) {
+        visits.add(region);
+      }
     }
-    NavigableSet<CopyJobId> all = state.segmentQueue().limitedJobs(id);
+  }
+
+  private boolean isBehind(Changes changes, RegionId region) {
+    Pass pass = passes.getOrDefault(region, NONE);
+    return pass.last().isPresent() || pass.moves() != roster.moves(region, changes.time());
+  }
+
+  /** Continues the region's pass, or begins another one. Returns the number of directed jobs. */
+  private int direct(Changes changes, RegionId region, int most) {
+    Pass pass = passes.getOrDefault(region, NONE);
+    // A pass is never cut short. Otherwise frequent changes would keep it from the last jobs.
+    long moves = pass.last().isPresent() ? pass.moves() : roster.moves(region, changes.time());
+    NavigableSet<CopyJobId> all = changes.state().segmentQueue().limitedJobs(region);
     List<CopyJobId> next =
-        region.passedTo.map(last -> all.tailSet(last, false)).orElse(all).stream()
-            .limit(AT_ONCE)
-            .toList();
-    region.passedTo = next.stream().skip(AT_ONCE - 1).findFirst();
-    if (region.passedTo.isPresent() || region.needsPass) {
-      visits.add(id);
-    }
-    return next;
+        pass.last().map(last -> all.tailSet(last, false)).orElse(all).stream().limit(most).toList();
+    next.forEach(changes::direct);
+    passes.put(region, new Pass(moves, next.stream().skip(most - 1L).findFirst()));
+    return next.size();
   }
 
   /** Starts again in each region, because directives were not sent. */
   void forget() {
-    regions.keySet().forEach(visits::add);
-    regions.clear();
+    passes.keySet().forEach(visits::add);
+    passes.clear();
   }
 }

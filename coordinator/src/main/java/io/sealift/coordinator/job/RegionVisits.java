@@ -22,6 +22,10 @@ final class RegionVisits {
     due.add(region);
   }
 
+  boolean isEmpty() {
+    return due.isEmpty();
+  }
+
   /** Removes and returns the regions of the next turn. */
   List<RegionId> next(ClusterState state) {
     due.addAll(state.changedRegions().take());

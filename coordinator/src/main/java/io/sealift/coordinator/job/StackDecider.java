@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Checks commands about stacks against the rules of the ROS interface and carries them out. */
@@ -145,10 +146,11 @@ record StackDecider(Changes changes, Policy policy, JobFactory jobs, TargetLifec
    * cancels copies that exceed the timeout, rolls back after a failed copy, and removes the stack
    * some time after it was deleted.
    */
-  List<Decision> expiries() {
+  List<Decision> expiries(Predicate<String> isSkipped) {
     return Stream.concat(
             state().stacks().dueBefore(changes.time()),
             state().stacks().deletedBefore(changes.time().minus(Policy.STACK_RETENTION)))
+        .filter(stack -> !isSkipped.test(stack.key()))
         .limit(Policy.STACKS_AT_ONCE)
         .map(stack -> Decision.repeated(stack.key(), () -> expire(stack)))
         .toList();

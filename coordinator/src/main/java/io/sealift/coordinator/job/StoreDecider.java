@@ -9,6 +9,7 @@ import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.AgentMessage.StoreOffered;
 import io.sealift.protocol.StoreIdentity;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
@@ -57,8 +58,7 @@ record StoreDecider(Changes changes, AgentRoster roster, IdSource ids, Instant n
    * the id in its old stores.
    */
   private boolean accept(RegionId region, StoreIdentity store) {
-    List<RegionStore> others =
-        List.copyOf(changes.state().all(RegionStore.class, RegionStore.KIND));
+    Collection<RegionStore> others = changes.state().all(RegionStore.class, RegionStore.KIND);
     Optional<ClusterId> cluster = others.stream().map(RegionStore::clusterId).findFirst();
     boolean foreign =
         cluster.isPresent() && store.clusterId().isPresent() && !cluster.equals(store.clusterId());
@@ -70,7 +70,9 @@ record StoreDecider(Changes changes, AgentRoster roster, IdSource ids, Instant n
             .clusterId()
             .or(() -> cluster)
             .orElseGet(() -> new ClusterId(ClusterId.PREFIX + ids.next()));
-    others.forEach(other -> changes.ensure(other.in(own)));
+    if (foreign) {
+      List.copyOf(others).forEach(other -> changes.put(other.in(own)));
+    }
     changes.put(new RegionStore(region, store.storeId(), own, Optional.empty()));
     return true;
   }

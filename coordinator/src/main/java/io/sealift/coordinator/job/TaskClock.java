@@ -17,6 +17,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -143,14 +144,20 @@ final class TaskClock {
     }
   }
 
-  List<Decision> expiries() {
-    List<Decision> expiries = new ArrayList<>(stacks.expiries());
+  /**
+   * Returns a limited number of decisions about old records.
+   *
+   * @param isSkipped whether to leave out this key, so that it does not use up the limit
+   */
+  List<Decision> expiries(Predicate<String> isSkipped) {
+    List<Decision> expiries = new ArrayList<>(stacks.expiries(isSkipped));
     expiries.add(Decision.repeated("outcomes and request tokens", this::expire));
     expiries.add(Decision.repeated("abandoned imports", this::endAbandonedImports));
     // The times of users' objects come from this machine's clock.
     state()
         .expiry()
         .endedBefore(now.minus(policy.archiveAfter()))
+        .filter(isSkipped.negate())
         .limit(Policy.ARCHIVED_AT_ONCE)
         .forEach(key -> expiries.add(Decision.repeated(key, () -> archive(key))));
     return expiries;
@@ -175,9 +182,9 @@ final class TaskClock {
   }
 
   /** Whether expired records or stacks may remain after {@link #expiries}. */
-  boolean isBehind() {
+  boolean isBehind(Predicate<String> isSkipped) {
     return expired().size() == Policy.EXPIRED_AT_ONCE
-        || stacks.expiries().size() == Policy.STACKS_AT_ONCE;
+        || stacks.expiries(isSkipped).size() == Policy.STACKS_AT_ONCE;
   }
 
   private List<String> expired() {

@@ -11,8 +11,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TaskLiveness {
   /** How many imports are checked at once. */
-  private static final int UPLOADS_AT_ONCE = 1_000;
+  static final int UPLOADS_AT_ONCE = 1_000;
 
   /** The last report about a task. */
   private record Sign(RegionId region, Instant at, long bytesDone) {}
@@ -42,7 +44,7 @@ public final class TaskLiveness {
 
   private final Map<RegionId, Region> regions = new HashMap<>();
   private final Map<TaskId, Sign> signs = new HashMap<>();
-  private final Map<TargetId, Instant> uploads = new HashMap<>();
+  private final NavigableMap<TargetId, Instant> uploads = new TreeMap<>();
   private Optional<TargetId> lastUploadChecked = Optional.empty();
   private Instant followedUntil = Instant.MIN;
   private Instant began = Instant.MAX;
@@ -167,13 +169,10 @@ public final class TaskLiveness {
   }
 
   void uploaded(TargetId id, Instant time) {
-    uploads.put(id, time);
+    uploads.replace(id, time);
   }
 
-  /**
-   * Returns when a segment was last uploaded. Before the first upload, returns the time of the
-   * first call.
-   */
+  /** Returns when a segment was last uploaded, but no time before the first call. */
   Instant lastUpload(TargetId id, Instant time) {
     return uploads.computeIfAbsent(id, unheard -> time);
   }
@@ -186,12 +185,14 @@ public final class TaskLiveness {
     NavigableSet<TargetId> rest =
         lastUploadChecked.map(last -> uploading.tailSet(last, false)).orElse(uploading);
     List<TargetId> next = rest.stream().limit(UPLOADS_AT_ONCE).toList();
-    if (next.size() == UPLOADS_AT_ONCE) {
-      lastUploadChecked = Optional.of(next.get(UPLOADS_AT_ONCE - 1));
-    } else {
-      lastUploadChecked = Optional.empty();
-      uploads.keySet().retainAll(uploading);
-    }
+    NavigableMap<TargetId, Instant> later =
+        lastUploadChecked.map(last -> uploads.tailMap(last, false)).orElse(uploads);
+    lastUploadChecked = next.stream().skip(UPLOADS_AT_ONCE - 1).findFirst();
+    lastUploadChecked
+        .map(last -> later.headMap(last, true))
+        .orElse(later)
+        .keySet()
+        .retainAll(uploading);
     return next;
   }
 }

@@ -172,10 +172,9 @@ public record AccountResources(ClusterState state, AccountId account) {
 
   /** Returns a running copy of the image to this region, or to any region if none is given. */
   Optional<TargetCopy> copyOf(ImageId imageId, Optional<RegionId> target) {
-    return state
-        .references()
-        .copiesOf(imageId, account)
-        .filter(open -> target.isEmpty() || target.get().equals(open.region()))
+    return target
+        .map(region -> state.references().copiesOf(imageId, account, region))
+        .orElseGet(() -> state.references().copiesOf(imageId, account))
         .findFirst();
   }
 

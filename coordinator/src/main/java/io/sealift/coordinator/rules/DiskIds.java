@@ -2,10 +2,7 @@ package io.sealift.coordinator.rules;
 
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Snapshot;
-import io.sealift.coordinator.state.SnapshotProfile;
-import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
-import io.sealift.protocol.SourceSnapshot;
 import java.util.Optional;
 
 /**
@@ -22,10 +19,7 @@ public final class DiskIds {
     if (isImported(snapshot)) {
       return Optional.of(id(snapshot.snapshotId()));
     }
-    // A snapshot that was copied alone, within its own region, comes from CreateSnapshot.
-    Optional<RegionId> from = snapshot.source().map(SourceSnapshot::region);
-    boolean ofDisk = from.equals(Optional.of(snapshot.region())) && isAlone(state, snapshot);
-    return ofDisk ? snapshot.source().map(source -> id(source.snapshotId())) : Optional.empty();
+    return state.snapshots().takenOf(snapshot).map(DiskIds::id);
   }
 
   /** Returns the snapshot that a disk was imported into. */
@@ -43,13 +37,5 @@ public final class DiskIds {
 
   private static boolean isImported(Snapshot snapshot) {
     return snapshot.source().isEmpty();
-  }
-
-  /** Only a snapshot that was copied alone gets a profile when it is created. */
-  private static boolean isAlone(ClusterState state, Snapshot snapshot) {
-    return state.find(SnapshotProfile.KIND + snapshot.snapshotId()).isPresent()
-        && state.images().madeOf(snapshot.snapshotId()).stream()
-            .flatMap(id -> state.image(id).stream())
-            .allMatch(image -> image.source().isEmpty());
   }
 }

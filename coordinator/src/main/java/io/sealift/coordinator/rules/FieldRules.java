@@ -46,14 +46,21 @@ public final class FieldRules {
 
   /** Returns the region with this id. Refuses it for this reason if the cluster has none. */
   public static RegionId region(Reason unknown, String field, String value, Set<RegionId> known) {
-    return known.stream()
-        .filter(region -> region.value().equals(value))
-        .findFirst()
+    return parsed(value)
+        .filter(known::contains)
         .orElseThrow(() -> new RefusedException(unknown, field, value, words(known)));
   }
 
   public static RegionId region(String field, String value, Set<RegionId> known) {
     return region(Reason.UNKNOWN_REGION, field, value, known);
+  }
+
+  private static Optional<RegionId> parsed(String region) {
+    try {
+      return Optional.of(new RegionId(region));
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
   }
 
   private static String words(Set<RegionId> regions) {

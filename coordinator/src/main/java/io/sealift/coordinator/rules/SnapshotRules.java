@@ -92,12 +92,7 @@ public final class SnapshotRules {
   }
 
   private static void requireRoom(ClusterState state, Snapshot disk, String diskId) {
-    List<Snapshot> others =
-        state
-            .snapshots()
-            .copiesInRegion(disk.snapshotId())
-            .filter(snapshot -> DiskIds.of(state, snapshot).equals(Optional.of(diskId)))
-            .toList();
+    List<Snapshot> others = state.snapshots().ofDisk(disk.snapshotId()).limit(MAX_OF_DISK).toList();
     if (others.stream().anyMatch(snapshot -> snapshot.status() != Snapshot.Status.AVAILABLE)) {
       throw new RefusedException(Reason.SNAPSHOT_BEING_CREATED, "diskId", diskId);
     }

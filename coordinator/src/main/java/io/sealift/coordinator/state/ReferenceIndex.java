@@ -9,6 +9,7 @@ import io.sealift.copy.SnapshotId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -28,8 +29,7 @@ public final class ReferenceIndex {
 
   private record Group(AccountId account, String id) {}
 
-  /** A snapshot's profile does not name its account. */
-  private record SnapshotGroup(String id) {}
+  private record OwnCopy(AccountId account, ImageId image, RegionId target) {}
 
   private record StackName(AccountId account, String region, String name) {}
 
@@ -40,6 +40,12 @@ public final class ReferenceIndex {
   /** The keys of the entities that have each reference. */
   private final Map<Object, Set<String>> referrers = new HashMap<>();
 
+  /**
+   * The snapshots with a resource group in their profile. A profile does not name its account, so
+   * the value is empty while the snapshot is missing.
+   */
+  private final Map<SnapshotId, Optional<Group>> snapshotGroups = new HashMap<>();
+
   ReferenceIndex(ClusterState state) {
     this.state = state;
   }
@@ -49,6 +55,29 @@ public final class ReferenceIndex {
     references(after, reference -> add(reference, key));
     updateSources(before);
     updateSources(after);
+    @Nullable Entity entity = after == null ? before : after;
+    if (entity instanceof SnapshotProfile profile) {
+      updateGroup(profile.snapshotId());
+    } else if (entity instanceof Snapshot snapshot
+        && snapshotGroups.containsKey(snapshot.snapshotId())) {
+      updateGroup(snapshot.snapshotId());
+    }
+  }
+
+  private void updateGroup(SnapshotId id) {
+    SnapshotProfile profile = SnapshotProfile.of(state, id);
+    snapshotGroups
+        .getOrDefault(id, Optional.empty())
+        .ifPresent(old -> Groups.remove(referrers, old, profile.key()));
+    snapshotGroups.remove(id);
+    if (profile.resourceGroup().isPresent()) {
+      Optional<Group> group =
+          state
+              .snapshot(id)
+              .map(found -> new Group(found.account(), profile.resourceGroup().get()));
+      group.ifPresent(known -> add(known, profile.key()));
+      snapshotGroups.put(id, group);
+    }
   }
 
   private void add(Object reference, String key) {
@@ -60,6 +89,9 @@ public final class ReferenceIndex {
       Stream.<ComparableId<?>>concat(job.sourceImage().stream(), job.sourceSnapshots().stream())
           .forEach(id -> List.of(new Source(id), new OwnSource(job.account(), id)).forEach(each));
       job.sourceRegion().map(Source::new).ifPresent(each);
+      for (RegionId region : job.targets()) {
+        job.sourceImage().map(image -> new OwnCopy(job.account(), image, region)).ifPresent(each);
+      }
     } else if (entity instanceof TargetCopy target && !target.state().isEnd()) {
       List.of(target.account(), target.keyReference(), target.region()).forEach(each);
     } else if (entity instanceof Snapshot snapshot && isCopied(snapshot.snapshotId())) {
@@ -76,8 +108,6 @@ public final class ReferenceIndex {
   private static void memberships(@Nullable Entity entity, Consumer<Object> each) {
     if (entity instanceof Image image) {
       image.attributes().resourceGroup().map(id -> new Group(image.account(), id)).ifPresent(each);
-    } else if (entity instanceof SnapshotProfile profile) {
-      profile.resourceGroup().map(SnapshotGroup::new).ifPresent(each);
     } else if (entity instanceof Stack stack && !stack.isDeleted()) {
       stack.resourceGroup().map(id -> new Group(stack.account(), id)).ifPresent(each);
       each.accept(new StackName(stack.account(), stack.region().value(), stack.name()));
@@ -126,6 +156,12 @@ public final class ReferenceIndex {
     return openTargets(new OwnSource(account, source));
   }
 
+  /** Returns the account's open targets that copy an image to a region, ordered by job. */
+  public Stream<TargetCopy> copiesOf(ImageId source, AccountId account, RegionId target) {
+    return openTargets(new OwnCopy(account, source, target))
+        .filter(open -> open.region().equals(target));
+  }
+
   /** Returns the account's open targets. */
   public Stream<TargetCopy> targetsOf(AccountId account) {
     return referring(TargetCopy.class, account);
@@ -155,10 +191,7 @@ public final class ReferenceIndex {
 
   /** Whether an image, a snapshot or a stack of the account is in this resource group. */
   public boolean hasMembers(AccountId account, String group) {
-    return referrers.containsKey(new Group(account, group))
-        || referring(SnapshotProfile.class, new SnapshotGroup(group))
-            .flatMap(profile -> state.snapshot(profile.snapshotId()).stream())
-            .anyMatch(snapshot -> snapshot.account().equals(account));
+    return referrers.containsKey(new Group(account, group));
   }
 
   /** Whether a stack has this name. Deleted stacks do not count. */

@@ -9,7 +9,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
@@ -157,8 +156,11 @@ public final class SegmentQueue {
   private final Map<TargetId, Creating> creating = new HashMap<>();
   private final TreeMap<RegionId, Region> regions = new TreeMap<>();
 
-  /** The targets being created that have changed since this index last looked at them. */
-  private final Set<TargetId> changed = new HashSet<>();
+  /**
+   * The targets being created that have changed since this index last looked at them. A hash table
+   * would stay large after a replay, and each look would walk through all of it.
+   */
+  private final Set<TargetId> changed = new TreeSet<>();
 
   SegmentQueue(ClusterState state) {
     this.state = state;

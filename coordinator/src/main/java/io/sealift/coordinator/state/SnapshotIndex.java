@@ -5,16 +5,18 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derived index: the snapshots of each account in a region by age, and the copies of snapshots
- * within their own region.
+ * Derived index: the snapshots of each account in a region by age, and the snapshots that were
+ * taken of each disk.
  */
 public final class SnapshotIndex {
   /** The order of lists: newest first, then by id. */
@@ -25,7 +27,12 @@ public final class SnapshotIndex {
 
   private final ClusterState state;
   private final Map<RegionId, Map<AccountId, SortedChunks<Snapshot>>> regions = new HashMap<>();
-  private final LargeMap<SnapshotId, Set<SnapshotId>> copies = new LargeMap<>();
+
+  /** The snapshots of each disk, by the snapshot that the disk was imported into. */
+  private final Map<SnapshotId, Set<SnapshotId>> ofDisks = new HashMap<>();
+
+  /** The snapshots of the images that were copied within their own region. */
+  private final Set<SnapshotId> ofCopiedImages = new HashSet<>();
 
   SnapshotIndex(ClusterState state) {
     this.state = state;
@@ -39,15 +46,50 @@ public final class SnapshotIndex {
             Groups.remove(accounts, snapshot.account(), snapshot);
             return accounts.isEmpty() ? null : accounts;
           });
-      source(snapshot).ifPresent(id -> Groups.remove(copies, id, snapshot.snapshotId()));
+      source(snapshot).ifPresent(id -> Groups.remove(ofDisks, id, snapshot.snapshotId()));
     }
     if (after instanceof Snapshot snapshot) {
       regions
           .computeIfAbsent(snapshot.region(), region -> new HashMap<>())
           .computeIfAbsent(snapshot.account(), account -> new SortedChunks<>(OLDEST_FIRST))
           .add(snapshot);
-      source(snapshot).ifPresent(id -> Groups.add(copies, id, snapshot.snapshotId()));
+      place(snapshot);
     }
+    if ((after == null ? before : after) instanceof SnapshotProfile profile) {
+      state.snapshot(profile.snapshotId()).ifPresent(this::place);
+    }
+    for (SnapshotId id : copiedInRegion(before)) {
+      ofCopiedImages.remove(id);
+      state.snapshot(id).ifPresent(this::place);
+    }
+    for (SnapshotId id : copiedInRegion(after)) {
+      ofCopiedImages.add(id);
+      state.snapshot(id).ifPresent(this::place);
+    }
+  }
+
+  private static List<SnapshotId> copiedInRegion(@Nullable Entity entity) {
+    return entity instanceof Image image
+            && image.source().filter(source -> source.region().equals(image.region())).isPresent()
+        ? image.snapshots()
+        : List.of();
+  }
+
+  private void place(Snapshot snapshot) {
+    source(snapshot).ifPresent(id -> Groups.remove(ofDisks, id, snapshot.snapshotId()));
+    takenOf(snapshot)
+        .ifPresent(
+            id -> ofDisks.computeIfAbsent(id, key -> new TreeSet<>()).add(snapshot.snapshotId()));
+  }
+
+  /**
+   * Returns the source of a snapshot that {@code CreateSnapshot} took of a disk. Such a snapshot
+   * was copied alone, within its own region. Only then does it get a profile when it is created.
+   */
+  public Optional<SnapshotId> takenOf(Snapshot snapshot) {
+    return source(snapshot)
+        .filter(id -> !ofCopiedImages.contains(snapshot.snapshotId()))
+        .filter(id -> state.find(SnapshotProfile.KIND + snapshot.snapshotId()).isPresent());
   }
 
   /** Returns the source of a copy within its own region. */
@@ -94,8 +136,9 @@ public final class SnapshotIndex {
         .toList();
   }
 
-  /** Returns the copies of a snapshot within its own region, ordered by id. */
-  public Stream<Snapshot> copiesInRegion(SnapshotId source) {
-    return Groups.of(copies, source).stream().flatMap(id -> state.snapshot(id).stream());
+  /** Returns the snapshots that were {@link #takenOf} this one, ordered by id. */
+  public Stream<Snapshot> ofDisk(SnapshotId imported) {
+    return ofDisks.getOrDefault(imported, Set.of()).stream()
+        .flatMap(id -> state.snapshot(id).stream());
   }
 }

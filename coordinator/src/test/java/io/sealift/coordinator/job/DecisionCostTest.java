@@ -7,6 +7,8 @@ import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import io.sealift.coordinator.command.AccountCommand.CreateGroup;
+import io.sealift.coordinator.command.AccountCommand.DeleteGroup;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.CatalogCommand.Retention;
 import io.sealift.coordinator.command.Command;
@@ -15,6 +17,8 @@ import io.sealift.coordinator.command.StackCommand.OnFailure;
 import io.sealift.coordinator.command.StackCommand.StackRequest;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.SnapshotProfile;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.AccountId;
@@ -26,6 +30,7 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.RequestToken;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.CopyRequest;
+import io.sealift.protocol.SourceSnapshot;
 import io.sealift.protocol.TaskMessage;
 import io.sealift.protocol.TaskMessage.KeyAction;
 import java.lang.management.ManagementFactory;
@@ -102,8 +107,17 @@ class DecisionCostTest {
       for (int i = 1; i < waiting; i++) {
         repeat(cluster.job(last.jobId()), last);
       }
+      Snapshot disk = cluster.state.snapshot(source.snapshots().get(0)).orElseThrow();
+      var inRegion =
+          new SourceSnapshot(
+              disk.region(), disk.snapshotId(), disk.prepared().orElseThrow().sealId());
       for (int i = 0; i < waiting / 10; i++) {
         image();
+        TestImages.twin(cluster, disk, Optional.of(inRegion));
+        SnapshotId other = TestImages.twin(cluster, disk, Optional.empty());
+        SnapshotProfile profile =
+            SnapshotProfile.of(cluster.state, other).withResourceGroup("rg-1");
+        cluster.state.apply(profile.key(), profile);
       }
       cluster.journal.clear();
     }
@@ -197,6 +211,17 @@ class DecisionCostTest {
       cluster.perform(cluster.take(TaskMessage.ChangeKey.class));
     }
 
+    /** Many snapshots are copies of this disk. All but the first request are refused. */
+    void takeSnapshot() {
+      cluster.command(ACME, TestImages.snapshotOf(cluster, source.snapshots().get(0), "taken"));
+    }
+
+    /** Many snapshots of another account are in a group with the same id. */
+    void deleteGroup() {
+      cluster.done(TestCluster.BOLD, new CreateGroup("rg-1", "web"));
+      cluster.done(TestCluster.BOLD, new DeleteGroup("rg-1"));
+    }
+
     void deleteImage(Image image) {
       cluster.done(
           ACME,
@@ -219,6 +244,8 @@ class DecisionCostTest {
         decision("a copy is requested", size -> size.submit(size.image())),
         decision("a segment is copied", Size::copySegment),
         decision("a segment fails", Size::failSegment),
+        decision("a snapshot is requested", Size::takeSnapshot),
+        decision("a group is deleted", Size::deleteGroup),
         decision("a key is disabled", Size::disableKey),
         decision("an image is deleted", size -> size.deleteImage(size.image())));
   }

@@ -6,6 +6,7 @@ import static io.sealift.coordinator.job.TestCluster.copy;
 import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.RateLimit;
 import io.sealift.coordinator.state.TargetCopy;
@@ -102,6 +103,20 @@ class RateLimitTest {
     cluster.pass(Duration.ofSeconds(AgentMessage.SILENCE_SECONDS + 1));
 
     cluster.agent(SOUTH, "agent-1", 4, 0);
+
+    assertThat(directedFromNow()).isEqualTo(jobs);
+  }
+
+  /** While they are silent, a directive gives the whole rate to each agent. */
+  @Test
+  void agentsThatReturnTogetherGetTheirSharesAgain() {
+    List<CopyJobId> jobs = limitedCopies(1);
+    cluster.agent(SOUTH, "agent-2", 4, 0);
+    cluster.pass(Duration.ofSeconds(AgentMessage.SILENCE_SECONDS + 1));
+    assertThat(share(cluster.target(jobs.get(0), SOUTH))).contains(8L << 20);
+
+    cluster.decider().agent(TestAgents.agent("agent-1", SOUTH, 4, 0, cluster.now), cluster.now);
+    cluster.agent(SOUTH, "agent-2", 4, 0);
 
     assertThat(directedFromNow()).isEqualTo(jobs);
   }

@@ -1,7 +1,15 @@
 package io.sealift.coordinator.job;
 
+import io.sealift.coordinator.command.CatalogCommand.CreateSnapshot;
+import io.sealift.coordinator.command.CatalogCommand.CreateSnapshotRequest;
+import io.sealift.coordinator.rules.DiskIds;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Snapshot;
 import io.sealift.copy.ImageId;
+import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.SourceSnapshot;
+import java.util.Map;
+import java.util.Optional;
 
 /** Images that no job created. */
 final class TestImages {
@@ -24,5 +32,46 @@ final class TestImages {
             image.createdAt());
     cluster.state.apply(twin.key(), twin);
     return twin;
+  }
+
+  /** Adds a snapshot like this one, with this source. */
+  static SnapshotId twin(TestCluster cluster, Snapshot like, Optional<SourceSnapshot> source) {
+    Snapshot twin =
+        new Snapshot(
+            new SnapshotId(SnapshotId.PREFIX + cluster.next()),
+            like.region(),
+            like.account(),
+            like.name(),
+            like.geometry(),
+            like.keyReference(),
+            like.status(),
+            like.jobId(),
+            source,
+            like.prepared(),
+            like.base(),
+            like.transferredBytes(),
+            like.committed(),
+            like.createdAt());
+    cluster.state.apply(twin.key(), twin);
+    return twin.snapshotId();
+  }
+
+  /** Returns the command that takes a snapshot of an imported disk. */
+  static CreateSnapshot snapshotOf(TestCluster cluster, SnapshotId imported, String name) {
+    String disk =
+        cluster
+            .state
+            .snapshot(imported)
+            .flatMap(found -> DiskIds.of(cluster.state, found))
+            .orElseThrow();
+    return new CreateSnapshot(
+        new CreateSnapshotRequest(
+            disk,
+            Optional.of(name),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Map.of(),
+            cluster.next()));
   }
 }

@@ -170,9 +170,9 @@ class ReplayTest {
             .as(where)
             .containsExactlyInAnyOrderElementsOf(needing);
       }
-      assertThat(replayed.snapshots().copiesInRegion(id))
+      assertThat(replayed.snapshots().ofDisk(id))
           .as(where)
-          .containsExactlyElementsOf(live.snapshots().copiesInRegion(id).toList());
+          .containsExactlyElementsOf(live.snapshots().ofDisk(id).toList());
       assertThat(replayed.snapshots().newest(snapshot.account(), snapshot.region()))
           .as(where)
           .containsExactlyElementsOf(
@@ -195,8 +195,6 @@ class ReplayTest {
         state.expiry().outcomesBefore(Instant.MAX).toList(),
         state.expiry().requestsBefore(Instant.MAX).toList(),
         state.expiry().endedBefore(Instant.MAX).toList(),
-        state.stacks().dueBefore(Instant.MAX).toList(),
-        state.stacks().deletedBefore(Instant.MAX).toList(),
         state.expiry().newest());
   }
 

@@ -160,7 +160,9 @@ final class SimulatedCoordinator {
     Instant now = wallClock();
     Changes changes = new Changes(held.claimed.state(), time(held));
     held.offsets = decideInputs(held, changes, now);
-    held.decider.due(changes, now).forEach(decision -> decide(changes, decision.work()));
+    held.decider
+        .due(changes, now, subject -> false)
+        .forEach(decision -> decide(changes, decision.work()));
     List<TaskMessage> tasks = tasks(held, changes, now);
     List<DirectiveMessage.JobDirectives> orders =
         directives(held, changes, new TreeSet<>(changes.directedJobs()));
