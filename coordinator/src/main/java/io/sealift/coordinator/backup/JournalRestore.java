@@ -9,9 +9,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -29,13 +32,21 @@ public record JournalRestore(KafkaSettings settings) {
   private static final int PATIENCE_MILLIS = (int) Duration.ofMinutes(15).toMillis();
 
   /**
-   * Writes all records of the file, or none.
+   * A finished restore.
    *
-   * @return the number of records
-   * @throws IOException if the file is incomplete, the journal is not empty, or Kafka refuses
+   * @param records the number of records that were written
+   * @param needsRebuild whether all images are lost until the catalogue is rebuilt
    */
-  public long read(Path file) throws IOException {
-    long records = BackupReader.read(file, record -> {});
+  public record Result(long records, boolean needsRebuild) {}
+
+  /**
+   * Writes the whole state of the file, or nothing.
+   *
+   * @throws IOException if the file is incomplete or unusable for this version, the journal is not
+   *     empty, or Kafka refuses
+   */
+  public Result read(Path file) throws IOException {
+    OlderBackup format = check(file);
     // Checks before the restore takes the role of a running coordinator, and again after that, when
     // no other process can write.
     requireEmpty();
@@ -47,17 +58,39 @@ public record JournalRestore(KafkaSettings settings) {
       requireEmpty();
       producer.beginTransaction();
       // If the file was altered in the meantime, this fails and the transaction is never committed.
-      BackupReader.read(
-          file,
-          record -> {
-            // If a send fails, the commit fails with the reason.
-            Future<RecordMetadata> unused = producer.send(record);
-          });
+      Result result =
+          copy(
+              file,
+              format,
+              record -> {
+                // If a send fails, the commit fails with the reason.
+                Future<RecordMetadata> unused = producer.send(record);
+              });
       producer.commitTransaction();
-      return records;
+      return result;
     } catch (KafkaException e) {
       throw new IOException("cannot restore the journal: " + e.getMessage(), e);
     }
+  }
+
+  static OlderBackup check(Path file) throws IOException {
+    // The digest comes first: a damaged record would look like one of another version.
+    BackupReader.read(file, record -> {});
+    OlderBackup format = new OlderBackup(file);
+    BackupReader.read(file, format::inspect);
+    format.requireFinished();
+    return format;
+  }
+
+  static Result copy(
+      Path file, OlderBackup format, Consumer<ProducerRecord<String, byte @Nullable []>> journal)
+      throws IOException {
+    AtomicLong written = new AtomicLong();
+    BackupReader.read(
+        file,
+        record ->
+            format.convert(record).ifPresent(journal.andThen(sent -> written.incrementAndGet())));
+    return new Result(written.get(), format.isOlder());
   }
 
   private void requireEmpty() throws IOException {

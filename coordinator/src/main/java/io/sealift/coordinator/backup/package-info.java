@@ -1,4 +1,4 @@
-/** Copies the journal to a file and back. Does not interpret the records. */
+/** Copies the journal to a file and back. Only a restore interprets the records. */
 @NullMarked
 package io.sealift.coordinator.backup;
 

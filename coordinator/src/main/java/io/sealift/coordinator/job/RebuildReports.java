@@ -13,6 +13,7 @@ import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.CommittedSnapshot;
 import io.sealift.protocol.FoundSnapshot;
 import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.ManifestProblem;
@@ -127,7 +128,7 @@ record RebuildReports(Changes changes, Instant now) {
     Optional<Snapshot> known = state().snapshot(id);
     if (known.isPresent()) {
       return known.get().status() == Snapshot.Status.LOST
-          ? restored(rebuild, tally, known.get())
+          ? restored(rebuild, tally, known.get(), found)
           : tally.withKnown();
     }
     if (state().find(Garbage.key(id)).isPresent()) {
@@ -142,10 +143,13 @@ record RebuildReports(Changes changes, Instant now) {
 
   /**
    * Restores a snapshot that was given up with its region's store. The store has been found again.
+   * A snapshot from an older backup also gets the digest of its manifest.
    */
-  private RebuildTally restored(Operation.Rebuild rebuild, RebuildTally tally, Snapshot snapshot) {
+  private RebuildTally restored(
+      Operation.Rebuild rebuild, RebuildTally tally, Snapshot snapshot, FoundSnapshot found) {
     if (rebuild.effect() == Effect.ADD) {
-      changes.put(snapshot.available());
+      CommittedSnapshot manifest = snapshot.committed().orElse(found.committed());
+      changes.put(snapshot.committed(manifest, snapshot.transferredBytes()).available());
       for (ImageId id : List.copyOf(state().images().madeOf(snapshot.snapshotId()))) {
         state()
             .image(id)

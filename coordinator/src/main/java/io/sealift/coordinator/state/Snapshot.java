@@ -121,7 +121,10 @@ public record Snapshot(
   public enum Status {
     CREATING,
     AVAILABLE,
-    /** The region lost its store. The record stays, because the store may be found again. */
+    /**
+     * The region lost its store. The record stays, because the store may be found again. Snapshots
+     * from an older backup are also lost until a rebuild, and have no {@code committed}.
+     */
     LOST
   }
 }

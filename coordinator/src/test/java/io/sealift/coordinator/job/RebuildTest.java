@@ -9,6 +9,7 @@ import static io.sealift.coordinator.job.TestCluster.copy;
 import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
 import io.sealift.coordinator.command.CatalogCommand.Retention;
 import io.sealift.coordinator.command.Command;
@@ -38,6 +39,7 @@ import io.sealift.protocol.PreparedSnapshot;
 import io.sealift.protocol.ReportMessage;
 import io.sealift.protocol.SnapshotPlan;
 import io.sealift.protocol.SourceSnapshot;
+import io.sealift.protocol.StrictJson;
 import io.sealift.protocol.TaskMessage;
 import io.sealift.protocol.WrappedKey;
 import java.time.Duration;
@@ -197,6 +199,20 @@ class RebuildTest {
     assertThat(snapshot("s-1")).contains(snapshot);
     assertThat(cluster.state.find(Image.class, Image.KIND + "m-1")).contains(image);
     assertThat(lines(again)).containsExactly("lost snapshot s-1 was found");
+  }
+
+  /** The restore of an older backup writes such snapshots. */
+  @Test
+  void aLostSnapshotWithoutADigestGetsThatOfItsManifest() throws Exception {
+    rebuilt(found("s-1"));
+    Snapshot snapshot = snapshot("s-1").orElseThrow();
+    ObjectNode older = StrictJson.mapper().valueToTree(snapshot.lost());
+    older.remove("committed");
+    cluster.state.apply(snapshot.key(), StrictJson.mapper().treeToValue(older, Entity.class));
+
+    rebuilt(found("s-1"));
+
+    assertThat(snapshot("s-1")).contains(snapshot);
   }
 
   @Test

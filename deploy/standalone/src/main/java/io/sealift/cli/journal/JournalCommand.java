@@ -1,5 +1,6 @@
 package io.sealift.cli.journal;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.init.KafkaOptions;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
@@ -7,7 +8,6 @@ import io.sealift.cli.terminal.GracefulStop;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.coordinator.backup.JournalBackup;
 import io.sealift.coordinator.backup.JournalRestore;
-import io.sealift.kafka.KafkaSettings;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,12 +29,6 @@ public final class JournalCommand implements Callable<Integer> {
     Direction(String done) {
       this.done = done;
     }
-
-    private long run(KafkaSettings kafka, Path file) throws IOException {
-      return this == BACKUP
-          ? new JournalBackup(kafka).write(file)
-          : new JournalRestore(kafka).read(file);
-    }
   }
 
   private final Direction direction;
@@ -55,15 +49,26 @@ public final class JournalCommand implements Callable<Integer> {
   @SuppressWarnings("try") // The stop only has to be open.
   public Integer call() throws IOException, InterruptedException, CommandFailure {
     long records;
+    boolean needsRebuild = false;
     try (GracefulStop stop = GracefulStop.ofThisThread()) {
-      records = direction.run(options.kafka(), file);
+      if (direction == Direction.BACKUP) {
+        records = new JournalBackup(options.kafka()).write(file);
+      } else {
+        JournalRestore.Result restored = new JournalRestore(options.kafka()).read(file);
+        records = restored.records();
+        needsRebuild = restored.needsRebuild();
+      }
     }
-    printout.result(
-        StrictJson.mapper()
-            .createObjectNode()
-            .put("records", records)
-            .put("file", file.toString()));
+    ObjectNode result =
+        StrictJson.mapper().createObjectNode().put("records", records).put("file", file.toString());
     printout.line(direction.done.formatted(records, file));
+    if (needsRebuild) {
+      result.put("needsRebuild", true);
+      printout.line(
+          "The backup has an older format, so all images are shown as lost. Do not delete them.");
+      printout.line("Start the cluster, then run: sealift rebuild --account ACCOUNT");
+    }
+    printout.result(result);
     return ExitCode.DONE.value();
   }
 }
