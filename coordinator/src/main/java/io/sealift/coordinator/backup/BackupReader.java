@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestInputStream;
 import java.util.Arrays;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -22,11 +23,6 @@ final class BackupReader {
   private final DigestInputStream digested;
   private final DataInputStream in;
   private long records;
-
-  /** Takes the records of a file. */
-  interface Sink {
-    void accept(ProducerRecord<String, byte @Nullable []> record) throws IOException;
-  }
 
   private BackupReader(InputStream file) {
     this.digested =
@@ -40,7 +36,8 @@ final class BackupReader {
    * @throws IOException if the file cannot be read, is not a backup, or is incomplete or altered;
    *     the message names the file
    */
-  static long read(Path file, Sink sink) throws IOException {
+  static long read(Path file, Consumer<ProducerRecord<String, byte @Nullable []>> sink)
+      throws IOException {
     try (InputStream stream = Files.newInputStream(file)) {
       return new BackupReader(stream).read(file.toString(), sink);
     } catch (EOFException e) {
@@ -48,7 +45,8 @@ final class BackupReader {
     }
   }
 
-  private long read(String name, Sink sink) throws IOException {
+  private long read(String name, Consumer<ProducerRecord<String, byte @Nullable []>> sink)
+      throws IOException {
     if (in.readInt() != BackupFile.MAGIC) {
       throw new IOException("%s: is not a journal backup".formatted(name));
     }

@@ -26,6 +26,11 @@ import org.jspecify.annotations.Nullable;
  * cannot run at the same time as a coordinator that decides.
  */
 public record JournalRestore(KafkaSettings settings) {
+  /** The line for the user after a restore that {@link Result#needsRebuild}. */
+  public static final String REBUILD_ADVICE =
+      "the backup has an older format, so all images are shown as lost. Do not delete them."
+          + " When the cluster runs, get them back with: sealift rebuild --account ACCOUNT";
+
   private static final TopicPartition JOURNAL = new TopicPartition(Topics.JOURNAL, 0);
 
   // The default limit of Kafka brokers.
@@ -73,12 +78,21 @@ public record JournalRestore(KafkaSettings settings) {
     }
   }
 
+  /**
+   * Reads the file as a restore does, but needs no Kafka.
+   *
+   * @throws IOException if the file is incomplete or unusable for this version
+   */
+  public static void requireUsable(Path file) throws IOException {
+    check(file);
+  }
+
   static OlderBackup check(Path file) throws IOException {
     // The digest comes first: a damaged record would look like one of another version.
     BackupReader.read(file, record -> {});
     OlderBackup format = new OlderBackup(file);
     BackupReader.read(file, format::inspect);
-    format.requireFinished();
+    format.requireUsable();
     return format;
   }
 

@@ -29,15 +29,17 @@ final class OlderBackup {
 
   private final Path file;
   private final Map<String, CopyJobId> openTargets = new TreeMap<>();
+  private final Map<String, String> unreadable = new TreeMap<>();
   private boolean older;
 
   OlderBackup(Path file) {
     this.file = file;
   }
 
-  /** Takes each record of the file, before the first conversion. Refuses unreadable records. */
-  void inspect(ProducerRecord<String, byte @Nullable []> record) throws IOException {
+  /** Takes each record of the file, before the first conversion. The last one of a key counts. */
+  void inspect(ProducerRecord<String, byte @Nullable []> record) {
     openTargets.remove(record.key());
+    unreadable.remove(record.key());
     if (decode(record) instanceof TargetCopy target && !target.state().isEnd()) {
       openTargets.put(record.key(), target.jobId());
     }
@@ -47,11 +49,17 @@ final class OlderBackup {
     return older;
   }
 
-  /**
-   * An open target would fail without its source and segments. Its snapshots would then be deleted,
-   * even if it has succeeded after the backup.
-   */
-  void requireFinished() throws IOException {
+  /** Refuses a file with a state that no coordinator of this version could use. */
+  void requireUsable() throws IOException {
+    if (!unreadable.isEmpty()) {
+      Map.Entry<String, String> first = unreadable.entrySet().iterator().next();
+      throw new IOException(
+          "%s: cannot read record %s (%s): restore the file with the version of Sealift that wrote"
+                  .formatted(file, first.getKey(), first.getValue())
+              + " the journal");
+    }
+    // An open target would fail without its source and segments. Its snapshots would then be
+    // deleted, even if it has succeeded after the backup.
     if (older && !openTargets.isEmpty()) {
       throw new IOException(
           "%s: has an older format, and job %s is not finished: finish or cancel all jobs with the"
@@ -62,7 +70,7 @@ final class OlderBackup {
 
   /** Returns the record to write, or empty if it is left out. */
   Optional<ProducerRecord<String, byte @Nullable []>> convert(
-      ProducerRecord<String, byte @Nullable []> record) throws IOException {
+      ProducerRecord<String, byte @Nullable []> record) {
     if (!older) {
       return Optional.of(record);
     }
@@ -87,8 +95,8 @@ final class OlderBackup {
             old.topic(), old.partition(), old.key(), value, old.headers()));
   }
 
-  private @Nullable Entity decode(ProducerRecord<String, byte @Nullable []> record)
-      throws IOException {
+  /** Returns null for a tombstone, and for an unreadable record, which it notes. */
+  private @Nullable Entity decode(ProducerRecord<String, byte @Nullable []> record) {
     byte @Nullable [] value = record.value();
     if (value == null) {
       return null;
@@ -96,11 +104,8 @@ final class OlderBackup {
     try {
       return ENTITIES.decode(record.key().startsWith(Snapshot.KIND) ? withNewFields(value) : value);
     } catch (MessageFormatException e) {
-      throw new IOException(
-          "%s: cannot read record %s (%s): restore the file with the version of Sealift that wrote"
-                  .formatted(file, record.key(), e.getMessage())
-              + " the journal",
-          e);
+      unreadable.put(record.key(), String.valueOf(e.getMessage()));
+      return null;
     }
   }
 

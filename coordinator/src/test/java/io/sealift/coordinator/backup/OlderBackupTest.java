@@ -167,6 +167,15 @@ class OlderBackupTest {
                 + " version of Sealift that wrote the journal");
   }
 
+  /** As after a return from a newer release. Coordinators accept such a journal. */
+  @Test
+  void anUnreadableRecordThatWasReplacedIsRestored() throws Exception {
+    Entry newer = new Entry("planet/p-1", "{\"version\":2}");
+    Entry deleted = new Entry(newer.key(), null);
+
+    assertThat(restored(newer, deleted)).containsExactly(newer, deleted);
+  }
+
   @Test
   void aDamagedRecordIsNotBlamedOnTheVersion() throws Exception {
     Path file = backup(olderSnapshot());

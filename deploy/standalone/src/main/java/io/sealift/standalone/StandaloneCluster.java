@@ -7,8 +7,10 @@ import io.sealift.agent.store.StoreException;
 import io.sealift.audit.AuditSettings;
 import io.sealift.coordinator.Coordinator;
 import io.sealift.coordinator.CoordinatorSettings;
+import io.sealift.coordinator.backup.JournalRestore;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.KafkaSettings;
+import io.sealift.kafka.TopicProvisioner;
 import io.sealift.signature.AccessKey;
 import io.sealift.telemetry.Telemetry;
 import java.io.IOException;
@@ -55,6 +57,9 @@ public final class StandaloneCluster implements AutoCloseable {
           settings.kafkaServers().isPresent()
               ? KafkaSettings.of(settings.kafkaServers().get())
               : startKafka();
+      if (settings.backup().isPresent()) {
+        restore(settings.backup().get(), settings.regions());
+      }
       coordinator = opened(startCoordinator(settings, directory));
       startAgents(settings, directory);
       directory.writeClientEnvironment(endpoint(), coordinator.administratorKey());
@@ -70,7 +75,8 @@ public final class StandaloneCluster implements AutoCloseable {
    * Starts the cluster, and returns when its API is available. If a region's store is missing, the
    * region has no agents, and the other regions work without it.
    *
-   * @param notices receives one line when a region has no agents, at the start or later
+   * @param notices receives one line when a region has no agents, at the start or later. Also one
+   *     if a restored backup needs a rebuild
    */
   public static StandaloneCluster start(ClusterSettings settings, Consumer<String> notices)
       throws IOException, InterruptedException, TimeoutException {
@@ -106,6 +112,14 @@ public final class StandaloneCluster implements AutoCloseable {
     String servers = opened(new EmbeddedKafka(home, 0, security)).bootstrapServers();
     directory.writeKafkaProperties(servers, security.clientProperties());
     return new KafkaSettings(servers, security.clientProperties());
+  }
+
+  private void restore(Path backup, List<RegionId> regions)
+      throws IOException, InterruptedException {
+    new TopicProvisioner(kafka.admin()).provision(Set.copyOf(regions), (short) 1);
+    if (new JournalRestore(kafka).read(backup).needsRebuild()) {
+      notices.accept(JournalRestore.REBUILD_ADVICE);
+    }
   }
 
   private Coordinator startCoordinator(ClusterSettings settings, ClusterDirectory directory)

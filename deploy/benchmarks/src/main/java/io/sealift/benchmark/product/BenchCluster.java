@@ -86,7 +86,8 @@ public final class BenchCluster implements AutoCloseable {
                 0,
                 kafkaServers,
                 1,
-                ClusterSettings.DEFAULT_RESERVE));
+                ClusterSettings.DEFAULT_RESERVE,
+                Optional.empty()));
     boolean complete = false;
     try {
       cluster.awaitAgents();

@@ -55,6 +55,8 @@ public final class KafkaOptions {
         read.load(reader);
       }
       read.stringPropertyNames().forEach(name -> properties.put(name, read.getProperty(name)));
+      // As in Kafka's own tools, the option wins. The file of 'sealift up' has an address.
+      properties.remove("bootstrap.servers");
     }
     return properties;
   }

@@ -64,9 +64,7 @@ public final class JournalCommand implements Callable<Integer> {
     printout.line(direction.done.formatted(records, file));
     if (needsRebuild) {
       result.put("needsRebuild", true);
-      printout.line(
-          "The backup has an older format, so all images are shown as lost. Do not delete them.");
-      printout.line("Start the cluster, then run: sealift rebuild --account ACCOUNT");
+      printout.line(JournalRestore.REBUILD_ADVICE);
     }
     printout.result(result);
     return ExitCode.DONE.value();

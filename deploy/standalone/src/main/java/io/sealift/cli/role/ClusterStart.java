@@ -50,7 +50,7 @@ final class ClusterStart {
       ids.add(region(region.strip()));
     }
     try {
-      return new ClusterSettings(directory, ids, port, kafka, agents, reserve);
+      return new ClusterSettings(directory, ids, port, kafka, agents, reserve, Optional.empty());
     } catch (IllegalArgumentException e) {
       throw new CommandFailure(ExitCode.USAGE, "--" + e.getMessage(), e);
     }

@@ -8,7 +8,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -20,8 +19,8 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 
 /**
- * {@code sealift up} in a process of its own, that can be killed and started again, and what its
- * API tells.
+ * {@code sealift up} in a separate process that can be killed and started again, and what its API
+ * tells.
  */
 final class RunningCluster implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -49,11 +48,9 @@ final class RunningCluster implements AutoCloseable {
     process.awaitLine(SealiftProcess.READY);
   }
 
-  private SealiftProcess launch() {
-    return SealiftProcess.start(
-        outputs,
-        Map.of(),
-        List.of(
+  private SealiftProcess launch(String... options) {
+    Stream<String> usual =
+        Stream.of(
             "up",
             "--dir",
             directory.toString(),
@@ -61,7 +58,9 @@ final class RunningCluster implements AutoCloseable {
             regions,
             "--disk-reserve",
             diskReserve,
-            "--json"));
+            "--json");
+    return SealiftProcess.start(
+        outputs, Map.of(), Stream.concat(usual, Stream.of(options)).toList());
   }
 
   Path directory() {
@@ -89,8 +88,8 @@ final class RunningCluster implements AutoCloseable {
   }
 
   /** Starts it again where it was and waits until it is ready. */
-  void startAgain() {
-    process = launch();
+  void startAgain(String... options) {
+    process = launch(options);
     process.awaitLine(SealiftProcess.READY);
   }
 

@@ -15,7 +15,7 @@ class UpIT {
   @TempDir Path parent;
 
   @Test
-  void aClusterStopsAtASignalAndComesBackWithAllItHad() throws IOException {
+  void aClusterStopsAtASignalAndComesBackWithAllItHadAlsoFromABackup() throws IOException {
     Path directory = parent.resolve("cluster");
     Path disk = DiskImages.write(parent.resolve("disk.raw"), 3, 1);
     try (RunningCluster cluster = new RunningCluster(directory, outputs, "a,b")) {
@@ -57,9 +57,34 @@ class UpIT {
       terminal.json("image", "export", imageId, "--region", "a", "--output", exported.toString());
       DiskImages.assertSame(exported, disk);
 
+      String backup = backUp(cluster);
       cluster.process().signal("INT");
       assertThat(cluster.process().awaitExit()).isZero();
+
+      assertThat(terminal.run("up", "--restore", backup).err()).contains("already has a state");
+      Files.move(directory.resolve("kafka"), parent.resolve("lost"));
+      cluster.startAgain("--restore", backup);
+      assertThat(cluster.get("/v1/images")).isEqualTo(images);
+      assertThat(cluster.get("/v1/jobs")).isEqualTo(jobs);
+      assertThat(terminal.run("image", "verify", imageId).exitCode()).isZero();
     }
+  }
+
+  private String backUp(RunningCluster cluster) throws IOException {
+    Path settings = cluster.directory().resolve("kafka.properties");
+    String servers = Files.readAllLines(settings).get(0).replace("bootstrap.servers=", "");
+    String file = parent.resolve("journal.backup").toString();
+    cluster
+        .terminal()
+        .json(
+            "journal",
+            "backup",
+            file,
+            "--bootstrap-servers",
+            servers,
+            "--admin-config",
+            settings.toString());
+    return file;
   }
 
   @Test
