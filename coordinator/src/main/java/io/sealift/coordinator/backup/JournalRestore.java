@@ -51,7 +51,7 @@ public record JournalRestore(KafkaSettings settings) {
    *     empty, or Kafka refuses
    */
   public Result read(Path file) throws IOException {
-    OlderBackup format = check(file);
+    BackupFormat format = check(file);
     // Checks before the restore takes the role of a running coordinator, and again after that, when
     // no other process can write.
     requireEmpty();
@@ -87,17 +87,17 @@ public record JournalRestore(KafkaSettings settings) {
     check(file);
   }
 
-  static OlderBackup check(Path file) throws IOException {
+  static BackupFormat check(Path file) throws IOException {
     // The digest comes first: a damaged record would look like one of another version.
     BackupReader.read(file, record -> {});
-    OlderBackup format = new OlderBackup(file);
+    BackupFormat format = new BackupFormat(file);
     BackupReader.read(file, format::inspect);
     format.requireUsable();
     return format;
   }
 
   static Result copy(
-      Path file, OlderBackup format, Consumer<ProducerRecord<String, byte @Nullable []>> journal)
+      Path file, BackupFormat format, Consumer<ProducerRecord<String, byte @Nullable []>> journal)
       throws IOException {
     AtomicLong written = new AtomicLong();
     BackupReader.read(

@@ -146,7 +146,7 @@ public final class UpCommand implements Callable<Integer> {
     if (kafka == null && Files.exists(broker)) {
       throw new CommandFailure(
           ExitCode.FAILED,
-          "--restore: the cluster already has a state: move %s away, or start without --restore"
+          "--restore: %s is left from an earlier start: stop the cluster if it runs, and move this directory away"
               .formatted(broker));
     }
   }

@@ -61,7 +61,8 @@ class UpIT {
       cluster.process().signal("INT");
       assertThat(cluster.process().awaitExit()).isZero();
 
-      assertThat(terminal.run("up", "--restore", backup).err()).contains("already has a state");
+      assertThat(terminal.run("up", "--restore", backup).err())
+          .contains("is left from an earlier start");
       Files.move(directory.resolve("kafka"), parent.resolve("lost"));
       cluster.startAgain("--restore", backup);
       assertThat(cluster.get("/v1/images")).isEqualTo(images);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The records that a restore writes. Only snapshots had other fields in the older format. */
-class OlderBackupTest {
+class BackupFormatTest {
   private static final JsonMessageCodec<Entity> ENTITIES = JsonMessageCodec.of(Entity.class);
   private static final Headers HEADERS = new RecordHeaders().add("generation", new byte[] {'7'});
   private static final String TARGET = "target/j-1/south-1";
@@ -131,7 +131,7 @@ class OlderBackupTest {
   }
 
   @Test
-  void anOlderBackupWithAnUnfinishedJobIsRefused() throws Exception {
+  void anBackupFormatWithAnUnfinishedJobIsRefused() throws Exception {
     Path file = backup(current(TARGET, "target-paused"), olderSnapshot());
 
     assertThatThrownBy(() -> JournalRestore.check(file))
@@ -170,10 +170,19 @@ class OlderBackupTest {
   /** As after a return from a newer release. Coordinators accept such a journal. */
   @Test
   void anUnreadableRecordThatWasReplacedIsRestored() throws Exception {
-    Entry newer = new Entry("planet/p-1", "{\"version\":2}");
+    Entry newer = new Entry("planet/p-1", "{\"version\":1,\"type\":\"planet\"}");
     Entry deleted = new Entry(newer.key(), null);
 
     assertThat(restored(newer, deleted)).containsExactly(newer, deleted);
+  }
+
+  @Test
+  void aReplacedRecordThatWouldEndEachReplayIsRefused() throws Exception {
+    Entry incomplete = new Entry("image/m-1", "{\"version\":1,\"type\":\"image\"}");
+    Path file = backup(incomplete, new Entry(incomplete.key(), null));
+
+    assertThatThrownBy(() -> JournalRestore.check(file))
+        .hasMessageContaining("cannot read record image/m-1");
   }
 
   @Test

@@ -12,34 +12,44 @@ import io.sealift.protocol.MessageFormatException;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recognizes and converts a backup from before docs/decisions/0048. Its snapshots lack the digest
- * of their manifest, which only the store knows. So they are restored as lost, and a rebuild finds
- * them again. No release wrote this format. Confined to one thread.
+ * Checks that this version can use a backup, and converts one from before docs/decisions/0048. Its
+ * snapshots lack the digest of their manifest, which only the store knows. So they are restored as
+ * lost, and a rebuild finds them again. No release wrote this format. Confined to one thread.
  */
-final class OlderBackup {
+final class BackupFormat {
   private static final JsonMessageCodec<Entity> ENTITIES =
       JsonMessageCodec.withoutDuplicateCheck(Entity.class);
+
+  private static final JsonMessageCodec<Entity> SHOWN = JsonMessageCodec.lenient(Entity.class);
 
   private final Path file;
   private final Map<String, CopyJobId> openTargets = new TreeMap<>();
   private final Map<String, String> unreadable = new TreeMap<>();
+
+  /** The keys with a record that ends a replay, even if a later record replaces it. */
+  private final Set<String> fatal = new HashSet<>();
+
   private boolean older;
 
-  OlderBackup(Path file) {
+  BackupFormat(Path file) {
     this.file = file;
   }
 
-  /** Takes each record of the file, before the first conversion. The last one of a key counts. */
+  /** Takes each record of the file, before the first conversion. */
   void inspect(ProducerRecord<String, byte @Nullable []> record) {
     openTargets.remove(record.key());
-    unreadable.remove(record.key());
+    if (!fatal.contains(record.key())) {
+      unreadable.remove(record.key());
+    }
     if (decode(record) instanceof TargetCopy target && !target.state().isEnd()) {
       openTargets.put(record.key(), target.jobId());
     }
@@ -105,10 +115,24 @@ final class OlderBackup {
       return ENTITIES.decode(record.key().startsWith(Snapshot.KIND) ? withNewFields(value) : value);
     } catch (MessageFormatException e) {
       unreadable.put(record.key(), String.valueOf(e.getMessage()));
+      if (endsReplay(value)) {
+        fatal.add(record.key());
+      }
       return null;
     }
   }
 
+  /** A coordinator reads on after unknown fields and types, as of a newer release. */
+  private static boolean endsReplay(byte[] value) {
+    try {
+      Entity unused = SHOWN.decode(value);
+      return false;
+    } catch (MessageFormatException e) {
+      return !e.isOfUnknownType();
+    }
+  }
+
+  /** Also notes that the backup is an older one, if the snapshot shows it. */
   private byte[] withNewFields(byte[] snapshot) throws MessageFormatException {
     try {
       if (StrictJson.mapper().readTree(snapshot) instanceof ObjectNode fields
