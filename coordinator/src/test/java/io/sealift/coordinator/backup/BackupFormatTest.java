@@ -131,7 +131,7 @@ class BackupFormatTest {
   }
 
   @Test
-  void anBackupFormatWithAnUnfinishedJobIsRefused() throws Exception {
+  void anOlderBackupWithAnUnfinishedJobIsRefused() throws Exception {
     Path file = backup(current(TARGET, "target-paused"), olderSnapshot());
 
     assertThatThrownBy(() -> JournalRestore.check(file))
