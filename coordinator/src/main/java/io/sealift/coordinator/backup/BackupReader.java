@@ -38,6 +38,9 @@ final class BackupReader {
    */
   static long read(Path file, Consumer<ProducerRecord<String, byte @Nullable []>> sink)
       throws IOException {
+    if (Files.isDirectory(file)) {
+      throw new IOException("%s: is a directory, not a journal backup".formatted(file));
+    }
     try (InputStream stream = Files.newInputStream(file)) {
       return new BackupReader(stream).read(file.toString(), sink);
     } catch (EOFException e) {

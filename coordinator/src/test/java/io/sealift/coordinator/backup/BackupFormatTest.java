@@ -186,6 +186,12 @@ class BackupFormatTest {
   }
 
   @Test
+  void aDirectoryIsRefusedByItsName() {
+    assertThatThrownBy(() -> JournalRestore.check(work))
+        .hasMessage("%s: is a directory, not a journal backup", work);
+  }
+
+  @Test
   void aDamagedRecordIsNotBlamedOnTheVersion() throws Exception {
     Path file = backup(olderSnapshot());
     byte[] bytes = Files.readAllBytes(file);
