@@ -1,6 +1,7 @@
 package io.sealift.coordinator.backup;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.coordinator.engine.JournalCodec;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.SealedSegment;
@@ -26,11 +27,6 @@ import org.jspecify.annotations.Nullable;
  * lost, and a rebuild finds them again. No release wrote this format. Confined to one thread.
  */
 final class BackupFormat {
-  private static final JsonMessageCodec<Entity> ENTITIES =
-      JsonMessageCodec.withoutDuplicateCheck(Entity.class);
-
-  private static final JsonMessageCodec<Entity> SHOWN = JsonMessageCodec.lenient(Entity.class);
-
   private final Path file;
   private final Map<String, CopyJobId> openTargets = new TreeMap<>();
   private final Map<String, String> unreadable = new TreeMap<>();
@@ -99,7 +95,7 @@ final class BackupFormat {
 
   private static Optional<ProducerRecord<String, byte @Nullable []>> with(
       ProducerRecord<String, byte @Nullable []> old, Entity entity) {
-    byte[] value = ENTITIES.encode(entity);
+    byte[] value = JournalCodec.encode(entity);
     return Optional.of(
         new ProducerRecord<String, byte @Nullable []>(
             old.topic(), old.partition(), old.key(), value, old.headers()));
@@ -112,7 +108,7 @@ final class BackupFormat {
       return null;
     }
     try {
-      return ENTITIES.decode(record.key().startsWith(Snapshot.KIND) ? withNewFields(value) : value);
+      return inEitherFormat(record.key(), value).orElse(null);
     } catch (MessageFormatException e) {
       unreadable.put(record.key(), String.valueOf(e.getMessage()));
       if (endsReplay(value)) {
@@ -122,13 +118,24 @@ final class BackupFormat {
     }
   }
 
+  private Optional<Entity> inEitherFormat(String key, byte[] value) throws MessageFormatException {
+    try {
+      return JournalCodec.decode(value);
+    } catch (MessageFormatException e) {
+      if (!key.startsWith(Snapshot.KIND)) {
+        throw e;
+      }
+      return JournalCodec.decode(withNewFields(value));
+    }
+  }
+
   /** A coordinator reads on after unknown fields and types, as of a newer release. */
   private static boolean endsReplay(byte[] value) {
     try {
-      Entity unused = SHOWN.decode(value);
+      Optional<Entity> unused = JournalCodec.decodeToShow(value);
       return false;
     } catch (MessageFormatException e) {
-      return !e.isOfUnknownType();
+      return true;
     }
   }
 

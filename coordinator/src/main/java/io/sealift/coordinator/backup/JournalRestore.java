@@ -88,10 +88,9 @@ public record JournalRestore(KafkaSettings settings) {
   }
 
   static BackupFormat check(Path file) throws IOException {
-    // The digest comes first: a damaged record would look like one of another version.
-    BackupReader.read(file, record -> {});
     BackupFormat format = new BackupFormat(file);
     BackupReader.read(file, format::inspect);
+    // Only after the digest: a damaged record would look like one of another version.
     format.requireUsable();
     return format;
   }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The owner of the engine must understand every record, because it writes entities back. A
  * coordinator that only shows entities may be one release older than the owner.
  */
-final class JournalCodec {
+public final class JournalCodec {
   static final String GENERATION_HEADER = "generation";
   private static final JsonMessageCodec<Entity> ENTITIES =
       JsonMessageCodec.withoutDuplicateCheck(Entity.class);
@@ -26,12 +26,12 @@ final class JournalCodec {
 
   private JournalCodec() {}
 
-  static byte[] encode(Entity entity) {
+  public static byte[] encode(Entity entity) {
     return ENTITIES.encode(entity);
   }
 
   /** Returns the entity, or empty for a tombstone. */
-  static Optional<Entity> decode(byte @Nullable [] value) throws MessageFormatException {
+  public static Optional<Entity> decode(byte @Nullable [] value) throws MessageFormatException {
     return value == null ? Optional.empty() : Optional.of(ENTITIES.decode(value));
   }
 
@@ -39,7 +39,8 @@ final class JournalCodec {
    * Returns the fields of the entity that this release knows. Empty for tombstones and for types
    * that only a newer release knows.
    */
-  static Optional<Entity> decodeToShow(byte @Nullable [] value) throws MessageFormatException {
+  public static Optional<Entity> decodeToShow(byte @Nullable [] value)
+      throws MessageFormatException {
     try {
       return value == null ? Optional.empty() : Optional.of(SHOWN.decode(value));
     } catch (MessageFormatException e) {
