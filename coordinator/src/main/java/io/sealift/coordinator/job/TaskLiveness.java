@@ -157,7 +157,7 @@ public final class TaskLiveness {
   }
 
   private static List<Timed<TaskId>> before(NavigableSet<Timed<TaskId>> tasks, Instant time) {
-    return tasks.stream().takeWhile(task -> task.at().isBefore(time)).toList();
+    return Timed.before(tasks, time).toList();
   }
 
   /** Returns the task, unless it has ended, waits, or was published again since then. */

@@ -127,6 +127,6 @@ public final class ExpiryIndex {
   }
 
   private static Stream<String> before(Collection<Timed<String>> keys, Instant time) {
-    return keys.stream().takeWhile(key -> key.at().isBefore(time)).map(Timed::id);
+    return Timed.before(keys, time).map(Timed::id);
   }
 }

@@ -128,8 +128,7 @@ public final class StackIndex {
   }
 
   private Stream<Stack> before(NavigableSet<Timed<CopyJobId>> queue, Instant time) {
-    return queue.stream()
-        .takeWhile(entry -> entry.at().isBefore(time))
+    return Timed.before(queue, time)
         .flatMap(entry -> Stream.ofNullable(stacks.get(entry.id())))
         .map(Placed::stack);
   }
