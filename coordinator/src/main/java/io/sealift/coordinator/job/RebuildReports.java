@@ -127,7 +127,7 @@ record RebuildReports(Changes changes, Instant now) {
     SnapshotId id = found.snapshotId();
     Optional<Snapshot> known = state().snapshot(id);
     if (known.isPresent()) {
-      return known.get().status() == Snapshot.Status.LOST
+      return known.get().isLost()
           ? restored(rebuild, tally, known.get(), found)
           : tally.withKnown();
     }

@@ -183,13 +183,17 @@ final class TargetLifecycle {
 
   /**
    * Removes a snapshot and its segments from the journal, and has their files deleted from the
-   * store.
+   * store. The files of a lost snapshot are never deleted: users remove its record because they
+   * believe that the data is gone. If the data is still there, a rebuild must find it.
    */
   void discard(RegionId region, SnapshotId snapshotId) {
+    boolean isLost = state().snapshot(snapshotId).filter(Snapshot::isLost).isPresent();
     removeSegments(snapshotId);
     changes.remove(Snapshot.KIND + snapshotId);
     changes.remove(SnapshotProfile.KIND + snapshotId);
-    changes.put(new Garbage(region, snapshotId));
+    if (!isLost) {
+      changes.put(new Garbage(region, snapshotId));
+    }
   }
 
   private void removeSegments(SnapshotId snapshotId) {

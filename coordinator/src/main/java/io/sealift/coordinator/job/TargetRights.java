@@ -146,8 +146,7 @@ record TargetRights(ClusterState state, CatalogPolicy policy) {
   }
 
   private Optional<Loss> ofSource(TargetCopy target, CopyJob job, SnapshotId id) {
-    Optional<Snapshot> source =
-        state.snapshot(id).filter(found -> found.status() != Snapshot.Status.LOST);
+    Optional<Snapshot> source = state.snapshot(id).filter(found -> !found.isLost());
     if (source.isEmpty()) {
       return Optional.of(
           new Loss(FailureCode.SOURCE_GONE, "source snapshot %s no longer exists".formatted(id)));

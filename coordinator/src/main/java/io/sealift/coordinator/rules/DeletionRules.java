@@ -67,13 +67,15 @@ public final class DeletionRules {
 
   /**
    * Returns the snapshots that no other image uses. Refuses the deletion while the owner copies one
-   * of them.
+   * of them. Of a lost image, returns only lost snapshots: its owner expects no data to be there.
    */
   public static List<SnapshotId> snapshotsOnlyOf(ClusterState state, Image image) {
     AccountResources own = new AccountResources(state, image.account());
     image.snapshots().forEach(id -> own.requireNotCopied("imageId", id));
     return image.snapshots().stream()
-        .filter(id -> state.snapshot(id).isPresent())
+        .flatMap(id -> state.snapshot(id).stream())
+        .filter(snapshot -> image.status() != Image.Status.LOST || snapshot.isLost())
+        .map(Snapshot::snapshotId)
         .filter(id -> Set.of(image.imageId()).containsAll(state.images().madeOf(id)))
         .toList();
   }

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.state;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.KeyReference;
@@ -93,6 +94,11 @@ public record Snapshot(
 
   public Snapshot lost() {
     return with(name, prepared, base, Status.LOST);
+  }
+
+  @JsonIgnore
+  public boolean isLost() {
+    return status == Status.LOST;
   }
 
   private Snapshot with(

@@ -201,7 +201,7 @@ class StoreTest {
   }
 
   @Test
-  void aLostImageCanBeDeleted() {
+  void deletingALostImageLeavesItsFilesForARebuild() {
     administrator();
     cluster.agents(NORTH, 4, 4);
     Image image = cluster.image(0);
@@ -217,5 +217,19 @@ class StoreTest {
         ACME, new DeleteImage(Optional.empty(), image.imageId().value(), Retention.DELETE));
 
     assertThat(cluster.state.find(image.key())).isEmpty();
+    assertThat(cluster.state.snapshot(image.snapshots().get(0))).isEmpty();
+    assertThat(cluster.state.garbage().count(NORTH)).isZero();
+  }
+
+  /** A rebuild has found only some disks of the image so far. */
+  @Test
+  void deletingALostImageKeepsItsAvailableSnapshots() {
+    Image image = cluster.image(0);
+    cluster.state.apply(image.key(), image.with(Image.Status.LOST));
+
+    cluster.done(
+        ACME, new DeleteImage(Optional.empty(), image.imageId().value(), Retention.DELETE));
+
+    assertThat(cluster.state.snapshot(image.snapshots().get(0))).isPresent();
   }
 }
