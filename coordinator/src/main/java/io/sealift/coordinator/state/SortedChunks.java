@@ -131,10 +131,7 @@ final class SortedChunks<T> extends AbstractCollection<T> {
 
       @Override
       public T get(int index) {
-        if (changes != knownChanges) {
-          throw new ConcurrentModificationException();
-        }
-        int place = size - 1 - Objects.checkIndex(index, size);
+        int place = size - 1 - Objects.checkIndex(index, size());
         while (place < before) {
           before -= chunks.get(--number).size();
         }
@@ -146,6 +143,9 @@ final class SortedChunks<T> extends AbstractCollection<T> {
 
       @Override
       public int size() {
+        if (changes != knownChanges) {
+          throw new ConcurrentModificationException();
+        }
         return size;
       }
     };

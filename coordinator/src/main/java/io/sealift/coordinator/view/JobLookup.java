@@ -33,16 +33,20 @@ public record JobLookup(ClusterView view, Archive archive, JobReader jobs, Insta
     return archive.find(CopyJob.KIND, account, id).map(work -> ArchivedWork.shown(List.of(work)));
   }
 
-  /** Returns the jobs that the query selects, the newest first. */
+  /**
+   * Returns the jobs that the query selects, the newest first. Archived jobs are in the order of
+   * the archive, so that all pages together have one order.
+   */
   public ListPage.Part<JobJson> jobs(AccountId account, JobQuery query) {
     Instant now = clock.instant();
     if (!query.wantsArchive()) {
       return view.read(state -> jobs.jobs(state, account, query, now));
     }
     ListPage.Part<ArchivedWork> found = archive.jobs(account, query.page());
-    ClusterState state = ArchivedWork.shown(found.shown());
     return new ListPage.Part<>(
-        jobs.jobs(state, account, JobQuery.ALL, now).shown().stream()
+        found.shown().stream()
+            .map(work -> ArchivedWork.shown(List.of(work)))
+            .flatMap(state -> jobs.jobs(state, account, JobQuery.ALL, now).shown().stream())
             .map(JobJson::inArchive)
             .toList(),
         found.total());

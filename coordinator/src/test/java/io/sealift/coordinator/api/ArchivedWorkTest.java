@@ -77,6 +77,17 @@ final class ArchivedWorkTest {
   }
 
   @Test
+  void aPageHasTheOrderOfTheArchive() throws Exception {
+    archive("j-a", ALICE);
+    archive("j-z", ALICE);
+
+    JsonNode page = api.get("/v1/jobs?state=ARCHIVED").json();
+
+    assertThat(page.path("jobs").findValuesAsText("jobId"))
+        .containsExactly("j-new", "j-old", "j-a", "j-z");
+  }
+
+  @Test
   void otherFiltersAreRefused() throws Exception {
     ApiFixture.Reply reply = api.get("/v1/jobs?state=ARCHIVED&region=east");
 
