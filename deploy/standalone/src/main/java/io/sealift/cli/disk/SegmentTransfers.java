@@ -82,7 +82,7 @@ final class SegmentTransfers {
       if (e.getCause() instanceof IOException failure) {
         throw failure;
       }
-      throw new IllegalStateException("a transfer ended in a defect", e.getCause());
+      throw new IllegalStateException("a transfer failed: " + e.getCause(), e.getCause());
     }
   }
 

@@ -17,10 +17,9 @@ import picocli.CommandLine.Option;
 public final class KafkaOptions {
   @Option(
       names = "--bootstrap-servers",
-      required = true,
       paramLabel = "HOST:PORT,...",
-      description = "Addresses of the Kafka brokers.")
-  private String servers = "";
+      description = "Addresses of the Kafka brokers. Default: bootstrap.servers of --admin-config.")
+  private @Nullable String servers;
 
   @Option(
       names = "--admin-config",
@@ -34,11 +33,19 @@ public final class KafkaOptions {
   /**
    * The settings of all clients.
    *
-   * @throws CommandFailure if a property has a forbidden value
+   * @throws CommandFailure if there is no address, or a property has a forbidden value
    */
   public KafkaSettings kafka() throws IOException, CommandFailure {
     try {
-      return new KafkaSettings(servers, properties());
+      Map<String, String> properties = properties();
+      // As in Kafka's own tools, the option wins. The file of 'sealift up' has an address.
+      @Nullable String inFile = properties.remove("bootstrap.servers");
+      @Nullable String addresses = servers == null ? inFile : servers;
+      if (addresses == null) {
+        throw new CommandFailure(
+            ExitCode.USAGE, "--bootstrap-servers is missing: name the Kafka brokers, as HOST:PORT");
+      }
+      return new KafkaSettings(addresses, properties);
     } catch (IllegalArgumentException e) {
       throw new CommandFailure(ExitCode.USAGE, String.valueOf(e.getMessage()), e);
     }
@@ -47,16 +54,13 @@ public final class KafkaOptions {
   private Map<String, String> properties() throws IOException {
     Map<String, String> properties = new TreeMap<>();
     if (config != null && Files.isDirectory(config)) {
-      return RoleCertificate.clientProperties(config);
-    }
-    if (config != null) {
+      properties.putAll(RoleCertificate.clientProperties(config));
+    } else if (config != null) {
       Properties read = new Properties();
       try (Reader reader = Files.newBufferedReader(config)) {
         read.load(reader);
       }
       read.stringPropertyNames().forEach(name -> properties.put(name, read.getProperty(name)));
-      // As in Kafka's own tools, the option wins. The file of 'sealift up' has an address.
-      properties.remove("bootstrap.servers");
     }
     return properties;
   }

@@ -73,18 +73,8 @@ class UpIT {
 
   private String backUp(RunningCluster cluster) throws IOException {
     Path settings = cluster.directory().resolve("kafka.properties");
-    String servers = Files.readAllLines(settings).get(0).replace("bootstrap.servers=", "");
     String file = parent.resolve("journal.backup").toString();
-    cluster
-        .terminal()
-        .json(
-            "journal",
-            "backup",
-            file,
-            "--bootstrap-servers",
-            servers,
-            "--admin-config",
-            settings.toString());
+    cluster.terminal().json("journal", "backup", file, "--admin-config", settings.toString());
     return file;
   }
 
