@@ -5,7 +5,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 
 /** Waits for the answers of Kafka's admin client. */
-final class AdminAnswers {
+public final class AdminAnswers {
   private AdminAnswers() {}
 
   /**
@@ -13,7 +13,7 @@ final class AdminAnswers {
    *
    * @throws KafkaException if Kafka refuses or does not answer
    */
-  static <T> T value(KafkaFuture<T> future) throws InterruptedException {
+  public static <T> T value(KafkaFuture<T> future) throws InterruptedException {
     try {
       return future.get();
     } catch (ExecutionException e) {

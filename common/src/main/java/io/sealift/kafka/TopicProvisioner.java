@@ -4,16 +4,19 @@ import io.sealift.copy.RegionId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterShareGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TopicExistsException;
@@ -28,6 +31,7 @@ public final class TopicProvisioner {
   private static final Logger LOGGER = LoggerFactory.getLogger(TopicProvisioner.class);
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final long RETRY_MILLIS = 100;
+  private static final int GROUP_PATIENCE_MILLIS = 10_000;
 
   private final Map<String, Object> clientProperties;
 
@@ -54,15 +58,21 @@ public final class TopicProvisioner {
       Set<String> present = new HashSet<>(AdminAnswers.value(admin.listTopics().names()));
       List<TopicDescription> missing =
           topics.stream().filter(topic -> !present.contains(topic.name())).toList();
-      create(admin, missing, replicationFactor);
+      Set<String> created = create(admin, missing, replicationFactor);
       verify(admin, topics);
+      prepareGroups(
+          admin,
+          regions.stream().filter(region -> created.contains(Topics.copyTasks(region))).toList());
       ShareGroupLimits.log(admin, regions.size());
       return missing.stream().map(TopicDescription::name).toList();
     }
   }
 
-  private static void create(Admin admin, List<TopicDescription> missing, short replicationFactor)
+  /** Returns the topics that this process has created. */
+  private static Set<String> create(
+      Admin admin, List<TopicDescription> missing, short replicationFactor)
       throws InterruptedException {
+    Set<String> created = new HashSet<>();
     var results =
         admin
             .createTopics(
@@ -71,12 +81,42 @@ public final class TopicProvisioner {
     for (var result : results.entrySet()) {
       try {
         AdminAnswers.value(result.getValue());
+        created.add(result.getKey());
         LOGGER.atInfo().addKeyValue("topic", result.getKey()).log("topic created");
       } catch (TopicExistsException e) {
         LOGGER
             .atDebug()
             .addKeyValue("topic", result.getKey())
             .log("topic was created by another process");
+      }
+    }
+    return created;
+  }
+
+  /**
+   * Sets the start of the regions' share groups. Otherwise a broker does this when the first agent
+   * joins, and gives it work only after its next heartbeat. Only the creator of a topic may do
+   * this: a second call would hand out all tasks again.
+   */
+  private static void prepareGroups(Admin admin, List<RegionId> regions)
+      throws InterruptedException {
+    var options = new AlterShareGroupOffsetsOptions().timeoutMs(GROUP_PATIENCE_MILLIS);
+    Map<RegionId, KafkaFuture<Void>> answers = new HashMap<>();
+    for (RegionId region : regions) {
+      var start = Map.of(new TopicPartition(Topics.copyTasks(region), 0), 0L);
+      answers.put(
+          region, admin.alterShareGroupOffsets(Topics.agentGroup(region), start, options).all());
+    }
+    for (var answer : answers.entrySet()) {
+      try {
+        AdminAnswers.value(answer.getValue());
+      } catch (KafkaException e) {
+        // For example, agents have joined already. They lose only some seconds.
+        LOGGER
+            .atInfo()
+            .addKeyValue("region", answer.getKey())
+            .addKeyValue("reason", e.getMessage())
+            .log("share group not prepared; the broker does this for the first agent");
       }
     }
   }

@@ -76,10 +76,9 @@ final class BrokerSettings {
     settings.put("group.consumer.min.session.timeout.ms", "1000");
     settings.put("group.consumer.min.heartbeat.interval.ms", "200");
     settings.put("group.share.delivery.count.limit", "5");
-    settings.put("group.share.min.session.timeout.ms", "1000");
-    settings.put("group.share.min.heartbeat.interval.ms", "200");
-    settings.put("group.share.session.timeout.ms", "10000");
-    settings.put("group.share.heartbeat.interval.ms", "1000");
+    // Three heartbeats. Their interval must stay at Kafka's 5 s: docs/decisions/0055.
+    settings.put("group.share.min.session.timeout.ms", "15000");
+    settings.put("group.share.session.timeout.ms", "15000");
     ShareGroupLimits.leastFor(ClusterSettings.MAX_REGIONS)
         .forEach((name, least) -> settings.put(name, least.toString()));
   }

@@ -1,30 +1,51 @@
 package io.sealift.agent.intake;
 
 import io.sealift.copy.RegionId;
+import io.sealift.kafka.AdminAnswers;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.ShareGroupLimits;
 import io.sealift.kafka.Topics;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.AlterConfigsOptions;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.ApiException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The share group of a region's agents, with the settings that the broker needs before the first
  * member joins.
  */
 public record ShareGroup(RegionId region) {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Logger LOGGER = LoggerFactory.getLogger(ShareGroup.class);
+  private static final int PATIENCE_MILLIS = 30_000;
 
   /** Kafka's shortest lock by default. An agent needs it only until a task's attempt starts. */
   private static final Duration LOCK = Duration.ofSeconds(15);
+
+  private static final Map<String, String> NECESSARY =
+      Map.of(
+          "share.auto.offset.reset",
+          "earliest",
+          // Never hand out records of a transaction that was aborted.
+          "share.isolation.level",
+          "read_committed",
+          "share.record.lock.duration.ms",
+          Long.toString(LOCK.toMillis()));
+
+  /**
+   * The broker then gives a member its partitions in the answer to its first heartbeat. By default,
+   * the member waits for the second or third one, 5 s each. Older brokers lack these settings and
+   * this delay.
+   */
+  private static final Map<String, String> PROMPT_ASSIGNMENT =
+      Map.of("share.assignment.interval.ms", "0", "share.assignor.offload.enable", "false");
 
   String name() {
     return Topics.agentGroup(region);
@@ -35,24 +56,19 @@ public record ShareGroup(RegionId region) {
   }
 
   /**
-   * Configures the group in the broker: new members start at the oldest task, and a task that was
-   * handed out but not acknowledged is soon handed out again.
+   * Configures the group in the broker: new members get work at once and start at the oldest task,
+   * and a task that was handed out but not acknowledged is soon handed out again.
+   *
+   * @throws IllegalStateException if the broker refuses a necessary setting or does not answer
    */
   public void configure(KafkaSettings kafka) {
-    ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, name());
-    List<AlterConfigOp> settings =
-        List.of(
-            set("share.auto.offset.reset", "earliest"),
-            // Never hand out records of a transaction that was aborted.
-            set("share.isolation.level", "read_committed"),
-            set("share.record.lock.duration.ms", Long.toString(LOCK.toMillis())));
     try (Admin admin = Admin.create(kafka.admin())) {
-      admin
-          .incrementalAlterConfigs(Map.of(group, settings))
-          .all()
-          .get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+      set(admin, NECESSARY);
+      for (Map.Entry<String, String> setting : PROMPT_ASSIGNMENT.entrySet()) {
+        setIfAllowed(admin, setting.getKey(), setting.getValue());
+      }
       ShareGroupLimits.log(admin, 1);
-    } catch (ExecutionException | TimeoutException | KafkaException e) {
+    } catch (KafkaException e) {
       throw new IllegalStateException(
           "cannot configure share group %s: %s".formatted(name(), e.getMessage()), e);
     } catch (InterruptedException e) {
@@ -62,7 +78,26 @@ public record ShareGroup(RegionId region) {
     }
   }
 
-  private static AlterConfigOp set(String name, String value) {
-    return new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET);
+  private void set(Admin admin, Map<String, String> settings) throws InterruptedException {
+    List<AlterConfigOp> changes =
+        settings.entrySet().stream()
+            .map(setting -> new ConfigEntry(setting.getKey(), setting.getValue()))
+            .map(entry -> new AlterConfigOp(entry, AlterConfigOp.OpType.SET))
+            .toList();
+    ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, name());
+    AlterConfigsOptions options = new AlterConfigsOptions().timeoutMs(PATIENCE_MILLIS);
+    AdminAnswers.value(admin.incrementalAlterConfigs(Map.of(group, changes), options).all());
+  }
+
+  private void setIfAllowed(Admin admin, String name, String value) throws InterruptedException {
+    try {
+      set(admin, Map.of(name, value));
+    } catch (ApiException e) {
+      LOGGER
+          .atInfo()
+          .addKeyValue("setting", name)
+          .addKeyValue("reason", e.getMessage())
+          .log("the broker refuses an optional setting of the share group");
+    }
   }
 }
