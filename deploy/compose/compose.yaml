@@ -74,11 +74,12 @@ x-broker-environment: &broker-environment
   KAFKA_SHARE_COORDINATOR_STATE_TOPIC_REPLICATION_FACTOR: 3
   KAFKA_SHARE_COORDINATOR_STATE_TOPIC_MIN_ISR: 2
   KAFKA_SHARE_COORDINATOR_STATE_TOPIC_NUM_PARTITIONS: 3
-  # The settings of coordinators and agents decide how soon a lost member is noticed.
+  # A coordinator's own setting decides how soon its loss is noticed.
   KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS: 0
   KAFKA_GROUP_MIN_SESSION_TIMEOUT_MS: 1000
   KAFKA_GROUP_CONSUMER_MIN_SESSION_TIMEOUT_MS: 1000
   KAFKA_GROUP_CONSUMER_MIN_HEARTBEAT_INTERVAL_MS: 200
+  # An agent is lost after three heartbeats. Their interval must stay at 5 s: docs/decisions/0055.
   KAFKA_GROUP_SHARE_MIN_SESSION_TIMEOUT_MS: 15000
   KAFKA_GROUP_SHARE_SESSION_TIMEOUT_MS: 15000
   # Each agent is a member of its region's group.

@@ -13,7 +13,11 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.errors.SecurityDisabledException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Creates the topics and access rules that a cluster needs in Kafka before its roles start. Can run
@@ -21,6 +25,7 @@ import org.apache.kafka.common.errors.SecurityDisabledException;
  * an operator, so they are only reported.
  */
 public record ClusterProvisioner(KafkaSettings kafka) {
+  private static final Logger LOGGER = LoggerFactory.getLogger(ClusterProvisioner.class);
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final long RETRY_MILLIS = 100;
   private static final String RULES_CHANGED = "the access rules were changed";
@@ -76,7 +81,7 @@ public record ClusterProvisioner(KafkaSettings kafka) {
   }
 
   /**
-   * Deletes the topics of removed regions, with all records, and the access rules that only these
+   * Deletes the topics and share groups of removed regions, and the access rules that only these
    * regions needed. No running coordinator may still know these regions, or it creates the topics
    * again.
    *
@@ -97,10 +102,24 @@ public record ClusterProvisioner(KafkaSettings kafka) {
       AdminAnswers.value(admin.deleteTopics(topics).all());
       AdminAnswers.value(admin.deleteAcls(rules.stream().map(AclBinding::toFilter).toList()).all());
       WriteQuotas.remove(admin, gone);
+      removeGroups(admin, gone);
       awaitBrokers(RULES_CHANGED, () -> Collections.disjoint(present(admin), rules));
       return new Removed(topics.stream().sorted().toList(), words(rules));
     } catch (KafkaException e) {
       throw new IOException("cannot remove %s from Kafka: %s".formatted(gone, e.getMessage()), e);
+    }
+  }
+
+  private static void removeGroups(Admin admin, Collection<RegionId> regions)
+      throws InterruptedException {
+    List<String> groups = regions.stream().map(Topics::agentGroup).toList();
+    for (var answer : admin.deleteShareGroups(groups).deletedGroups().entrySet()) {
+      try {
+        AdminAnswers.value(answer.getValue());
+      } catch (GroupIdNotFoundException | GroupNotEmptyException e) {
+        // A group with members stays. It does no harm without its topic.
+        LOGGER.atDebug().addKeyValue("group", answer.getKey()).setCause(e).log("group not deleted");
+      }
     }
   }
 

@@ -60,7 +60,7 @@ public final class TopicProvisioner {
           topics.stream().filter(topic -> !present.contains(topic.name())).toList();
       Set<String> created = create(admin, missing, replicationFactor);
       verify(admin, topics);
-      prepareGroups(
+      setStartOffsets(
           admin,
           regions.stream().filter(region -> created.contains(Topics.copyTasks(region))).toList());
       ShareGroupLimits.log(admin, regions.size());
@@ -94,11 +94,11 @@ public final class TopicProvisioner {
   }
 
   /**
-   * Sets the start of the regions' share groups. Otherwise a broker does this when the first agent
-   * joins, and gives it work only after its next heartbeat. Only the creator of a topic may do
-   * this: a second call would hand out all tasks again.
+   * Creates the regions' share groups. Otherwise a region's first agent would get work only after
+   * its second heartbeat. Only the creator of the task topic may call this method: a second call
+   * would hand out all tasks again.
    */
-  private static void prepareGroups(Admin admin, List<RegionId> regions)
+  private static void setStartOffsets(Admin admin, List<RegionId> regions)
       throws InterruptedException {
     var options = new AlterShareGroupOffsetsOptions().timeoutMs(GROUP_PATIENCE_MILLIS);
     Map<RegionId, KafkaFuture<Void>> answers = new HashMap<>();

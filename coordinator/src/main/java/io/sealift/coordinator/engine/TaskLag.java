@@ -62,8 +62,7 @@ public final class TaskLag implements AutoCloseable {
     return Optional.ofNullable(lags.get(region)).map(Long::doubleValue).orElse(Double.NaN);
   }
 
-  // Each group is queried separately, because the query fails for a group that no agent has joined
-  // yet.
+  // Each group is queried separately, because the query fails for a group that does not exist.
   private void ask() throws InterruptedException {
     for (var entry : regionsByGroup.entrySet()) {
       String group = entry.getKey();

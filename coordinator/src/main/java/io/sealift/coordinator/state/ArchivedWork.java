@@ -53,13 +53,11 @@ public record ArchivedWork(List<Entity> entities, List<Image> images) {
     return kind + account + "/" + id;
   }
 
-  /** Returns a state that contains only some archived work, to show it. */
-  public static ClusterState shown(List<ArchivedWork> archived) {
+  /** Returns a state that contains only this work, to show it. */
+  public ClusterState shown() {
     ClusterState state = new ClusterState();
-    for (ArchivedWork work : archived) {
-      work.images.forEach(image -> state.apply(image.key(), image));
-      work.entities.forEach(entity -> state.apply(entity.key(), entity));
-    }
+    images.forEach(image -> state.apply(image.key(), image));
+    entities.forEach(entity -> state.apply(entity.key(), entity));
     return state;
   }
 }

@@ -7,7 +7,6 @@ import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -30,7 +29,7 @@ public record JobLookup(ClusterView view, Archive archive, JobReader jobs, Insta
   }
 
   private Optional<ClusterState> archived(AccountId account, CopyJobId id) {
-    return archive.find(CopyJob.KIND, account, id).map(work -> ArchivedWork.shown(List.of(work)));
+    return archive.find(CopyJob.KIND, account, id).map(ArchivedWork::shown);
   }
 
   /**
@@ -45,7 +44,7 @@ public record JobLookup(ClusterView view, Archive archive, JobReader jobs, Insta
     ListPage.Part<ArchivedWork> found = archive.jobs(account, query.page());
     return new ListPage.Part<>(
         found.shown().stream()
-            .map(work -> ArchivedWork.shown(List.of(work)))
+            .map(ArchivedWork::shown)
             .flatMap(state -> jobs.jobs(state, account, JobQuery.ALL, now).shown().stream())
             .map(JobJson::inArchive)
             .toList(),

@@ -21,7 +21,6 @@ import io.sealift.coordinator.state.TargetHistory;
 import io.sealift.copy.CopyJobId;
 import io.sealift.protocol.CopyRequest;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -63,7 +62,7 @@ class ArchiveTest {
             .filter(work -> work.key().equals("job/acme/" + target.jobId()))
             .findFirst()
             .orElseThrow();
-    assertThat(ArchivedWork.shown(List.of(archived)).target(target.id())).contains(target);
+    assertThat(archived.shown().target(target.id())).contains(target);
     assertThat(archived.images()).contains(cluster.image(target));
   }
 

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
+import io.sealift.coordinator.command.CatalogCommand.DeleteSnapshot;
 import io.sealift.coordinator.command.CatalogCommand.Retention;
 import io.sealift.coordinator.command.CatalogCommand.ShareImage;
 import io.sealift.coordinator.command.Command;
@@ -16,6 +17,7 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageIndex.Stage;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionStore;
+import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.AccountId;
@@ -201,7 +203,7 @@ class StoreTest {
   }
 
   @Test
-  void deletingALostImageLeavesItsFilesForARebuild() {
+  void deletingALostImageDeletesNoFiles() {
     administrator();
     cluster.agents(NORTH, 4, 4);
     Image image = cluster.image(0);
@@ -221,7 +223,7 @@ class StoreTest {
     assertThat(cluster.state.garbage().count(NORTH)).isZero();
   }
 
-  /** A rebuild has found only some disks of the image so far. */
+  /** A rebuild may have found one disk of the image, but not yet the others. */
   @Test
   void deletingALostImageKeepsItsAvailableSnapshots() {
     Image image = cluster.image(0);
@@ -231,5 +233,19 @@ class StoreTest {
         ACME, new DeleteImage(Optional.empty(), image.imageId().value(), Retention.DELETE));
 
     assertThat(cluster.state.snapshot(image.snapshots().get(0))).isPresent();
+    assertThat(cluster.state.garbage().count(NORTH)).isZero();
+  }
+
+  @Test
+  void deletingALostSnapshotDeletesNoFiles() {
+    Image image = cluster.image(0);
+    Snapshot snapshot = cluster.state.snapshot(image.snapshots().get(0)).orElseThrow();
+    cluster.done(ACME, new DeleteImage(Optional.empty(), image.imageId().value(), Retention.KEEP));
+    cluster.state.apply(snapshot.key(), snapshot.lost());
+
+    cluster.done(ACME, new DeleteSnapshot(snapshot.snapshotId().value()));
+
+    assertThat(cluster.state.find(snapshot.key())).isEmpty();
+    assertThat(cluster.state.garbage().count(NORTH)).isZero();
   }
 }

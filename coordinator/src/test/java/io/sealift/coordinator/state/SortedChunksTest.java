@@ -1,12 +1,15 @@
 package io.sealift.coordinator.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Comparator;
+import java.util.ConcurrentModificationException;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -42,6 +45,15 @@ class SortedChunksTest {
     compare(random);
     change(new Item(0, 0), true);
     compare(random);
+  }
+
+  @Test
+  void aViewHasNoSizeAfterAChange() {
+    List<Item> reversed = chunks.reversed(same -> same);
+
+    chunks.add(new Item(0, 0));
+
+    assertThatThrownBy(reversed::size).isInstanceOf(ConcurrentModificationException.class);
   }
 
   private void change(Item item, boolean adds) {

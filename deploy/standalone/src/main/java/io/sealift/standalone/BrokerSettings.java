@@ -67,8 +67,8 @@ final class BrokerSettings {
   }
 
   /**
-   * The lower limits are very low, so that the roles' own settings decide how soon a lost member is
-   * detected.
+   * The lower limits are very low, so that a coordinator's own setting decides how soon its loss is
+   * detected. For agents, the broker decides this.
    */
   private static void groups(Map<String, String> settings) {
     settings.put("group.initial.rebalance.delay.ms", "0");

@@ -142,7 +142,12 @@ class EmbeddedKafkaTest {
       ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, GROUP);
       admin
           .incrementalAlterConfigs(
-              Map.of(group, List.of(set("share.auto.offset.reset", "earliest"))))
+              Map.of(
+                  group,
+                  List.of(
+                      set("share.auto.offset.reset", "earliest"),
+                      set("share.assignment.interval.ms", "0"),
+                      set("share.assignor.offload.enable", "false"))))
           .all()
           .get();
     }

@@ -14,7 +14,9 @@ import org.apache.kafka.clients.admin.AlterConfigsOptions;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -92,7 +94,7 @@ public record ShareGroup(RegionId region) {
   private void setIfAllowed(Admin admin, String name, String value) throws InterruptedException {
     try {
       set(admin, Map.of(name, value));
-    } catch (ApiException e) {
+    } catch (InvalidConfigurationException | InvalidRequestException | PolicyViolationException e) {
       LOGGER
           .atInfo()
           .addKeyValue("setting", name)

@@ -130,7 +130,10 @@ public final class ImagesResource {
         .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id));
   }
 
-  /** Deletes an image and, unless {@code keepSnapshots} is true, its snapshots. */
+  /**
+   * Deletes an image and, unless {@code keepSnapshots} is true, its snapshots. The data of a lost
+   * image is never deleted.
+   */
   private CompletionStage<Response> deleteImage(Call call) {
     ImageId id = call.id(ID, ImageId::new);
     boolean keep = call.query(ImageDeletion.class).keepSnapshots().orElse(false);

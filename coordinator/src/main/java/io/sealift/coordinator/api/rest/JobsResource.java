@@ -107,7 +107,7 @@ public final class JobsResource {
         .post("/v1/jobs/:jobId/limit", this::limitJob);
   }
 
-  /** Returns the account's jobs. The newest is first. */
+  /** Returns the account's jobs. The newest is first, or the one that was archived last. */
   private Response listJobs(Call call) {
     ListPage.Part<JobJson> found = jobs.jobs(call.account(), call.query(JobQuery.class));
     return Response.ok(new JobsJson(found.shown(), found.total()));

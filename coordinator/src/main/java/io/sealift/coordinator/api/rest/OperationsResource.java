@@ -4,7 +4,6 @@ import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.refusal.RefusedException;
-import io.sealift.coordinator.state.ArchivedWork;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.view.Archive;
 import io.sealift.coordinator.view.CatalogReader;
@@ -12,7 +11,6 @@ import io.sealift.coordinator.view.ClusterView;
 import io.sealift.coordinator.view.OperationJson;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
-import java.util.List;
 import java.util.Optional;
 
 /** {@code /v1/operations}. */
@@ -44,6 +42,6 @@ public final class OperationsResource {
   private Optional<OperationJson> archived(AccountId account, CopyJobId id) {
     return archive
         .find(Operation.KIND, account, id)
-        .flatMap(work -> catalog.operation(ArchivedWork.shown(List.of(work)), account, id));
+        .flatMap(work -> catalog.operation(work.shown(), account, id));
   }
 }

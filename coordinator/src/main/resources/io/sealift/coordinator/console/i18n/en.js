@@ -364,6 +364,7 @@ export default {
   'image.delete': 'Delete',
   'image.delete.of': 'Delete {name} in {region}?',
   'image.delete.what': 'The image and its snapshots are deleted for good.',
+  'image.delete.lost': 'Only the record is deleted. If the data still exists, it stays in the region.',
   'image.delete.running': 'Running copies of this image fail: {regions}',
   'image.delete.shared': 'These accounts lose access: {accounts}',
   'image.delete.copies': 'Finished copies that are kept: {n}',

@@ -364,6 +364,7 @@ export default {
   'image.delete': '削除',
   'image.delete.of': '{region} の {name} を削除しますか?',
   'image.delete.what': 'イメージとスナップショットは完全に削除されます。',
+  'image.delete.lost': '記録のみを削除します。データがまだ存在する場合は、リージョンに残ります。',
   'image.delete.running': 'このイメージの実行中のコピーは失敗します: {regions}',
   'image.delete.shared': '次のアカウントはアクセスできなくなります: {accounts}',
   'image.delete.copies': '残る完了済みのコピー: {n}',

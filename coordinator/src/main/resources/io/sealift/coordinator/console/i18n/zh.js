@@ -364,6 +364,7 @@ export default {
   'image.delete': '删除',
   'image.delete.of': '删除 {region} 的 {name}？',
   'image.delete.what': '镜像及其快照将被永久删除。',
+  'image.delete.lost': '仅删除记录。如果数据仍然存在，将保留在该地域。',
   'image.delete.running': '此镜像正在进行的复制将失败：{regions}',
   'image.delete.shared': '以下账号将失去访问权限：{accounts}',
   'image.delete.copies': '保留的已完成副本：{n}',

@@ -18,7 +18,7 @@ export function DeleteImage({ image, onClose, onDeleted }) {
     onDeleted();
   };
   const unfinished = (found.copies || []).filter(isMade);
-  return html`<${Asking} title=${t('image.delete.of', { name: nameOf(image), region: image.region })} go=${t('image.delete')} ready=${found.copies} danger=${t('image.delete.what')} onClose=${onClose} onDo=${remove}>
+  return html`<${Asking} title=${t('image.delete.of', { name: nameOf(image), region: image.region })} go=${t('image.delete')} ready=${found.copies} danger=${t(image.status === 'LOST' ? 'image.delete.lost' : 'image.delete.what')} onClose=${onClose} onDo=${remove}>
     ${found.failure && html`<${Alert}>${failureText(found.failure)}<//>`}
     ${!found.copies && !found.failure && html`<${Loading} />`}
     ${found.copies && html`<ul class="depends">

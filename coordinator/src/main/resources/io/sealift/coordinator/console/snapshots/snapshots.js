@@ -50,7 +50,7 @@ export function Snapshots({ view, mayChange, narrow }) {
     }} />`}
     ${open && open.dialog === 'image' && html`<${CreateImage} snapshot=${open.snapshot} onClose=${close} onCreated=${(imageId) => go(address('images', imageId))} />`}
     ${open && open.dialog === 'retention' && html`<${ChangeRetention} snapshot=${open.snapshot} onClose=${close} onChanged=${changed} />`}
-    ${open && open.dialog === 'delete' && html`<${Asking} title=${t('snapshots.delete.of', { name: nameOf(open.snapshot), region: open.snapshot.region })} go=${t('image.delete')} ready danger=${t('snapshots.delete.what')} onClose=${close} onDo=${remove} />`}`;
+    ${open && open.dialog === 'delete' && html`<${Asking} title=${t('snapshots.delete.of', { name: nameOf(open.snapshot), region: open.snapshot.region })} go=${t('image.delete')} ready danger=${t(open.snapshot.status === 'LOST' ? 'image.delete.lost' : 'snapshots.delete.what')} onClose=${close} onDo=${remove} />`}`;
 }
 
 const columns = (onOpen) => [

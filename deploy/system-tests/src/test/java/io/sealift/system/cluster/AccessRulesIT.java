@@ -16,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -57,8 +56,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A cluster in which every role has a certificate of its own: copies run, and nobody does at Kafka
- * what is not his.
+ * A cluster in which each role has its own certificate. Copies run, and Kafka refuses all access
+ * that a role does not need.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class AccessRulesIT {
@@ -88,7 +87,7 @@ class AccessRulesIT {
     return kafka.clientOf(principal);
   }
 
-  /** Reads a topic's first records as somebody. */
+  /** Reads a topic's first records as this role. */
   private void read(String principal, String topic) {
     try (KafkaConsumer<String, byte[]> consumer = new KafkaConsumer<>(as(principal).consumer())) {
       var partitions = consumer.partitionsFor(topic);
@@ -100,7 +99,7 @@ class AccessRulesIT {
     }
   }
 
-  /** Writes a record to a topic as somebody. */
+  /** Writes a record to a topic as this role. */
   private void write(String principal, String topic) throws Throwable {
     Map<String, Object> properties = as(principal).producer();
     properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 10_000);
@@ -197,25 +196,17 @@ class AccessRulesIT {
 
   @Test
   void aRegionThatIsGoneLeavesNothingBehind() throws Exception {
-    Set<Object> before = topicsAndRules();
+    Set<Object> before = kafka.contents();
     kafka.initKafkaFor("north,south,west,east");
-    assertThat(topicsAndRules()).hasSizeGreaterThan(before.size()).containsAll(before);
+    assertThat(kafka.contents()).hasSizeGreaterThan(before.size()).containsAll(before);
 
     String said = kafka.initKafka("--remove", "east");
 
-    assertThat(topicsAndRules()).isEqualTo(before);
+    assertThat(kafka.contents()).isEqualTo(before);
     assertThat(said)
         .contains("deleted topic sealift.copy-tasks.east\n")
         .contains("deleted rule: User:agent-east may READ TOPIC sealift.directives\n")
         .doesNotContain("not needed");
-  }
-
-  private Set<Object> topicsAndRules() throws Exception {
-    try (Admin admin = Admin.create(as(Principals.ADMIN).admin())) {
-      Set<Object> found = new HashSet<>(admin.listTopics().names().get(30, TimeUnit.SECONDS));
-      found.addAll(admin.describeAcls(AclBindingFilter.ANY).values().get(30, TimeUnit.SECONDS));
-      return found;
-    }
   }
 
   @Test

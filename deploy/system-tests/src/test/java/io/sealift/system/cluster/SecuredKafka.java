@@ -17,9 +17,15 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListGroupsOptions;
+import org.apache.kafka.common.acl.AclBindingFilter;
 
 /**
  * A broker as a deployed cluster has it: only certificates of the cluster's authority are heard,
@@ -141,7 +147,7 @@ final class SecuredKafka implements TestKafka {
     return Optional.of(certificates(Principals.ADMIN).resolve("ca.pem"));
   }
 
-  /** A client with the authorities of the cluster and no certificate of its own. */
+  /** A client with the authorities of the cluster and without a certificate. */
   KafkaSettings stranger() {
     return new KafkaSettings(
         bootstrapServers(),
@@ -152,6 +158,20 @@ final class SecuredKafka implements TestKafka {
             "PEM",
             "ssl.truststore.location",
             certificates("monitor").resolve("ca.pem").toString()));
+  }
+
+  /** Returns all topics, access rules and share groups. */
+  Set<Object> contents() throws Exception {
+    try (Admin admin = Admin.create(clientOf(Principals.ADMIN).admin())) {
+      Set<Object> found = new HashSet<>(admin.listTopics().names().get(30, TimeUnit.SECONDS));
+      found.addAll(admin.describeAcls(AclBindingFilter.ANY).values().get(30, TimeUnit.SECONDS));
+      admin
+          .listGroups(ListGroupsOptions.forShareGroups())
+          .all()
+          .get(30, TimeUnit.SECONDS)
+          .forEach(group -> found.add(group.groupId()));
+      return found;
+    }
   }
 
   @Override
