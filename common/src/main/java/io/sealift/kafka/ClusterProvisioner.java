@@ -113,12 +113,12 @@ public record ClusterProvisioner(KafkaSettings kafka) {
   private static void removeGroups(Admin admin, Collection<RegionId> regions)
       throws InterruptedException {
     List<String> groups = regions.stream().map(Topics::agentGroup).toList();
-    for (var answer : admin.deleteShareGroups(groups).deletedGroups().entrySet()) {
+    for (var answer : admin.deleteShareGroups(groups).deletedGroups().values()) {
       try {
-        AdminAnswers.value(answer.getValue());
+        AdminAnswers.value(answer);
       } catch (GroupIdNotFoundException | GroupNotEmptyException e) {
         // A group with members stays. It does no harm without its topic.
-        LOGGER.atDebug().addKeyValue("group", answer.getKey()).setCause(e).log("group not deleted");
+        LOGGER.atDebug().addKeyValue("reason", e.toString()).log("share group not deleted");
       }
     }
   }

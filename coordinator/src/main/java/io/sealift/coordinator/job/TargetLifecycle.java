@@ -183,7 +183,7 @@ final class TargetLifecycle {
 
   /**
    * Removes a snapshot and its segments from the journal, and has their files deleted from the
-   * store. The files of a lost snapshot are never deleted: users remove its record because they
+   * store. The files of a lost snapshot are not deleted: users remove its record because they
    * believe that the data is gone. If the data is still there, a rebuild must find it.
    */
   void discard(RegionId region, SnapshotId snapshotId) {

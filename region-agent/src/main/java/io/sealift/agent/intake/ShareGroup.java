@@ -6,10 +6,13 @@ import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.ShareGroupLimits;
 import io.sealift.kafka.Topics;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.clients.admin.AlterConfigsOptions;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.KafkaException;
@@ -65,7 +68,7 @@ public record ShareGroup(RegionId region) {
    */
   public void configure(KafkaSettings kafka) {
     try (Admin admin = Admin.create(kafka.admin())) {
-      set(admin, NECESSARY);
+      setNecessary(admin);
       for (Map.Entry<String, String> setting : PROMPT_ASSIGNMENT.entrySet()) {
         setIfAllowed(admin, setting.getKey(), setting.getValue());
       }
@@ -80,26 +83,34 @@ public record ShareGroup(RegionId region) {
     }
   }
 
-  private void set(Admin admin, Map<String, String> settings) throws InterruptedException {
-    List<AlterConfigOp> changes =
-        settings.entrySet().stream()
-            .map(setting -> new ConfigEntry(setting.getKey(), setting.getValue()))
-            .map(entry -> new AlterConfigOp(entry, AlterConfigOp.OpType.SET))
-            .toList();
-    ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, name());
-    AlterConfigsOptions options = new AlterConfigsOptions().timeoutMs(PATIENCE_MILLIS);
-    AdminAnswers.value(admin.incrementalAlterConfigs(Map.of(group, changes), options).all());
+  private void setNecessary(Admin admin) throws InterruptedException {
+    try {
+      change(admin, NECESSARY, Set.of());
+    } catch (InvalidConfigurationException e) {
+      // A broker also checks the stored settings, and its limits may have changed since then.
+      change(admin, NECESSARY, PROMPT_ASSIGNMENT.keySet());
+    }
   }
 
   private void setIfAllowed(Admin admin, String name, String value) throws InterruptedException {
     try {
-      set(admin, Map.of(name, value));
+      change(admin, Map.of(name, value), Set.of());
     } catch (InvalidConfigurationException | InvalidRequestException | PolicyViolationException e) {
       LOGGER
           .atInfo()
-          .addKeyValue("setting", name)
           .addKeyValue("reason", e.getMessage())
           .log("the broker refuses an optional setting of the share group");
     }
+  }
+
+  private void change(Admin admin, Map<String, String> set, Set<String> deleted)
+      throws InterruptedException {
+    List<AlterConfigOp> changes = new ArrayList<>();
+    set.forEach(
+        (key, value) -> changes.add(new AlterConfigOp(new ConfigEntry(key, value), OpType.SET)));
+    deleted.forEach(key -> changes.add(new AlterConfigOp(new ConfigEntry(key, ""), OpType.DELETE)));
+    ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, name());
+    AlterConfigsOptions options = new AlterConfigsOptions().timeoutMs(PATIENCE_MILLIS);
+    AdminAnswers.value(admin.incrementalAlterConfigs(Map.of(group, changes), options).all());
   }
 }

@@ -131,8 +131,8 @@ public final class ImagesResource {
   }
 
   /**
-   * Deletes an image and, unless {@code keepSnapshots} is true, its snapshots. The data of a lost
-   * image is never deleted.
+   * Deletes an image and, unless {@code keepSnapshots} is true, its snapshots. For a lost image,
+   * only the record is deleted.
    */
   private CompletionStage<Response> deleteImage(Call call) {
     ImageId id = call.id(ID, ImageId::new);

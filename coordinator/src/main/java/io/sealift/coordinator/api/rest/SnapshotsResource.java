@@ -62,7 +62,7 @@ public final class SnapshotsResource {
         .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id));
   }
 
-  /** Deletes a snapshot that no image uses. The data of a lost snapshot is never deleted. */
+  /** Deletes a snapshot that no image uses. For a lost snapshot, only the record is deleted. */
   private CompletionStage<Response> deleteSnapshot(Call call) {
     SnapshotId id = call.id(ID, SnapshotId::new);
     return commands.send(call, new DeleteSnapshot(id.value()), subject -> Response.empty());

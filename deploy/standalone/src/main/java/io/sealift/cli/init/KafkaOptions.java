@@ -43,7 +43,9 @@ public final class KafkaOptions {
       @Nullable String addresses = servers == null ? inFile : servers;
       if (addresses == null) {
         throw new CommandFailure(
-            ExitCode.USAGE, "--bootstrap-servers is missing: name the Kafka brokers, as HOST:PORT");
+            ExitCode.USAGE,
+            "--bootstrap-servers is missing: name the Kafka brokers, or use an --admin-config file"
+                + " with bootstrap.servers");
       }
       return new KafkaSettings(addresses, properties);
     } catch (IllegalArgumentException e) {
