@@ -19,7 +19,7 @@ record AdministratorAccount(AccessKey key, SecretSealer sealer, Clock clock)
     implements EffectMessages.Administrator {
   @Override
   public AccountId accountId() {
-    return new AccountId("administrator");
+    return Account.FIRST_ADMINISTRATOR;
   }
 
   @Override

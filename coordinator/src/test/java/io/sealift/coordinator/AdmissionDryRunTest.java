@@ -85,7 +85,9 @@ class AdmissionDryRunTest {
         base,
         0,
         Optional.of(new CommittedSnapshot(id, "0".repeat(64), "80", plainBytes, plainBytes + 100)),
-        NOW);
+        NOW,
+        id,
+        Optional.empty());
   }
 
   private void put(Entity entity) {

@@ -178,12 +178,9 @@ final class JobFactory {
       CopyJob job, List<Snapshot> sources, RegionId region, KeyReference keyReference) {
     List<SnapshotId> made = new ArrayList<>();
     for (Snapshot source : sources) {
-      SourceSnapshot origin =
-          new SourceSnapshot(
-              source.region(), source.snapshotId(), source.prepared().orElseThrow().sealId());
       made.add(
           addSnapshot(
-              job, region, source.name(), source.geometry(), keyReference, Optional.of(origin)));
+              job, region, source.name(), source.geometry(), keyReference, Optional.of(source)));
     }
     return made;
   }
@@ -194,7 +191,7 @@ final class JobFactory {
       String name,
       SnapshotGeometry geometry,
       KeyReference key,
-      Optional<SourceSnapshot> source) {
+      Optional<Snapshot> source) {
     SnapshotId id = new SnapshotId(SnapshotId.PREFIX + ids.next());
     changes.put(
         new Snapshot(
@@ -206,13 +203,20 @@ final class JobFactory {
             key,
             Snapshot.Status.CREATING,
             job.jobId(),
-            source,
+            source.map(JobFactory::asSource),
             Optional.empty(),
             Optional.empty(),
             0,
             Optional.empty(),
-            now));
+            now,
+            source.map(Snapshot::origin).orElse(id),
+            Optional.empty()));
     return id;
+  }
+
+  private static SourceSnapshot asSource(Snapshot source) {
+    return new SourceSnapshot(
+        source.region(), source.snapshotId(), source.prepared().orElseThrow().sealId());
   }
 
   CopyJob importImage(AccountId account, ImportPlan plan, Object request) {

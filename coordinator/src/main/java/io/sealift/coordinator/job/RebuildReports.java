@@ -186,7 +186,9 @@ record RebuildReports(Changes changes, Instant now) {
             Optional.empty(),
             0,
             Optional.of(found.committed()),
-            now));
+            now,
+            id,
+            Optional.empty()));
     Image image =
         new Image(
             imageId(id),

@@ -53,7 +53,7 @@ public final class AccountRules {
     requireNewKey(state, request.key());
     List<StoredAccessKey> keys = new ArrayList<>(account.accessKeys());
     keys.add(stored(request.key()));
-    return CatalogChange.of(request.key().id(), with(account, keys));
+    return CatalogChange.of(request.key().id(), account.withKeys(keys));
   }
 
   /**
@@ -72,15 +72,13 @@ public final class AccountRules {
       if (!named) {
         keys.add(key);
       } else if (request.change() != KeyChange.DELETE) {
-        keys.add(
-            new StoredAccessKey(
-                key.id(), key.sealedSecret(), request.change() == KeyChange.ENABLE));
+        keys.add(key.enabled(request.change() == KeyChange.ENABLE));
       }
     }
     if (!found) {
       throw RefusedException.notFound("accessKeyId", "the account has no such key");
     }
-    Account changed = with(account, keys);
+    Account changed = account.withKeys(keys);
     boolean administered =
         canAdminister(changed)
             || state.all(Account.class, Account.KIND).stream()
@@ -116,10 +114,6 @@ public final class AccountRules {
       throw RefusedException.conflict("resourceGroupId", "the group is not empty");
     }
     return new CatalogChange(request.groupId(), List.of(), List.of(key));
-  }
-
-  private static Account with(Account account, List<StoredAccessKey> keys) {
-    return new Account(account.accountId(), account.role(), keys, account.createdAt());
   }
 
   private static boolean canAdminister(Account account) {

@@ -29,7 +29,7 @@ public final class DeletionRules {
     }
     return switch (image.status()) {
       case WAITING, CREATING -> image;
-      case AVAILABLE, LOST -> throw new RefusedException(Reason.COPY_COMPLETED, "imageId");
+      case AVAILABLE, DAMAGED, LOST -> throw new RefusedException(Reason.COPY_COMPLETED, "imageId");
       case CREATE_FAILED -> throw new RefusedException(Reason.COPY_FAILED, "imageId");
     };
   }

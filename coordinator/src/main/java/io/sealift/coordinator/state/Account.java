@@ -13,6 +13,9 @@ public record Account(
     implements Entity {
   public static final String KIND = "account/";
 
+  /** The account that the first start of a cluster creates. */
+  public static final AccountId FIRST_ADMINISTRATOR = new AccountId("administrator");
+
   public Account {
     accessKeys = List.copyOf(accessKeys);
   }
@@ -30,6 +33,10 @@ public record Account(
         .collect(Collectors.toUnmodifiableSet());
   }
 
+  public Account withKeys(List<StoredAccessKey> others) {
+    return new Account(accountId, role, others, createdAt);
+  }
+
   /** The permissions of an account. A viewer can only read. Only administrators manage accounts. */
   public enum Role {
     ADMINISTRATOR,
@@ -40,5 +47,9 @@ public record Account(
   /**
    * An access key. Its secret is encrypted under the coordinators' own key and stored in base64.
    */
-  public record StoredAccessKey(String id, String sealedSecret, boolean enabled) {}
+  public record StoredAccessKey(String id, String sealedSecret, boolean enabled) {
+    public StoredAccessKey enabled(boolean on) {
+      return new StoredAccessKey(id, sealedSecret, on);
+    }
+  }
 }

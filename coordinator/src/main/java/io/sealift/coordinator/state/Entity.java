@@ -35,7 +35,9 @@ public sealed interface Entity
         ResourceGroup,
         ImportSource,
         Stack,
-        RegionStore {
+        RegionStore,
+        Restore,
+        Suspended {
   /** The record's key: {@code <kind>/<name>}. */
   @JsonIgnore
   String key();

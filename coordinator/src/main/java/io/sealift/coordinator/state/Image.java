@@ -96,7 +96,9 @@ public record Image(
     CREATING,
     AVAILABLE,
     CREATE_FAILED,
-    /** The region's store, and the image with it, was lost. */
+    /** A disk is damaged, and none is lost. */
+    DAMAGED,
+    /** The region's store does not have one of the disks. */
     LOST
   }
 

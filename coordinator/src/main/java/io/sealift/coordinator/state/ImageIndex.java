@@ -50,6 +50,7 @@ public final class ImageIndex {
     /** Complete, but the region's agents cannot find their store. */
     UNREACHABLE,
     CREATE_FAILED,
+    DAMAGED,
     LOST;
 
     public static Stage of(ClusterState state, Image image) {
@@ -106,6 +107,7 @@ public final class ImageIndex {
               ? Stage.DEPRECATED
               : Stage.AVAILABLE;
       case CREATE_FAILED -> Stage.CREATE_FAILED;
+      case DAMAGED -> Stage.DAMAGED;
       case LOST -> Stage.LOST;
     };
   }

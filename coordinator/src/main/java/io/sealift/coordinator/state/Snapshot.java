@@ -24,6 +24,9 @@ import java.util.Optional;
  *     durable
  * @param committed set once the manifest is durable. It takes the place of the snapshot's {@link
  *     SealedSegment}s
+ * @param origin the imported snapshot that all copies descend from. Snapshots with the same origin
+ *     have the same plain bytes
+ * @param damage set while the status is {@code DAMAGED}
  */
 public record Snapshot(
     SnapshotId snapshotId,
@@ -39,7 +42,9 @@ public record Snapshot(
     Optional<SnapshotId> base,
     long transferredBytes,
     Optional<CommittedSnapshot> committed,
-    Instant createdAt)
+    Instant createdAt,
+    SnapshotId origin,
+    Optional<Damage> damage)
     implements Entity {
   public static final String KIND = "snapshot/";
 
@@ -54,16 +59,16 @@ public record Snapshot(
   }
 
   public Snapshot named(String other) {
-    return with(other, prepared, base, status);
+    return with(other, prepared, base, status, damage);
   }
 
   /** Returns the snapshot with the data key that was created for it. */
   public Snapshot prepared(PreparedSnapshot settled) {
-    return with(name, Optional.of(settled), base, status);
+    return with(name, Optional.of(settled), base, status, damage);
   }
 
   public Snapshot basedOn(Optional<SnapshotId> older) {
-    return with(name, prepared, older, status);
+    return with(name, prepared, older, status, damage);
   }
 
   /**
@@ -85,15 +90,21 @@ public record Snapshot(
         base,
         transferred,
         Optional.of(durable),
-        createdAt);
+        createdAt,
+        origin,
+        damage);
   }
 
   public Snapshot available() {
-    return with(name, prepared, base, Status.AVAILABLE);
+    return with(name, prepared, base, Status.AVAILABLE, Optional.empty());
   }
 
   public Snapshot lost() {
-    return with(name, prepared, base, Status.LOST);
+    return with(name, prepared, base, Status.LOST, Optional.empty());
+  }
+
+  public Snapshot damaged(Damage found) {
+    return with(name, prepared, base, Status.DAMAGED, Optional.of(found));
   }
 
   @JsonIgnore
@@ -105,7 +116,8 @@ public record Snapshot(
       String called,
       Optional<PreparedSnapshot> settled,
       Optional<SnapshotId> older,
-      Status changed) {
+      Status changed,
+      Optional<Damage> harm) {
     return new Snapshot(
         snapshotId,
         region,
@@ -120,17 +132,25 @@ public record Snapshot(
         older,
         transferredBytes,
         committed,
-        createdAt);
+        createdAt,
+        origin,
+        harm);
   }
 
   /** Progress of the snapshot. Only an available one can be used. */
   public enum Status {
     CREATING,
     AVAILABLE,
-    /**
-     * The region lost its store. The record stays, because the store may be found again. Snapshots
-     * from an older backup are also lost until a rebuild, and have no {@code committed}.
-     */
+    /** A file is missing or was altered. The intact blocks can still be the base of a copy. */
+    DAMAGED,
+    /** The region's store does not have it. The record stays, because it may be found again. */
     LOST
   }
+
+  /**
+   * Damage that an agent of the snapshot's own region has found.
+   *
+   * @param reason one line for users
+   */
+  public record Damage(String reason, Instant since) {}
 }

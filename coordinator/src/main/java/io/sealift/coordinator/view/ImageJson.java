@@ -48,7 +48,9 @@ public record ImageJson(
     /** The region's agents cannot find their store. */
     UNREACHABLE,
     CREATE_FAILED,
-    /** The image was lost with the region's store. */
+    /** A file of the image is missing or was altered. */
+    DAMAGED,
+    /** The region's store does not have the image. */
     LOST;
 
     static Status of(ImageIndex.Stage stage) {

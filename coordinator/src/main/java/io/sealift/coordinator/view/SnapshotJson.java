@@ -47,13 +47,16 @@ public record SnapshotJson(
     AVAILABLE,
     /** The region's agents cannot find their store. */
     UNREACHABLE,
-    /** The snapshot was lost with the region's store. */
+    /** A file of the snapshot is missing or was altered. */
+    DAMAGED,
+    /** The region's store does not have the snapshot. */
     LOST;
 
     static Status of(ClusterState state, Snapshot snapshot) {
       return switch (snapshot.status()) {
         case CREATING -> CREATING;
         case AVAILABLE -> RegionStore.isMissing(state, snapshot.region()) ? UNREACHABLE : AVAILABLE;
+        case DAMAGED -> DAMAGED;
         case LOST -> LOST;
       };
     }

@@ -252,7 +252,9 @@ final class SameWishTest {
             Optional.empty(),
             0,
             like.committed(),
-            like.createdAt()));
+            like.createdAt(),
+            OLD_DISK,
+            Optional.empty()));
     api.cluster.put(
         new Image(
             new ImageId("m-old"),

@@ -104,7 +104,9 @@ final class TestCluster {
             : Optional.of(
                 new CommittedSnapshot(
                     new SnapshotId(id), "0".repeat(64), "90", 2 * MIB, 100 * MIB)),
-        NOW);
+        NOW,
+        new SnapshotId(id),
+        Optional.empty());
   }
 
   void sealed(String snapshot, int segment, long plainBytes) {

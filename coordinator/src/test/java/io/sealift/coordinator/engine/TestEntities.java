@@ -17,7 +17,6 @@ import io.sealift.coordinator.state.KeyProfile;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RebuildTally;
 import io.sealift.coordinator.state.RegionKey;
-import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.ResourceGroup;
 import io.sealift.coordinator.state.SealedSegment;
 import io.sealift.coordinator.state.Snapshot;
@@ -28,7 +27,6 @@ import io.sealift.coordinator.state.TargetHistory;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.AttemptId;
-import io.sealift.copy.ClusterId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.Generation;
@@ -40,7 +38,6 @@ import io.sealift.copy.RequestToken;
 import io.sealift.copy.SealId;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
-import io.sealift.copy.StoreId;
 import io.sealift.copy.TraceParent;
 import io.sealift.protocol.BucketFile;
 import io.sealift.protocol.CommittedSnapshot;
@@ -78,16 +75,6 @@ final class TestEntities {
 
   private TestEntities() {}
 
-  private static Map<String, Entity> stores() {
-    RegionStore store =
-        new RegionStore(SOUTH, new StoreId("st-1"), new ClusterId("cl-1"), Optional.empty());
-    return Map.of(
-        "region-store",
-        store,
-        "region-store-missing",
-        store.missing(Optional.of(new StoreId("st-2")), AT));
-  }
-
   static Map<String, Entity> all() {
     Map<String, Entity> all = new LinkedHashMap<>();
     all.put("engine-claim", new EngineClaim(new Generation(7), "coordinator-1", AT));
@@ -116,7 +103,7 @@ final class TestEntities {
     all.put("target-history", new TargetHistory(JOB, SOUTH, List.copyOf(targets().values())));
     all.putAll(TestTasks.all());
     all.put("garbage", new Garbage(SOUTH, TARGET));
-    all.putAll(stores());
+    all.putAll(TestRecovery.all());
     all.put(
         "key",
         new RegionKey(
@@ -254,7 +241,9 @@ final class TestEntities {
         made.map(id -> new SnapshotId("s-older")),
         copied ? 12_345 : 0,
         made.map(id -> new CommittedSnapshot(id, "ab".repeat(32), "c0", 1 << 20, (1 << 20) + 8192)),
-        AT);
+        AT,
+        TARGET,
+        Optional.empty());
   }
 
   private static CopyJob job(CopyJob.Kind kind, CopyJob.State state) {

@@ -168,7 +168,9 @@ class RebuildTest {
                 Optional.empty(),
                 0,
                 Optional.of(found.committed()),
-                cluster.now));
+                cluster.now,
+                new SnapshotId("s-1"),
+                Optional.empty()));
     Image image = cluster.state.find(Image.class, Image.KIND + "m-1").orElseThrow();
     assertThat(image.snapshots()).containsExactly(snapshot.snapshotId());
     assertThat(image.status()).isEqualTo(Image.Status.AVAILABLE);

@@ -36,9 +36,10 @@ final class TestImages {
 
   /** Adds a snapshot like this one, with this source. */
   static SnapshotId twin(TestCluster cluster, Snapshot like, Optional<SourceSnapshot> source) {
+    SnapshotId id = new SnapshotId(SnapshotId.PREFIX + cluster.next());
     Snapshot twin =
         new Snapshot(
-            new SnapshotId(SnapshotId.PREFIX + cluster.next()),
+            id,
             like.region(),
             like.account(),
             like.name(),
@@ -51,7 +52,12 @@ final class TestImages {
             like.base(),
             like.transferredBytes(),
             like.committed(),
-            like.createdAt());
+            like.createdAt(),
+            source
+                .flatMap(from -> cluster.state.snapshot(from.snapshotId()))
+                .map(Snapshot::origin)
+                .orElse(id),
+            Optional.empty());
     cluster.state.apply(twin.key(), twin);
     return twin.snapshotId();
   }

@@ -80,7 +80,9 @@ abstract class OneTarget {
         Optional.empty(),
         0,
         Optional.empty(),
-        NOW);
+        NOW,
+        id,
+        Optional.empty());
   }
 
   static TargetCopy target(TargetState targetState, CopyMode mode) {

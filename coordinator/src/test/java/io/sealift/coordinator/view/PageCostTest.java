@@ -87,7 +87,9 @@ class PageCostTest {
             empty(),
             0,
             empty(),
-            at));
+            at,
+            disk,
+            Optional.empty()));
     put(
         new Image(
             new ImageId("m-" + number),

@@ -104,7 +104,9 @@ class PastCopiesTest {
             Optional.of(new SnapshotId("s-0")),
             50,
             Optional.of(new CommittedSnapshot(disk, "0".repeat(64), "80", 900, 1_000)),
-            at(110));
+            at(110),
+            disk,
+            Optional.empty());
     state.apply(snapshot.key(), snapshot);
     TargetCopy target =
         new TargetCopy(

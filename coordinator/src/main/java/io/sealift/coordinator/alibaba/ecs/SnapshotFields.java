@@ -20,7 +20,7 @@ record SnapshotFields(ClusterState state, ProgressAggregator progress, Instant n
     return switch (snapshot.status()) {
       case CREATING -> "progressing";
       case AVAILABLE -> "accomplished";
-      case LOST -> "failed";
+      case DAMAGED, LOST -> "failed";
     };
   }
 

@@ -1,0 +1,76 @@
+package io.sealift.coordinator.job;
+
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.copy.IdSource;
+import io.sealift.copy.SnapshotId;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * Records whether a finished snapshot is intact, damaged or lost. The status of each image that
+ * uses the snapshot follows from its disks. All such changes are made here.
+ */
+record SnapshotHealth(Changes changes, IdSource ids, Instant now) {
+
+  /** The snapshot's manifest is authentic, and no damage is known. */
+  void intact(Snapshot snapshot) {
+    put(snapshot.available());
+  }
+
+  /**
+   * An agent of the snapshot's region has found damage.
+   *
+   * @param reason one line for users
+   */
+  void damaged(Snapshot snapshot, String reason) {
+    put(snapshot.damaged(snapshot.damage().orElse(new Snapshot.Damage(reason, now))));
+  }
+
+  /** The region's store does not have the snapshot. */
+  void lost(Snapshot snapshot) {
+    put(snapshot.lost());
+  }
+
+  /**
+   * Puts a finished snapshot with the same plain bytes in place of another one, in all images. The
+   * old snapshot stays.
+   */
+  void replace(SnapshotId old, SnapshotId replacement) {
+    for (Image image : imagesOf(old)) {
+      List<SnapshotId> disks =
+          image.snapshots().stream().map(id -> id.equals(old) ? replacement : id).toList();
+      follow(image.withSnapshots(image.status(), disks));
+    }
+  }
+
+  private void put(Snapshot snapshot) {
+    changes.ensure(snapshot);
+    imagesOf(snapshot.snapshotId()).forEach(this::follow);
+  }
+
+  private List<Image> imagesOf(SnapshotId id) {
+    ClusterState state = changes.state();
+    return state.images().madeOf(id).stream()
+        .flatMap(image -> state.image(image).stream())
+        .toList();
+  }
+
+  /** Journals a finished image with the status of its worst disk. */
+  void follow(Image image) {
+    List<Snapshot.Status> disks =
+        image.snapshots().stream()
+            .map(
+                id ->
+                    changes.state().snapshot(id).map(Snapshot::status).orElse(Snapshot.Status.LOST))
+            .toList();
+    Image.Status status = Image.Status.AVAILABLE;
+    if (disks.contains(Snapshot.Status.LOST)) {
+      status = Image.Status.LOST;
+    } else if (disks.contains(Snapshot.Status.DAMAGED)) {
+      status = Image.Status.DAMAGED;
+    }
+    changes.ensure(image.with(status));
+  }
+}

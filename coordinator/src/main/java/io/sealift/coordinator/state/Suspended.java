@@ -1,0 +1,44 @@
+package io.sealift.coordinator.state;
+
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.ImageId;
+import java.time.Instant;
+
+/**
+ * A right from a backup. It may have been withdrawn after the backup, so it does not work until an
+ * administrator confirms the restore.
+ */
+public sealed interface Suspended extends Entity {
+  String KIND = "suspended/";
+
+  /** The account that had the right. */
+  AccountId account();
+
+  /** An access key that was enabled. Its account keeps it as a disabled key. */
+  @JsonTypeName("suspended-access-key")
+  record AccessKey(AccountId account, String accessKeyId) implements Suspended {
+    @Override
+    public String key() {
+      return key(accessKeyId);
+    }
+
+    public static String key(String accessKeyId) {
+      return KIND + "access-key/" + accessKeyId;
+    }
+  }
+
+  /** A share, which is not in the profile of its image meanwhile. */
+  @JsonTypeName("suspended-share")
+  record Share(ImageId imageId, AccountId account, Instant since) implements Suspended {
+    @Override
+    public String key() {
+      return prefix(imageId) + account;
+    }
+
+    /** Returns the start of the keys of an image's suspended shares. */
+    public static String prefix(ImageId imageId) {
+      return KIND + "share/" + imageId + "/";
+    }
+  }
+}

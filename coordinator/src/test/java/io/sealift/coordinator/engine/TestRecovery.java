@@ -1,0 +1,34 @@
+package io.sealift.coordinator.engine;
+
+import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.RegionStore;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Suspended;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.ClusterId;
+import io.sealift.copy.ImageId;
+import io.sealift.copy.StoreId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The records about stores, restores and repairs, by the name of their golden files. */
+final class TestRecovery {
+  private TestRecovery() {}
+
+  static Map<String, Entity> all() {
+    Map<String, Entity> all = new LinkedHashMap<>();
+    RegionStore store =
+        new RegionStore(
+            TestEntities.SOUTH, new StoreId("st-1"), new ClusterId("cl-1"), Optional.empty());
+    all.put("region-store", store);
+    all.put(
+        "region-store-missing", store.missing(Optional.of(new StoreId("st-2")), TestEntities.AT));
+    all.put("restore", new Restore(TestEntities.AT, List.of(TestEntities.SOUTH), false));
+    AccountId account = new AccountId("acme");
+    all.put("suspended-access-key", new Suspended.AccessKey(account, "LTAI1"));
+    all.put("suspended-share", new Suspended.Share(new ImageId("m-1"), account, TestEntities.AT));
+    return all;
+  }
+}
