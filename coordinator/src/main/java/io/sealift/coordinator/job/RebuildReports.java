@@ -1,13 +1,11 @@
 package io.sealift.coordinator.job;
 
-import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Garbage;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Operation.Effect;
 import io.sealift.coordinator.state.RebuildTally;
-import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
@@ -15,12 +13,10 @@ import io.sealift.copy.ImageId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.CommittedSnapshot;
 import io.sealift.protocol.FoundSnapshot;
-import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.ManifestProblem;
 import io.sealift.protocol.ReportMessage.ManifestPage;
 import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -37,12 +33,7 @@ record RebuildReports(Changes changes, Instant now) {
       return;
     }
     Operation.Rebuild rebuild = (Operation.Rebuild) operation.get().kind();
-    RebuildTally tally = rebuild.tally();
-    for (KeyDescription key : page.keys()) {
-      if (key.region().equals(page.head().region())) {
-        tally = key(rebuild, tally, key);
-      }
-    }
+    RebuildTally tally = new KeyComparison(changes, now).page(rebuild, page);
     // Whether a snapshot is new depends on the tally before this page. The tally expects ids in
     // ascending order, but the page has two lists.
     RebuildTally before = tally;
@@ -94,32 +85,6 @@ record RebuildReports(Changes changes, Instant now) {
 
   private ClusterState state() {
     return changes.state();
-  }
-
-  private RebuildTally key(Operation.Rebuild rebuild, RebuildTally tally, KeyDescription key) {
-    // Agents report the region's own keys by themselves.
-    if (key.owner().isEmpty() || state().key(key.keyId()).isPresent()) {
-      return tally;
-    }
-    AccountId owner = key.owner().get();
-    if (rebuild.effect() == Effect.ADD) {
-      changes.put(new RegionKey(key));
-      return missing(owner, tally.withKey());
-    }
-    String line =
-        "key %s of account %s, %s"
-            .formatted(key.keyId(), owner, key.state().name().toLowerCase(Locale.ROOT));
-    return tally.has(line) ? tally : missing(owner, tally.withKey().withLine(line));
-  }
-
-  /**
-   * Reports an owner of keys that the journal does not have, so that an administrator can create
-   * the account.
-   */
-  private RebuildTally missing(AccountId owner, RebuildTally tally) {
-    return state().find(Account.KIND + owner).isPresent()
-        ? tally
-        : tally.withLine("account %s owns keys but does not exist: create it".formatted(owner));
   }
 
   private RebuildTally snapshot(
