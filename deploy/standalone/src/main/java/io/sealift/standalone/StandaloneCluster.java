@@ -75,8 +75,7 @@ public final class StandaloneCluster implements AutoCloseable {
    * Starts the cluster, and returns when its API is available. If a region's store is missing, the
    * region has no agents, and the other regions work without it.
    *
-   * @param notices receives one line when a region has no agents, at the start or later. Also one
-   *     if a restored backup needs a rebuild
+   * @param notices receives one line when a region has no agents, at the start or later
    */
   public static StandaloneCluster start(ClusterSettings settings, Consumer<String> notices)
       throws IOException, InterruptedException, TimeoutException {
@@ -117,9 +116,7 @@ public final class StandaloneCluster implements AutoCloseable {
   private void restore(Path backup, List<RegionId> regions)
       throws IOException, InterruptedException {
     new TopicProvisioner(kafka.admin()).provision(Set.copyOf(regions), (short) 1);
-    if (new JournalRestore(kafka).read(backup).needsRebuild()) {
-      notices.accept(JournalRestore.REBUILD_ADVICE);
-    }
+    new JournalRestore(kafka).read(backup);
   }
 
   private Coordinator startCoordinator(ClusterSettings settings, ClusterDirectory directory)

@@ -49,23 +49,17 @@ public final class JournalCommand implements Callable<Integer> {
   @SuppressWarnings("try") // The stop only has to be open.
   public Integer call() throws IOException, InterruptedException, CommandFailure {
     long records;
-    boolean needsRebuild = false;
+
     try (GracefulStop stop = GracefulStop.ofThisThread()) {
       if (direction == Direction.BACKUP) {
         records = new JournalBackup(options.kafka()).write(file);
       } else {
-        JournalRestore.Result restored = new JournalRestore(options.kafka()).read(file);
-        records = restored.records();
-        needsRebuild = restored.needsRebuild();
+        records = new JournalRestore(options.kafka()).read(file);
       }
     }
     ObjectNode result =
         StrictJson.mapper().createObjectNode().put("records", records).put("file", file.toString());
     printout.line(direction.done.formatted(records, file));
-    if (needsRebuild) {
-      result.put("needsRebuild", true);
-      printout.line(JournalRestore.REBUILD_ADVICE);
-    }
     printout.result(result);
     return ExitCode.DONE.value();
   }
