@@ -5,6 +5,7 @@ import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.local.LocalKms;
 import io.sealift.agent.store.StoreAdmission;
 import io.sealift.agent.store.StoreAdmission.Verdict;
+import io.sealift.agent.store.StoreCheck;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoreMarker;
 import io.sealift.copy.AgentId;
@@ -48,6 +49,7 @@ final class StoreEntry {
   /** Opens the store's marker. If the directory cannot be used, reports that before it fails. */
   StoreMarker open() throws StoreException {
     try {
+      StoreCheck.require(directory, agentId);
       StoreMarker marker = StoreMarker.open(directory, region, new RandomIdSource());
       if (marker.identity().clusterId().isEmpty()) {
         // Offered early: the answer arrives while the agent starts.

@@ -70,7 +70,7 @@ public final class StoreException extends FailureException {
   }
 
   // Users must not see paths, and the message of most exceptions contains one.
-  private static String reason(IOException cause) {
+  static String reason(IOException cause) {
     if (cause instanceof NoSuchFileException || cause instanceof FileNotFoundException) {
       return "it does not exist";
     }
