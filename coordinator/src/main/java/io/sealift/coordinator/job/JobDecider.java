@@ -232,7 +232,7 @@ public final class JobDecider {
       due.addAll(clock.expiries(isSkipped));
     }
     due.addAll(new Dispatcher(changes, policy, roster, ids, now, visits).dispatches(regions));
-    due.add(Decision.repeated("shares of rate limits", () -> shares.direct(changes, regions)));
+    due.addAll(shares.decisions(changes, regions));
     due.removeIf(decision -> isSkipped.test(decision.subject()));
     return due;
   }

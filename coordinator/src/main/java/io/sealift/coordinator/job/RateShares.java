@@ -31,21 +31,31 @@ final class RateShares {
   private final AgentRoster roster;
   private final RegionVisits visits;
 
+  /** How many more jobs this turn may direct. */
+  private int room;
+
   RateShares(AgentRoster roster, RegionVisits visits) {
     this.roster = roster;
     this.visits = visits;
   }
 
-  /** Directs the next jobs of these regions. A region with further jobs is visited again. */
-  void direct(Changes changes, List<RegionId> regions) {
-    int room = AT_ONCE;
-    for (RegionId region : regions) {
-      if (room > 0 && isBehind(changes, region)) {
-        room -= direct(changes, region, room);
-      }
-      if (isBehind(changes, region)) {
-        visits.add(region);
-      }
+  /** Returns one decision for each region, so that a failed one does not delay the others. */
+  List<Decision> decisions(Changes changes, List<RegionId> regions) {
+    room = AT_ONCE;
+    return regions.stream()
+        .map(
+            region ->
+                Decision.repeated("rate shares of region " + region, () -> visit(changes, region)))
+        .toList();
+  }
+
+  /** Directs the region's next jobs. A region with further jobs is visited again. */
+  private void visit(Changes changes, RegionId region) {
+    if (room > 0 && isBehind(changes, region)) {
+      room -= direct(changes, region, room);
+    }
+    if (isBehind(changes, region)) {
+      visits.add(region);
     }
   }
 

@@ -12,12 +12,15 @@ import io.sealift.coordinator.state.RateLimit;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
+import io.sealift.copy.RegionId;
 import io.sealift.protocol.AgentMessage;
 import io.sealift.protocol.TargetDirective;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -136,5 +139,37 @@ class RateLimitTest {
   void aSegmentsTicketIsValidForAsLongAsTheRateLimitLetsItTake() {
     assertThat(new RateLimit(64 << 10).timeFor(64 << 20)).isEqualTo(Duration.ofSeconds(1025));
     assertThat(new RateLimit(64 << 20).timeFor(64 << 20)).isEqualTo(Duration.ofSeconds(65));
+  }
+
+  /** The engine skips a decision for a minute after it has failed. */
+  @Test
+  void aFailedDecisionAboutSharesDelaysOnlyItsRegion() {
+    CopyJobId south = limitedCopies(1).get(0);
+    cluster.agent(TestCluster.WEST, "agent-1", 4, 0);
+    CopyJobId west =
+        cluster
+            .creating(
+                copy("w", cluster.image(0), 5, Optional.of(8L << 20), to(TestCluster.WEST)), ACME)
+            .jobId();
+    Set<String> failed = new HashSet<>();
+    joins("agent-2", SOUTH);
+    Changes failing = new Changes(cluster.state, cluster.now);
+    for (Decision decision : cluster.decider().due(failing, cluster.now, subject -> false)) {
+      decision.work().run();
+      if (failed.isEmpty() && failing.directedJobs().contains(south)) {
+        failed.add(decision.subject());
+      }
+    }
+
+    joins("agent-3", SOUTH);
+    joins("agent-3", TestCluster.WEST);
+    Changes next = new Changes(cluster.state, cluster.now);
+    cluster.decider().due(next, cluster.now, failed::contains).forEach(each -> each.work().run());
+
+    assertThat(next.directedJobs()).containsExactly(west);
+  }
+
+  private void joins(String agent, RegionId region) {
+    cluster.decider().agent(TestAgents.agent(agent, region, 4, 0, cluster.now), cluster.now);
   }
 }
