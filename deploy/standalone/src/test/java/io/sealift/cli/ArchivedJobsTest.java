@@ -3,6 +3,7 @@ package io.sealift.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -49,6 +50,16 @@ class ArchivedJobsTest {
     page(0, 300, ids(0, 100));
     page(100, 300, List.of());
     page(200, 300, ids(100, 200));
+
+    assertThat(listed()).isEqualTo(ids(0, 200));
+  }
+
+  /** Twelve tries take longer than a command waits before its work has begun. */
+  @Test
+  void aPageThatIsRefusedForAWhileDoesNotEndTheList() {
+    page(0, 200, ids(0, 100));
+    page(100, 200, ids(100, 200));
+    coordinator.busy.put("/v1/jobs?offset=100&state=ARCHIVED", new AtomicInteger(12));
 
     assertThat(listed()).isEqualTo(ids(0, 200));
   }

@@ -44,6 +44,10 @@ final class FakeCoordinator implements AutoCloseable {
 
   final List<Seen> seen = new CopyOnWriteArrayList<>();
   final Map<String, Reply> replies = new ConcurrentHashMap<>();
+
+  /** How often a path with its query is still refused as unavailable. */
+  final Map<String, AtomicInteger> busy = new ConcurrentHashMap<>();
+
   final Map<String, JsonNode> imports = new ConcurrentHashMap<>();
   final Set<String> completed = ConcurrentHashMap.newKeySet();
   final Set<String> cancelled = ConcurrentHashMap.newKeySet();
@@ -127,6 +131,10 @@ final class FakeCoordinator implements AutoCloseable {
   private Reply reply(HttpExchange exchange, byte[] body) throws IOException {
     String path = exchange.getRequestURI().getPath();
     String method = exchange.getRequestMethod() + " ";
+    AtomicInteger refusals = busy.get(exchange.getRequestURI().toString());
+    if (refusals != null && refusals.getAndDecrement() > 0) {
+      return error(503, "ServiceUnavailable");
+    }
     Reply prepared =
         replies.getOrDefault(method + exchange.getRequestURI(), replies.get(method + path));
     if (prepared != null) {

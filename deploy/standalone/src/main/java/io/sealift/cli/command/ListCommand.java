@@ -3,6 +3,7 @@ package io.sealift.cli.command;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.cli.client.JobWatcher;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
@@ -46,7 +47,8 @@ public final class ListCommand extends ClientCommand {
     }
     JsonNode answer = client.get(listing.path(), query);
     if ("ARCHIVED".equals(query.get(STATE))) {
-      addFurtherPages(client, query, (ObjectNode) answer);
+      // The archive refuses pages while other users read it. The pages so far must not be lost.
+      addFurtherPages(client.withPatience(JobWatcher.PATIENCE), query, (ObjectNode) answer);
     }
     List<List<String>> rows = new ArrayList<>();
     for (JsonNode row : answer.path(listing.field())) {
