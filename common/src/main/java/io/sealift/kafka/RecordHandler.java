@@ -32,6 +32,16 @@ public interface RecordHandler {
   default void recordsLost(String topic) {}
 
   /**
+   * Called when the reader of the journal was away for so long that Kafka may have removed
+   * tombstones. The reader starts again at the first record. A key was deleted if none of its
+   * records arrives before {@link #reachedEnd}.
+   */
+  default void readingAgain() {}
+
+  /** Called from time to time, when the reader of the journal has handled all records. */
+  default void reachedEnd() {}
+
+  /**
    * Called once, on the reader's thread, when an exception from {@link #handle} has stopped the
    * reader.
    */

@@ -48,6 +48,7 @@ record TopicDescription(String name, int partitions, Map<String, String> config)
     topics.add(compacted(Topics.DIRECTIVES));
     topics.add(
         compacted(Topics.JOURNAL)
+            .with(TopicConfig.DELETE_RETENTION_MS_CONFIG, Absence.TOMBSTONES.toMillis())
             .with(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, KafkaSettings.MAX_RECORD_BYTES));
     topics.add(
         kept(Topics.ARCHIVE, 1, DECADES)
@@ -183,8 +184,10 @@ record TopicDescription(String name, int partitions, Map<String, String> config)
       case TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG,
           TopicConfig.FLUSH_MESSAGES_INTERVAL_CONFIG ->
           found.equals(wanted);
-      case TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, TopicConfig.MAX_MESSAGE_BYTES_CONFIG ->
-          found.matches("\\d{1,18}") && Long.parseLong(found) >= Long.parseLong(wanted);
+      case TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG,
+          TopicConfig.DELETE_RETENTION_MS_CONFIG,
+          TopicConfig.MAX_MESSAGE_BYTES_CONFIG ->
+          found.matches("\\d{1,19}") && Long.parseUnsignedLong(found) >= Long.parseLong(wanted);
       default -> true;
     };
   }

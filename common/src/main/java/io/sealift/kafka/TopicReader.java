@@ -2,6 +2,7 @@ package io.sealift.kafka;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -19,7 +20,6 @@ import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -53,6 +53,7 @@ public final class TopicReader implements AutoCloseable {
   private final Map<String, Object> consumerProperties;
   private final TopicChoice topics;
   private final Optional<Instant> since;
+  private final Optional<Absence> absence;
   private final KafkaHealth health;
   private final String part;
   private final RecordHandler handler;
@@ -70,6 +71,7 @@ public final class TopicReader implements AutoCloseable {
       KafkaSettings settings,
       TopicChoice topics,
       Optional<Instant> since,
+      Optional<Absence> absence,
       KafkaHealth health,
       RecordHandler handler) {
     this.consumerProperties = settings.consumer();
@@ -84,6 +86,7 @@ public final class TopicReader implements AutoCloseable {
     this.part = "reading " + topics;
     this.topics = topics;
     this.since = since;
+    this.absence = absence;
     this.handler = handler;
     this.thread = new Thread(this::run, "reader " + topics);
     thread.setDaemon(true);
@@ -96,7 +99,13 @@ public final class TopicReader implements AutoCloseable {
       KafkaHealth health,
       RecordHandler handler) {
     return started(
-        new TopicReader(settings, TopicChoice.named(topics), Optional.empty(), health, handler));
+        new TopicReader(
+            settings,
+            TopicChoice.named(topics),
+            Optional.empty(),
+            Optional.empty(),
+            health,
+            handler));
   }
 
   /**
@@ -107,7 +116,12 @@ public final class TopicReader implements AutoCloseable {
       KafkaSettings settings, String start, KafkaHealth health, RecordHandler handler) {
     return started(
         new TopicReader(
-            settings, TopicChoice.startingWith(start), Optional.empty(), health, handler));
+            settings,
+            TopicChoice.startingWith(start),
+            Optional.empty(),
+            Optional.empty(),
+            health,
+            handler));
   }
 
   public static TopicReader since(
@@ -117,7 +131,21 @@ public final class TopicReader implements AutoCloseable {
       KafkaHealth health,
       RecordHandler handler) {
     return started(
-        new TopicReader(settings, TopicChoice.named(topics), Optional.of(since), health, handler));
+        new TopicReader(
+            settings,
+            TopicChoice.named(topics),
+            Optional.of(since),
+            Optional.empty(),
+            health,
+            handler));
+  }
+
+  /** Starts to read the journal. After a long absence, the reader reads all of it again. */
+  public static TopicReader ofJournal(
+      KafkaSettings settings, KafkaHealth health, RecordHandler handler, InstantSource clock) {
+    TopicChoice journal = TopicChoice.named(List.of(Topics.JOURNAL));
+    Optional<Absence> absence = Optional.of(new Absence(clock, System::nanoTime));
+    return started(new TopicReader(settings, journal, Optional.empty(), absence, health, handler));
   }
 
   private static TopicReader started(TopicReader reader) {
@@ -200,6 +228,7 @@ public final class TopicReader implements AutoCloseable {
     long backoffMillis = FIRST_BACKOFF_MILLIS;
     while (!isClosing() && failure == null) {
       Map<TopicPartition, Long> before = Map.copyOf(positions);
+      boolean unused = startsAgain(ConsumerRecords.empty());
       try (LoneConsumer consumer = new LoneConsumer(consumerProperties)) {
         reading = consumer;
         read(consumer);
@@ -245,8 +274,17 @@ public final class TopicReader implements AutoCloseable {
         lookAgain(consumer);
         lookedAt = System.nanoTime();
       }
+      if (absence.isPresent()
+          && absence
+              .get()
+              .reachedEnd(() -> consumer.endOffsets(positions.keySet()), this::hasReached)) {
+        handler.reachedEnd();
+      }
       ConsumerRecords<String, byte[]> records =
           fetches.poll(consumer, caughtUp.isDone() ? IDLE_POLL : POLL);
+      if (startsAgain(records)) {
+        return;
+      }
       handler.fetched(records);
       for (ConsumerRecord<String, byte[]> record : records) {
         if (isClosing() || !handled(record)) {
@@ -261,6 +299,17 @@ public final class TopicReader implements AutoCloseable {
         health.resolved(part);
       }
     }
+  }
+
+  private boolean startsAgain(ConsumerRecords<String, byte[]> fetched) {
+    if (absence.isEmpty() || !absence.get().wasTooLong(fetched)) {
+      return false;
+    }
+    LOGGER.atWarn().addKeyValue("topics", topics).log("away for too long, reading the topic again");
+    // Compaction never moves a topic's start. If offset 0 is gone, records were lost.
+    positions.replaceAll((partition, position) -> 0L);
+    handler.readingAgain();
+    return true;
   }
 
   private void lost(String topic) {
@@ -290,26 +339,8 @@ public final class TopicReader implements AutoCloseable {
     positions.keySet().retainAll(partitions);
     List<TopicPartition> unread =
         partitions.stream().filter(p -> !positions.containsKey(p)).toList();
-    positions.putAll(firstPositions(consumer, unread));
+    positions.putAll(FirstOffsets.of(consumer, unread, since));
     positions.forEach(consumer::seek);
-  }
-
-  private Map<TopicPartition, Long> firstPositions(
-      KafkaConsumer<String, byte[]> consumer, List<TopicPartition> partitions) {
-    if (since.isEmpty()) {
-      return consumer.beginningOffsets(partitions);
-    }
-    Map<TopicPartition, Long> first = new HashMap<>(consumer.endOffsets(partitions));
-    Map<TopicPartition, Long> times = new HashMap<>();
-    partitions.forEach(partition -> times.put(partition, since.get().toEpochMilli()));
-    Map<TopicPartition, @Nullable OffsetAndTimestamp> found = consumer.offsetsForTimes(times);
-    found.forEach(
-        (partition, offset) -> {
-          if (offset != null) {
-            first.put(partition, offset.offset());
-          }
-        });
-    return first;
   }
 
   // Any exception from a handler is a defect. Continuing would skip a record, so the reader stops

@@ -89,4 +89,15 @@ class TopicDescriptionTest {
         .findFirst()
         .orElseThrow();
   }
+
+  @Test
+  void theJournalMustKeepTombstonesForADay() {
+    TopicDescription journal = journal((short) 3);
+    Map<String, String> actual = new HashMap<>(journal.config());
+    actual.put("delete.retention.ms", "3600000");
+
+    assertThat(journal.problems(1, actual))
+        .containsExactly(
+            "topic sealift.journal must have delete.retention.ms=86400000, not 3600000");
+  }
 }

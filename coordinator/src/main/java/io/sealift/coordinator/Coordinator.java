@@ -149,8 +149,7 @@ public final class Coordinator implements AutoCloseable {
     KafkaCommandSender sender = opened(new KafkaCommandSender(kafka, ids));
     TicketSigner tickets = new TicketSigner(coordinatorId);
     JournalFollower followed = new JournalFollower(view, entity -> seen(entity, sender));
-    TopicReader journal =
-        opened(TopicReader.fromBeginning(kafka, List.of(Topics.JOURNAL), health, followed));
+    TopicReader journal = opened(TopicReader.ofJournal(kafka, health, followed, clock));
     journal.awaitCaughtUp(JOURNAL_PATIENCE);
     requireWholeJournal();
     requireOwnCluster();
@@ -185,6 +184,7 @@ public final class Coordinator implements AutoCloseable {
             journal
                 .failure()
                 .map(problem -> "the journal cannot be read: " + problem.getMessage())
+                .or(view::outdated)
                 .or(nonceLog::failure)
                 .or(engine::failure)
                 .or(engine::standstill)

@@ -126,6 +126,14 @@ public final class Authenticator {
     return judge(credential, matches, signed, now);
   }
 
+  /** Refuses all requests while the view may contain deleted access keys and images. */
+  public void requireCurrent() {
+    Optional<String> problem = view.outdated();
+    if (problem.isPresent()) {
+      throw RefusedException.unavailable("coordinator", problem.get());
+    }
+  }
+
   private Authentication judge(Credential credential, boolean matches, Signed signed, Instant now) {
     Identity identity = credential.require(matches, AUTHORIZATION);
     if (Duration.between(signed.date(), now).abs().compareTo(WINDOW) > 0) {

@@ -7,6 +7,7 @@ import io.sealift.copy.Generation;
 import io.sealift.kafka.RecordHandler;
 import io.sealift.protocol.MessageFormatException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -59,6 +60,12 @@ public final class JournalFollower implements RecordHandler {
   private final Map<String, String> unknown = new HashMap<>();
   private ParallelDecoder decoder = ParallelDecoder.start(List.of());
 
+  /** The offset after the last record that the view contains. */
+  private long shown;
+
+  /** While the journal is read again: the keys of which no record has arrived yet. */
+  private volatile @Nullable Set<String> unconfirmed;
+
   /** A record. The state and the view share its objects, also the key. */
   private record Change(String key, Optional<Entity> entity) {
     @Nullable Entity value() {
@@ -85,6 +92,43 @@ public final class JournalFollower implements RecordHandler {
             .formatted(topic));
   }
 
+  /**
+   * The entities stay. The view would otherwise go back to older values, which the journal keeps.
+   */
+  @Override
+  public void readingAgain() {
+    view.outdated(true);
+    Set<String> keys = view.read(known -> new HashSet<>(known.entities().keySet()));
+    keys.addAll(unknown.keySet());
+    unconfirmed = keys;
+  }
+
+  /** Removes the entities whose tombstones Kafka had removed before the reader came back. */
+  @Override
+  public void reachedEnd() {
+    @Nullable Set<String> deleted = unconfirmed;
+    if (deleted == null) {
+      return;
+    }
+    lock.lock();
+    try {
+      // In this order, targets go before their jobs, because indexes find the job of a target.
+      for (String key : deleted.stream().sorted(Comparator.reverseOrder()).toList()) {
+        // This coordinator's engine may have just written the key again.
+        if (state.find(key).equals(view.read(known -> known.find(key)))) {
+          state.apply(key, null);
+        }
+        view.apply(key, null);
+        unknown.remove(key);
+      }
+      unconfirmed = null;
+      view.outdated(false);
+      progress.signalAll();
+    } finally {
+      lock.unlock();
+    }
+  }
+
   @Override
   public void failed(RuntimeException reason) {
     lock.lock();
@@ -104,12 +148,25 @@ public final class JournalFollower implements RecordHandler {
             lock.isLocked()
                 ? List.of()
                 : StreamSupport.stream(records.spliterator(), false)
-                    .filter(record -> !appended.containsKey(record.offset()))
+                    .filter(
+                        record ->
+                            record.offset() >= shown && !appended.containsKey(record.offset()))
                     .toList());
   }
 
   @Override
   public void handle(ConsumerRecord<String, byte[]> record) {
+    @Nullable Set<String> keys = unconfirmed;
+    if (keys != null) {
+      keys.remove(record.key());
+    }
+    if (record.offset() >= shown) {
+      apply(record);
+      shown = record.offset() + 1;
+    }
+  }
+
+  private void apply(ConsumerRecord<String, byte[]> record) {
     // If the engine is waiting for the journal to store this record, it knows the entity.
     boolean isNew = record.offset() >= end;
     if (isNew) {
@@ -173,13 +230,14 @@ public final class JournalFollower implements RecordHandler {
   }
 
   /**
-   * Waits until the reader has handled the record at this offset. Releases the lock meanwhile.
+   * Waits until the reader has handled the record at this offset, and is not reading the journal
+   * again. Releases the lock meanwhile.
    *
    * @throws UnusableJournalException if the reader has stopped
    * @throws TimeoutException if the reader makes no progress for 30 s
    */
   void await(long offset) throws UnusableJournalException {
-    while (end <= offset) {
+    while (end <= offset || unconfirmed != null) {
       if (failure != null) {
         throw new UnusableJournalException(failure);
       }

@@ -2,6 +2,7 @@ package io.sealift.coordinator.view;
 
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
+import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -15,6 +16,20 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterView {
   private final ClusterState state = new ClusterState();
   private final ReentrantLock lock = new ReentrantLock();
+
+  private volatile boolean isOutdated;
+
+  /** Says whether the view may contain entities that were deleted long ago. */
+  public void outdated(boolean is) {
+    isOutdated = is;
+  }
+
+  /** Returns why the view must not answer requests now. */
+  public Optional<String> outdated() {
+    return isOutdated
+        ? Optional.of("was away for long, and reads the journal again")
+        : Optional.empty();
+  }
 
   public void apply(String key, @Nullable Entity entity) {
     lock.lock();

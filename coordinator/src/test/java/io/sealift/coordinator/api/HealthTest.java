@@ -52,4 +52,15 @@ final class HealthTest {
   private static ApiFixture.Reply open(ApiFixture api, String path) throws Exception {
     return api.sendRaw("GET", path, new byte[0], Map.of());
   }
+
+  @Test
+  void anOutdatedViewAnswersNoRequest() throws Exception {
+    try (ApiFixture api = new ApiFixture(directory)) {
+      api.view.outdated(true);
+      assertThat(api.get("/v1/images").status()).isEqualTo(503);
+
+      api.view.outdated(false);
+      assertThat(api.get("/v1/images").status()).isEqualTo(200);
+    }
+  }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Garbage;
@@ -115,5 +116,37 @@ class JournalFollowerTest {
     assertThatThrownBy(() -> batch.forEach(follower::handle))
         .hasMessageContaining(written.get(900).key());
     assertThat(seen).isEqualTo(written.subList(0, 900));
+  }
+
+  @Test
+  void anEntityWhoseTombstoneKafkaHasRemovedIsGoneAfterTheSecondReading() throws Exception {
+    Garbage kept = new Garbage(GARBAGE.region(), new SnapshotId("s-2"));
+    Garbage added = new Garbage(GARBAGE.region(), new SnapshotId("s-3"));
+    read(1, GARBAGE);
+    read(1, kept);
+
+    follower.readingAgain();
+    offset = 1;
+    read(1, kept);
+    offset = 10;
+    read(1, added);
+    assertThat(view.outdated()).isPresent();
+    follower.reachedEnd();
+
+    assertThat(follower.state().entities().values()).containsExactly(kept, added);
+    assertThat(view.read(ClusterState::entities).values()).containsExactly(kept, added);
+    assertThat(view.outdated()).isEmpty();
+  }
+
+  @Test
+  void theSecondReadingShowsNoOlderValues() {
+    read(1, GARBAGE);
+    read(1, GARBAGE.key(), null);
+
+    follower.readingAgain();
+    offset = 0;
+    read(1, GARBAGE);
+
+    assertThat(shown()).isEmpty();
   }
 }

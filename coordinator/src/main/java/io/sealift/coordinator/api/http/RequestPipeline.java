@@ -192,6 +192,7 @@ public final class RequestPipeline {
    */
   public Authentication authenticate(
       HttpExchange exchange, RequestAudit audit, Function<Instant, Authentication> check) {
+    authenticator.requireCurrent();
     Instant now = clock.instant();
     try {
       Authentication authentication = check.apply(now);

@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -304,5 +305,36 @@ class TopicReaderIT {
 
   private static byte[] bytes(String text) {
     return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  @Test
+  void theJournalIsReadAgainAfterALongAbsence() throws Exception {
+    AtomicReference<Instant> now = new AtomicReference<>(Instant.now());
+    RecordHandler handler =
+        new RecordHandler() {
+          @Override
+          public void handle(ConsumerRecord<String, byte[]> record) {
+            read.add(record.key());
+          }
+
+          @Override
+          public void readingAgain() {
+            read.add("again");
+          }
+
+          @Override
+          public void reachedEnd() {
+            read.add("end");
+          }
+        };
+    send(Topics.JOURNAL, "k", "1");
+    try (TopicReader reader = TopicReader.ofJournal(settings, health, handler, now::get)) {
+      awaitRead("k", "end");
+
+      now.set(Instant.now().plus(Duration.ofHours(13)));
+
+      awaitRead("k", "end", "again", "k", "end");
+      assertThat(reader.failure()).isEmpty();
+    }
   }
 }
