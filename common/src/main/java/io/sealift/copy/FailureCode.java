@@ -75,4 +75,12 @@ public enum FailureCode {
   public boolean isOutage() {
     return cure == Cure.TIME;
   }
+
+  /**
+   * Whether damage to the snapshot that was read can cause it. An altered manifest may name a key
+   * that does not exist.
+   */
+  public boolean mayBeDamage() {
+    return this == SOURCE_CORRUPT || this == SOURCE_GONE || this == KEY_NOT_FOUND;
+  }
 }

@@ -10,8 +10,9 @@ import java.util.Map;
  * @param id unique per event
  * @param source {@code /sealift/coordinator}
  * @param type {@code io.sealift.job.accepted}, {@code io.sealift.job.refused}, {@code
- *     io.sealift.target.<state>}, {@code io.sealift.job.<state>}
- * @param subject the job id, or the request token of a refused request
+ *     io.sealift.target.<state>}, {@code io.sealift.job.<state>}, {@code
+ *     io.sealift.snapshot.<change>}
+ * @param subject the id of the job or the snapshot, or the request token of a refused request
  * @param data plain JSON values, documented in docs/kafka.md
  */
 public record JobEventMessage(

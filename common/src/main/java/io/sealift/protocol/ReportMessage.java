@@ -120,22 +120,19 @@ public sealed interface ReportMessage extends RegionMessage {
     }
   }
 
-  /**
-   * All blocks were checked. {@code problems} contains one line for each problem, and is empty if
-   * all blocks opened.
-   */
+  /** The check has ended. A snapshot without a problem is intact. */
   record SnapshotsVerified(
       TaskHead head,
       AttemptId attempt,
       AgentId agentId,
       long blocks,
       long plainBytes,
-      List<String> problems)
+      List<SnapshotProblem> problems)
       implements AttemptReport {
     public static final int MAX_PROBLEMS = 100;
 
     public SnapshotsVerified {
-      problems = problems.stream().limit(MAX_PROBLEMS).map(ForeignText::of).toList();
+      problems = problems.stream().limit(MAX_PROBLEMS).toList();
     }
   }
 
@@ -199,4 +196,10 @@ public sealed interface ReportMessage extends RegionMessage {
       uncommitted = uncommitted.stream().limit(MAX_SNAPSHOTS).toList();
     }
   }
+
+  /**
+   * An export could not read a segment of the region's store. The engine has the segment checked.
+   */
+  record DamageSuspected(AgentId agentId, RegionId region, SnapshotId snapshotId, int segment)
+      implements ReportMessage {}
 }

@@ -89,8 +89,16 @@ public sealed interface TaskMessage {
     }
   }
 
-  /** Open every block of these snapshots, and report the blocks that do not open. */
-  record VerifySnapshots(TaskHead head, List<SnapshotId> snapshots) implements TaskMessage {
+  /**
+   * Read these parts of snapshots from the store, and report the files and blocks that are damaged.
+   *
+   * @param maxBytesPerSecond absent for no limit
+   */
+  record VerifySnapshots(
+      TaskHead head,
+      List<SnapshotCheck> snapshots,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> maxBytesPerSecond)
+      implements TaskMessage {
     public VerifySnapshots {
       snapshots = List.copyOf(snapshots);
     }

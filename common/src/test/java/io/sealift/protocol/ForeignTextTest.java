@@ -8,6 +8,7 @@ import io.sealift.copy.AttemptId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.RegionId;
+import io.sealift.copy.SnapshotId;
 import io.sealift.copy.TaskId;
 import io.sealift.protocol.ReportMessage.AttemptFailed;
 import io.sealift.protocol.ReportMessage.SnapshotsVerified;
@@ -87,11 +88,17 @@ class ForeignTextTest {
   @Test
   void manyProblemsAreCutToAFew() {
     SnapshotsVerified verified =
-        new SnapshotsVerified(HEAD, ATTEMPT, AGENT, 1, 1, Collections.nCopies(10_000, LONG));
+        new SnapshotsVerified(
+            HEAD,
+            ATTEMPT,
+            AGENT,
+            1,
+            1,
+            Collections.nCopies(10_000, new SnapshotProblem(new SnapshotId("s-1"), true, LONG)));
 
     assertThat(verified.problems())
         .hasSize(100)
-        .allSatisfy(line -> assertThat(line).hasSize(1_000));
+        .allSatisfy(problem -> assertThat(problem.reason()).hasSize(1_000));
   }
 
   @Test

@@ -27,6 +27,7 @@ class GoldenMessageTest {
 
   private static final Set<String> OPTIONAL =
       Set.of(
+          "verify-snapshots.maxBytesPerSecond",
           "copy-segment.base",
           "copy-segment.grantTicket",
           "segment-sealed.times",

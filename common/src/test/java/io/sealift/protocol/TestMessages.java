@@ -92,7 +92,8 @@ final class TestMessages {
                         new SegmentFileName(0, new AttemptId("a-76")),
                         new SegmentFileName(1, ATTEMPT))))),
         new TaskMessage.DeleteSnapshots(HEAD, List.of(SNAPSHOT)),
-        new TaskMessage.VerifySnapshots(HEAD, List.of(SNAPSHOT)),
+        new TaskMessage.VerifySnapshots(
+            HEAD, List.of(SnapshotCheck.of(COMMITTED)), Optional.of(50L << 20)),
         new TaskMessage.ChangeKey(
             HEAD,
             TaskMessage.KeyAction.SCHEDULE_DELETION,
@@ -137,7 +138,13 @@ final class TestMessages {
         new ReportMessage.TargetCommitted(HEAD, ATTEMPT, AGENT, List.of(COMMITTED)),
         new ReportMessage.SnapshotsDeleted(HEAD, ATTEMPT, AGENT, List.of(SNAPSHOT)),
         new ReportMessage.SnapshotsVerified(
-            HEAD, ATTEMPT, AGENT, 72, 37_748_736, List.of("block 3 does not open")),
+            HEAD,
+            ATTEMPT,
+            AGENT,
+            72,
+            37_748_736,
+            List.of(new SnapshotProblem(SNAPSHOT, true, "block 3 does not open"))),
+        new ReportMessage.DamageSuspected(AGENT, SOUTH, SNAPSHOT, 3),
         new ReportMessage.KeyChanged(HEAD, ATTEMPT, AGENT, DESCRIBED),
         new ReportMessage.StoreInventory(AGENT, SOUTH, List.of(SNAPSHOT)),
         new ReportMessage.FilesRead(HEAD, ATTEMPT, AGENT, List.of(new ReadDisk(SNAPSHOT, 2))),

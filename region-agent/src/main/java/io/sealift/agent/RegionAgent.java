@@ -21,6 +21,7 @@ import io.sealift.kafka.TopicMonitor;
 import io.sealift.kafka.TopicReader;
 import io.sealift.kafka.Topics;
 import io.sealift.protocol.Endpoint;
+import io.sealift.protocol.SnapshotCheck;
 import io.sealift.telemetry.Telemetry;
 import io.sealift.ticket.CoordinatorTime;
 import io.sealift.ticket.SteadyClock;
@@ -84,7 +85,9 @@ public final class RegionAgent implements AutoCloseable {
             settings.kafka(),
             group,
             services.runner()::run,
-            new TaskConsumer.Capacity(services.slots(), services.directives()::isLimited),
+            new TaskConsumer.Capacity(
+                services.slots(),
+                job -> job.equals(SnapshotCheck.SCRUB) || services.directives().isLimited(job)),
             health,
             telemetry.registry());
     this.heartbeat =

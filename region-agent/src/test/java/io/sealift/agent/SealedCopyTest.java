@@ -119,7 +119,7 @@ class SealedCopyTest {
             cluster.south, mode, KeyReference.SERVICE, plan("s-copy", source), receipts());
 
     assertThat(cluster.exported(cluster.south, copy.snapshotId(), GEOMETRY)).isEqualTo(disk);
-    SnapshotsVerified verified = verified(copy.snapshotId());
+    SnapshotsVerified verified = VerifyTest.verified(cluster, cluster.south, copy.snapshotId());
     assertThat(verified.problems()).isEmpty();
     assertThat(verified.plainBytes()).isEqualTo(70_000 - 16_384 - 2 * 4096);
     assertThat(cluster.south.bytes(mode == CopyMode.VERBATIM ? "verbatim" : "resealed"))
@@ -157,28 +157,6 @@ class SealedCopyTest {
             plan("s-back", second),
             sealed.stream().map(SegmentSealed::receipt).toList());
     assertThat(cluster.exported(cluster.north, back.snapshotId(), GEOMETRY)).isEqualTo(disk);
-  }
-
-  @Test
-  void verifyNamesTheBlockThatDoesNotOpen() throws Exception {
-    SourceSnapshot source = imported();
-    SnapshotPlan copy =
-        cluster.copied(
-            cluster.south,
-            CopyMode.VERBATIM,
-            KeyReference.STORAGE,
-            plan("s-copy", source),
-            receipts());
-    SegmentReceipt receipt = cluster.south.reporter.published(SegmentSealed.class).get(1).receipt();
-    flip(
-        TestCluster.file(cluster.south, copy.snapshotId(), receipt.segment(), receipt.attempt()),
-        4096 + 5000);
-
-    assertThat(verified(copy.snapshotId()).problems())
-        .singleElement()
-        .asString()
-        .isEqualTo("block 1 of segment 2 of snapshot s-copy does not open: it was altered");
-    assertThat(cluster.download(cluster.south, copy.snapshotId(), 0).statusCode()).isEqualTo(200);
   }
 
   @ParameterizedTest
@@ -368,13 +346,6 @@ class SealedCopyTest {
     } catch (ReportFailedException e) {
       throw new AssertionError(e);
     }
-  }
-
-  private SnapshotsVerified verified(SnapshotId snapshot) throws Exception {
-    return expect(
-        cluster.south.run(
-            new TaskMessage.VerifySnapshots(cluster.head(cluster.south), List.of(snapshot))),
-        SnapshotsVerified.class);
   }
 
   private void order(TestRegion region, TargetDirective.State state) {

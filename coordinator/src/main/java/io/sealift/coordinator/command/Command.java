@@ -35,6 +35,7 @@ public sealed interface Command
         CatalogCommand,
         AccountCommand,
         FileCommand,
+        HealthCommand,
         StackCommand {
   /**
    * Returns whether the command adds images or snapshots. Such commands are refused when the

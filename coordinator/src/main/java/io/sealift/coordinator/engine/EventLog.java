@@ -34,6 +34,10 @@ final class EventLog {
     if (jobId != null) {
       line = line.addKeyValue("jobId", jobId);
     }
+    Object snapshotId = event.data().get("snapshotId");
+    if (snapshotId != null) {
+      line = line.addKeyValue("snapshotId", snapshotId);
+    }
     Object region = event.data().get("region");
     if (region != null) {
       line = line.addKeyValue("region", region);

@@ -5,6 +5,7 @@ import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.command.FileCommand;
+import io.sealift.coordinator.command.HealthCommand;
 import io.sealift.coordinator.command.ImportRequest;
 import io.sealift.coordinator.command.StackCommand;
 import io.sealift.coordinator.refusal.Refusal;
@@ -44,12 +45,20 @@ import java.util.Optional;
 final class CommandDecider {
   private final Changes changes;
   private final Policy policy;
+  private final AgentRoster roster;
   private final IdSource ids;
   private final Instant now;
   private final TargetLifecycle lifecycle;
   private final JobFactory jobs;
 
-  CommandDecider(Changes changes, Policy policy, TaskLiveness liveness, IdSource ids, Instant now) {
+  CommandDecider(
+      Changes changes,
+      Policy policy,
+      AgentRoster roster,
+      TaskLiveness liveness,
+      IdSource ids,
+      Instant now) {
+    this.roster = roster;
     this.changes = changes;
     this.policy = policy;
     this.ids = ids;
@@ -113,6 +122,11 @@ final class CommandDecider {
     } else if (command instanceof FileCommand files) {
       return new FileDecider(changes, policy.catalog(), jobs, lifecycle, ids, now)
           .decide(account, files);
+    } else if (command instanceof HealthCommand.SetScrub set) {
+      return new Scrubs(changes, ids, now).set(account, set, policy.regions());
+    } else if (command instanceof HealthCommand.RepairImage repair) {
+      return new Repairs(changes, lifecycle, policy.catalog(), roster, ids, now)
+          .requested(account, repair);
     } else if (command instanceof StackCommand stack) {
       return new StackDecider(changes, policy, jobs, lifecycle).decide(account, stack, now);
     }
@@ -216,7 +230,7 @@ final class CommandDecider {
 
   private String verify(AccountId account, Command.VerifyImage verify) {
     Image image = own(account).requireImage(Optional.empty(), verify.imageId().value());
-    if (image.status() != Image.Status.AVAILABLE) {
+    if (image.status() != Image.Status.AVAILABLE && image.status() != Image.Status.DAMAGED) {
       throw RefusedException.conflict(
           "imageId", "image %s is not available".formatted(image.imageId()));
     }

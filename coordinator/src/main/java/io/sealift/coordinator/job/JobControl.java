@@ -23,7 +23,8 @@ import java.util.Optional;
  */
 record JobControl(
     Changes changes, TargetLifecycle lifecycle, TargetRights rights, JobFactory jobs, Instant now) {
-  String control(CopyJob job, Command.ControlJob control) {
+  String control(CopyJob known, Command.ControlJob control) {
+    CopyJob job = control.action() == Command.Action.RETRY ? withRepairedSource(known) : known;
     List<TargetCopy> chosen = chosen(job, control.region());
     List<TargetCopy> willing =
         chosen.stream().filter(target -> allows(target.state(), control.action())).toList();
@@ -44,6 +45,17 @@ record JobControl(
       carryOut(job, target, control.action());
     }
     return job.jobId().value();
+  }
+
+  /** A repair gives the source image other snapshots with the same plain bytes. */
+  private CopyJob withRepairedSource(CopyJob job) {
+    CopyJob current =
+        job.sourceImage()
+            .flatMap(changes.state()::image)
+            .map(image -> job.from(image.snapshots()))
+            .orElse(job);
+    changes.ensure(current);
+    return current;
   }
 
   private List<TargetCopy> chosen(CopyJob job, Optional<RegionId> region) {
@@ -90,6 +102,10 @@ record JobControl(
     if (job.kind() == CopyJob.Kind.IMPORT) {
       throw RefusedException.conflict(
           "jobId", "a failed import cannot be retried; import the image again");
+    }
+    if (job.kind() == CopyJob.Kind.REPAIR && !targets.isEmpty()) {
+      throw RefusedException.conflict(
+          "jobId", "a failed repair cannot be retried; repair the image again");
     }
     for (TargetCopy target : targets) {
       Optional<ImageId> deleted =

@@ -44,6 +44,7 @@ public final class JobDecider {
   private final TaskLiveness liveness = new TaskLiveness();
   private final RegionVisits visits = new RegionVisits();
   private final RateShares shares = new RateShares(roster, visits);
+  private final DamagedInTurn damaged = new DamagedInTurn();
   private Instant lastExpiry = Instant.EPOCH;
 
   public JobDecider(Policy policy, IdSource ids) {
@@ -60,7 +61,7 @@ public final class JobDecider {
   }
 
   public void command(Changes changes, CommandMessage message, Instant now) {
-    new CommandDecider(changes, policy, liveness, ids, now).decide(message);
+    new CommandDecider(changes, policy, roster, liveness, ids, now).decide(message);
   }
 
   /** The result of a copy request from Kafka. */
@@ -87,7 +88,7 @@ public final class JobDecider {
       Instant now) {
     Changes.Mark mark = changes.mark();
     try {
-      CommandDecider decider = new CommandDecider(changes, policy, liveness, ids, now);
+      CommandDecider decider = new CommandDecider(changes, policy, roster, liveness, ids, now);
       boolean before = changes.state().find(requestKey(account, request)).isPresent();
       CopyJobId id = decider.copy(account, new Command.SubmitCopy(request));
       CopyJob job = changes.state().job(id).orElseThrow();
@@ -233,7 +234,22 @@ public final class JobDecider {
     }
     due.addAll(new Dispatcher(changes, policy, roster, ids, now, visits).dispatches(regions));
     due.addAll(shares.decisions(changes, regions));
+    for (RegionId region : regions) {
+      due.add(
+          Decision.repeated(
+              "scrub and repairs of region " + region, () -> maintain(changes, region, now)));
+    }
     due.removeIf(decision -> isSkipped.test(decision.subject()));
     return due;
+  }
+
+  private void maintain(Changes changes, RegionId region, Instant now) {
+    if (roster.agents(region, changes.time()) > 0
+        && SnapshotChecks.mayRun(changes.state(), region)) {
+      new Scrubs(changes, ids, now).advance(region);
+      new Repairs(
+              changes, new TargetLifecycle(changes, ids, now), policy.catalog(), roster, ids, now)
+          .startDue(damaged.next(changes.state(), region));
+    }
   }
 }

@@ -1,6 +1,8 @@
 package io.sealift.coordinator.job;
 
+import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.IdSource;
@@ -62,6 +64,27 @@ record JobEvents(IdSource ids) {
       data.put("reason", failed.reason());
     }
     return event("target." + target.state().word(), target.jobId().value(), now, data);
+  }
+
+  /**
+   * Builds the event about a snapshot's health.
+   *
+   * @param change {@code damaged}, {@code intact} or {@code repaired}
+   */
+  JobEventMessage snapshot(
+      String change,
+      ClusterState state,
+      Snapshot snapshot,
+      Map<String, Object> details,
+      Instant now) {
+    Map<String, Object> data = new LinkedHashMap<>(details);
+    data.put("snapshotId", snapshot.snapshotId().value());
+    data.put("account", snapshot.account().value());
+    data.put("region", snapshot.region().value());
+    data.put(
+        "imageIds",
+        state.images().madeOf(snapshot.snapshotId()).stream().map(Object::toString).toList());
+    return event("snapshot." + change, snapshot.snapshotId().value(), now, data);
   }
 
   private static Map<String, Object> jobData(CopyJob job) {

@@ -27,12 +27,15 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.RequestToken;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.SourceSnapshot;
 import io.sealift.protocol.StrictJson;
+import io.sealift.protocol.Transfer;
 import io.sealift.signature.Hashes;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Creates jobs from plans that passed the rules, and exactly one job for each request token. */
@@ -84,6 +87,54 @@ final class JobFactory {
       changes.direct(job.jobId());
     }
     return job;
+  }
+
+  /**
+   * Creates the job that repairs a snapshot. Its target has no image, so a failure leaves the
+   * images as they are. Every block is resealed, because the source may have any key.
+   */
+  CopyJobId repair(Snapshot broken, Snapshot source, Transfer transfer) {
+    CopyJobId id = new CopyJobId(CopyJobId.PREFIX + ids.next());
+    CopyJob job =
+        new CopyJob(
+            id,
+            broken.account(),
+            CopyJob.Kind.REPAIR,
+            CopyJob.State.RUNNING,
+            new RequestToken("repair-" + id),
+            Optional.of(source.region()),
+            Optional.empty(),
+            List.of(source.snapshotId()),
+            List.of(broken.region()),
+            CopyRules.DEFAULT_PRIORITY,
+            Optional.empty(),
+            now,
+            Optional.empty(),
+            changes.cause());
+    changes.put(job);
+    changes.tell(events.accepted(job, now));
+    var unnamed = new Image.Attributes("", Optional.empty(), Optional.empty(), Map.of());
+    addTarget(
+        job,
+        new CopyPlan.Target(
+            broken.region(),
+            CopyMode.RESEALED,
+            broken.keyReference(),
+            unnamed,
+            Optional.empty(),
+            transfer,
+            List.of(broken.snapshotId())),
+        Optional.empty(),
+        List.of(
+            addSnapshot(
+                job,
+                broken.region(),
+                broken.name(),
+                source.geometry(),
+                broken.keyReference(),
+                Optional.of(source))),
+        source.committed().orElseThrow().plainBytes());
+    return id;
   }
 
   private void addTarget(CopyJob job, CopyPlan plan, CopyPlan.Target wanted) {

@@ -38,11 +38,13 @@ final class ReportDecider {
   private final TaskLiveness liveness;
   private final Instant now;
   private final TargetLifecycle lifecycle;
+  private final SnapshotChecks checks;
 
   ReportDecider(Changes changes, Policy policy, TaskLiveness liveness, IdSource ids, Instant now) {
     this.changes = changes;
     this.policy = policy;
     this.liveness = liveness;
+    this.checks = new SnapshotChecks(changes, ids, now);
     this.now = now;
     this.lifecycle = new TargetLifecycle(changes, liveness::bytesDone, ids, now);
   }
@@ -58,7 +60,9 @@ final class ReportDecider {
       deleted(deleted);
       task(deleted).ifPresent(task -> changes.remove(task.key()));
     } else if (message instanceof ReportMessage.SnapshotsVerified verified) {
-      verified(verified);
+      checks.verified(verified, operation(verified));
+    } else if (message instanceof ReportMessage.DamageSuspected suspected) {
+      checks.suspect(suspected.region(), suspected.snapshotId(), suspected.segment());
     } else if (message instanceof ReportMessage.KeyChanged changed) {
       keyChanged(changed);
     } else if (message instanceof ReportMessage.FilesRead read) {
@@ -195,25 +199,6 @@ final class ReportDecider {
         .filter(found -> found.state() == Operation.State.RUNNING);
   }
 
-  private void verified(ReportMessage.SnapshotsVerified report) {
-    Optional<Operation> operation = operation(report);
-    if (operation.isEmpty()) {
-      changes.fence();
-      return;
-    }
-    if (report.problems().isEmpty()) {
-      changes.put(
-          operation
-              .get()
-              .succeeded(
-                  "%d blocks verified, %d bytes".formatted(report.blocks(), report.plainBytes()),
-                  now));
-    } else {
-      changes.put(operation.get().failed(String.join("; ", report.problems()), now));
-    }
-    task(report).ifPresent(task -> changes.remove(task.key()));
-  }
-
   /**
    * Starts the commit after an import has read its files. The number of segments must match the
    * earlier reports.
@@ -317,6 +302,14 @@ final class ReportDecider {
       tryLater(failed);
       return;
     }
+    if (task.work() instanceof CopyTask.Check check) {
+      if (again || code.isOutage()) {
+        tryLater(failed);
+      } else {
+        checks.ended(task, check, check.snapshots().size());
+      }
+      return;
+    }
     if (task.work() instanceof CopyTask.Operate) {
       operateFailed(failed, again, reason);
       return;
@@ -333,6 +326,9 @@ final class ReportDecider {
     } else if (again) {
       tryLater(failed);
     } else {
+      if (code.mayBeDamage()) {
+        checks.suspectSources(counted, task);
+      }
       lifecycle.fail(counted, code, reason);
     }
   }

@@ -2,11 +2,14 @@ package io.sealift.coordinator.job;
 
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.SnapshotProfile;
 import io.sealift.copy.IdSource;
 import io.sealift.copy.SnapshotId;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Records whether a finished snapshot is intact, damaged or lost. The status of each image that
@@ -17,6 +20,12 @@ record SnapshotHealth(Changes changes, IdSource ids, Instant now) {
   /** The snapshot's manifest is authentic, and no damage is known. */
   void intact(Snapshot snapshot) {
     put(snapshot.available());
+    if (snapshot.status() == Snapshot.Status.DAMAGED) {
+      changes.tell(new JobEvents(ids).snapshot("intact", changes.state(), snapshot, Map.of(), now));
+    }
+    if (Repair.running(changes.state(), snapshot).isEmpty()) {
+      changes.remove(Repair.KIND + snapshot.snapshotId());
+    }
   }
 
   /**
@@ -26,6 +35,38 @@ record SnapshotHealth(Changes changes, IdSource ids, Instant now) {
    */
   void damaged(Snapshot snapshot, String reason) {
     put(snapshot.damaged(snapshot.damage().orElse(new Snapshot.Damage(reason, now))));
+    if (snapshot.status() != Snapshot.Status.DAMAGED) {
+      changes.tell(
+          new JobEvents(ids)
+              .snapshot("damaged", changes.state(), snapshot, Map.of("reason", reason), now));
+    }
+  }
+
+  /** Gives the place, name and profile of a broken snapshot to the result of its repair. */
+  void repaired(Snapshot broken, Snapshot made) {
+    SnapshotId id = made.snapshotId();
+    changes.tell(
+        new JobEvents(ids)
+            .snapshot(
+                "repaired",
+                changes.state(),
+                broken,
+                Map.of("replacementId", id.value(), "jobId", made.jobId().value()),
+                now));
+    changes.put(made.inPlaceOf(broken));
+    changes
+        .state()
+        .find(SnapshotProfile.class, SnapshotProfile.KIND + broken.snapshotId())
+        .ifPresent(
+            old ->
+                changes.put(
+                    new SnapshotProfile(
+                        id,
+                        old.description(),
+                        old.resourceGroup(),
+                        old.tags(),
+                        old.retentionDays())));
+    replace(broken.snapshotId(), id);
   }
 
   /** The region's store does not have the snapshot. */

@@ -8,6 +8,7 @@ import io.sealift.coordinator.state.Garbage;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.SealedSegment;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.SnapshotProfile;
@@ -126,7 +127,23 @@ final class TargetLifecycle {
         target,
         new TargetState.Available(now, state().segments().transferredBytes(target.snapshots())));
     imageStatus(target, Image.Status.AVAILABLE);
+    for (SnapshotId id : target.snapshots()) {
+      Snapshot made = state().snapshot(id).orElseThrow();
+      Repair.replacedBy(state(), made).ifPresent(broken -> swap(broken, made));
+    }
     evaluateJob(target.jobId());
+  }
+
+  /** Puts the durable result of a repair in place of the broken snapshot, which is then deleted. */
+  private void swap(Snapshot broken, Snapshot made) {
+    new SnapshotHealth(changes, ids, now).repaired(broken, made);
+    for (TargetCopy copy : state().references().copiesOf(broken.snapshotId()).toList()) {
+      fail(
+          copy,
+          FailureCode.SOURCE_CORRUPT,
+          "source snapshot %s was damaged, and is repaired now".formatted(broken.snapshotId()));
+    }
+    discard(broken.region(), broken.snapshotId());
   }
 
   void fail(TargetCopy target, FailureCode code, String reason) {
@@ -188,6 +205,11 @@ final class TargetLifecycle {
    */
   void discard(RegionId region, SnapshotId snapshotId) {
     boolean isLost = state().snapshot(snapshotId).filter(Snapshot::isLost).isPresent();
+    state()
+        .snapshot(snapshotId)
+        .flatMap(snapshot -> Repair.running(state(), snapshot))
+        .ifPresent(this::cancel);
+    changes.remove(Repair.KIND + snapshotId);
     removeSegments(snapshotId);
     changes.remove(Snapshot.KIND + snapshotId);
     changes.remove(SnapshotProfile.KIND + snapshotId);

@@ -82,11 +82,13 @@ record TargetRights(ClusterState state, CatalogPolicy policy) {
   /** Returns the first missing right, or empty if the target may continue. */
   Optional<Loss> loss(TargetCopy target) {
     CopyJob job = state.job(target.jobId()).orElseThrow();
+    // A repair only keeps what the account already has.
+    boolean isRepair = job.kind() == CopyJob.Kind.REPAIR;
     Stream<Optional<Loss>> losses =
         Stream.of(
-            ofAccount(target.account()),
-            ofKey(target),
-            ofEncryption(target, job),
+            isRepair ? Optional.empty() : ofAccount(target.account()),
+            ofKey(target.account(), target.keyReference()),
+            isRepair ? Optional.empty() : ofEncryption(target, job),
             job.sourceSnapshots().stream()
                 .flatMap(source -> ofSource(target, job, source).stream())
                 .findFirst());
@@ -106,8 +108,8 @@ record TargetRights(ClusterState state, CatalogPolicy policy) {
         .isPresent();
   }
 
-  private Optional<Loss> ofKey(TargetCopy target) {
-    KeyReference reference = target.keyReference();
+  /** Returns why the account cannot encrypt new data with this key. */
+  Optional<Loss> ofKey(AccountId account, KeyReference reference) {
     if (!reference.isCustomerKey()) {
       return Optional.empty();
     }
@@ -115,7 +117,7 @@ record TargetRights(ClusterState state, CatalogPolicy policy) {
     if (key.isEmpty()) {
       return Optional.of(new Loss(FailureCode.KEY_NOT_FOUND, "no such key: " + reference));
     }
-    return key.get().description().owner().equals(Optional.of(target.account()))
+    return key.get().description().owner().equals(Optional.of(account))
         ? ofUnusableKey(reference)
         : Optional.of(
             new Loss(
@@ -150,6 +152,10 @@ record TargetRights(ClusterState state, CatalogPolicy policy) {
     if (source.isEmpty()) {
       return Optional.of(
           new Loss(FailureCode.SOURCE_GONE, "source snapshot %s no longer exists".formatted(id)));
+    }
+    if (source.get().status() == Snapshot.Status.DAMAGED) {
+      return Optional.of(
+          new Loss(FailureCode.SOURCE_CORRUPT, "source snapshot %s is damaged".formatted(id)));
     }
     if (!source.get().account().equals(target.account()) && !isShared(target, job, id)) {
       return lost("the source is no longer shared with account " + target.account());

@@ -13,10 +13,12 @@ import io.sealift.protocol.CommittedSnapshot;
 import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.ImportedDisk;
 import io.sealift.protocol.SegmentFileName;
+import io.sealift.protocol.SnapshotCheck;
 import io.sealift.protocol.SnapshotCommit;
 import io.sealift.protocol.SnapshotPlan;
 import io.sealift.protocol.SourceSnapshot;
 import io.sealift.protocol.TaskMessage;
+import io.sealift.protocol.Transfer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +30,11 @@ public record TaskMessages(ClusterState state, TaskTickets tickets) {
   public Optional<TaskMessage> of(CopyTask task) {
     if (task.work() instanceof CopyTask.Delete delete) {
       return Optional.of(new TaskMessage.DeleteSnapshots(task.head(), delete.snapshots()));
+    }
+    if (task.work() instanceof CopyTask.Check check) {
+      return Optional.of(
+          new TaskMessage.VerifySnapshots(
+              task.head(), check.snapshots(), check.maxBytesPerSecond()));
     }
     if (task.work() instanceof CopyTask.Operate) {
       return state.operation(task.jobId()).map(operation -> operate(task, operation));
@@ -51,7 +58,7 @@ public record TaskMessages(ClusterState state, TaskTickets tickets) {
             : prepare(task, target.get()));
   }
 
-  private static TaskMessage operate(CopyTask task, Operation operation) {
+  private TaskMessage operate(CopyTask task, Operation operation) {
     if (operation.kind() instanceof Operation.KeyChange change) {
       return new TaskMessage.ChangeKey(
           task.head(),
@@ -69,7 +76,12 @@ public record TaskMessages(ClusterState state, TaskTickets tickets) {
       return new TaskMessage.ReadManifests(task.head(), rebuild.tally().after());
     }
     Operation.Verification verification = (Operation.Verification) operation.kind();
-    return new TaskMessage.VerifySnapshots(task.head(), verification.snapshots());
+    List<SnapshotCheck> checks =
+        verification.snapshots().stream()
+            .flatMap(id -> state.snapshot(id).flatMap(Snapshot::committed).stream())
+            .map(SnapshotCheck::of)
+            .toList();
+    return new TaskMessage.VerifySnapshots(task.head(), checks, Optional.empty());
   }
 
   private TaskMessage readFiles(CopyTask task, TargetCopy target, ImportSource source) {
@@ -117,7 +129,7 @@ public record TaskMessages(ClusterState state, TaskTickets tickets) {
             ? Optional.of(tickets.grant(task, source))
             : Optional.empty(),
         target.transfer(),
-        snapshot.base());
+        snapshot.base().filter(base -> target.transfer() != Transfer.FULL));
   }
 
   private Duration limitedTime(CopyTask task, long segmentBytes) {

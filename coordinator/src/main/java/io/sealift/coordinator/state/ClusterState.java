@@ -29,6 +29,7 @@ public final class ClusterState {
   private final ReferenceIndex references = new ReferenceIndex(this);
   private final SnapshotIndex snapshots = new SnapshotIndex(this);
   private final ImageIndex images = new ImageIndex(this);
+  private final HealthIndex health = new HealthIndex(this);
   private final JobIndex jobs = new JobIndex();
   private final StateCounts counts = new StateCounts();
 
@@ -49,6 +50,7 @@ public final class ClusterState {
     references.changed(key, before, entity);
     snapshots.changed(before, entity);
     images.changed(before, entity);
+    health.changed(before, entity);
     jobs.changed(before, entity);
     counts.changed(before, entity);
   }
@@ -191,6 +193,10 @@ public final class ClusterState {
 
   public ImageIndex images() {
     return images;
+  }
+
+  public HealthIndex health() {
+    return health;
   }
 
   public JobIndex jobs() {

@@ -62,6 +62,25 @@ public record CopyJob(
     return with(state, finishedAt, otherPriority, otherMaxBytesPerSecond);
   }
 
+  /** Returns the job with other snapshots of the same plain bytes as its source. */
+  public CopyJob from(List<SnapshotId> sources) {
+    return new CopyJob(
+        jobId,
+        account,
+        kind,
+        state,
+        requestToken,
+        sourceRegion,
+        sourceImage,
+        sources,
+        targets,
+        priority,
+        maxBytesPerSecond,
+        createdAt,
+        finishedAt,
+        trace);
+  }
+
   private CopyJob with(State changed, Optional<Instant> ended, int rank, Optional<Long> rate) {
     return new CopyJob(
         jobId,
@@ -84,7 +103,9 @@ public record CopyJob(
   public enum Kind {
     COPY,
     IMPORT,
-    SNAPSHOT_COPY
+    SNAPSHOT_COPY,
+    /** Copies a healthy snapshot, and puts the copy in place of a damaged or lost one. */
+    REPAIR
   }
 
   /** All states except {@code RUNNING} are final, unless the user retries the job. */

@@ -9,6 +9,7 @@ import io.sealift.copy.FailureCode;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.TaskId;
+import io.sealift.protocol.SnapshotCheck;
 import io.sealift.protocol.TaskHead;
 import java.time.Instant;
 import java.util.List;
@@ -148,4 +149,18 @@ public record CopyTask(
 
   /** Import all segments from the files that the {@link ImportSource} names. */
   public record ReadFiles() implements Work {}
+
+  /**
+   * Check parts of snapshots for damage.
+   *
+   * @param maxBytesPerSecond empty for no limit
+   * @param reached for a step of the scrub, its pass after this step
+   */
+  public record Check(
+      List<SnapshotCheck> snapshots, Optional<Long> maxBytesPerSecond, Optional<Scrub.Pass> reached)
+      implements Work {
+    public Check {
+      snapshots = List.copyOf(snapshots);
+    }
+  }
 }

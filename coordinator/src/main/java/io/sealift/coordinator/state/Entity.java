@@ -37,6 +37,8 @@ public sealed interface Entity
         Stack,
         RegionStore,
         Restore,
+        Scrub,
+        Repair,
         Suspended {
   /** The record's key: {@code <kind>/<name>}. */
   @JsonIgnore

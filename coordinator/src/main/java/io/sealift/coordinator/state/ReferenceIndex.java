@@ -185,6 +185,11 @@ public final class ReferenceIndex {
     return referring(Operation.class, account);
   }
 
+  /** Whether a running job reads from the region or writes to it. */
+  public boolean isBusy(RegionId region) {
+    return referrers.containsKey(region) || referrers.containsKey(new Source(region));
+  }
+
   public boolean isExported(ImageId image) {
     return referrers.containsKey(new Exported(image));
   }

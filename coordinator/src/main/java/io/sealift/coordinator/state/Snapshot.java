@@ -95,6 +95,30 @@ public record Snapshot(
         damage);
   }
 
+  /**
+   * Returns the finished snapshot of a repair, with the name and the history of the one that it
+   * replaces.
+   */
+  public Snapshot inPlaceOf(Snapshot old) {
+    return new Snapshot(
+        snapshotId,
+        region,
+        account,
+        old.name,
+        geometry,
+        keyReference,
+        status,
+        old.jobId,
+        old.source,
+        prepared,
+        base,
+        transferredBytes,
+        committed,
+        old.createdAt,
+        origin,
+        damage);
+  }
+
   public Snapshot available() {
     return with(name, prepared, base, Status.AVAILABLE, Optional.empty());
   }

@@ -9,6 +9,8 @@ import java.util.ConcurrentModificationException;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -110,6 +112,32 @@ final class SortedChunks<T> extends AbstractCollection<T> {
   @Override
   public Stream<T> stream() {
     return chunks.stream().flatMap(List::stream);
+  }
+
+  /**
+   * Returns the first item that passes a test.
+   *
+   * @param isReached false up to some place in the order, and true from there on
+   */
+  Optional<T> first(Predicate<T> isReached) {
+    int number = firstIn(chunks, chunk -> isReached.test(chunk.get(chunk.size() - 1)));
+    return number == chunks.size()
+        ? Optional.empty()
+        : Optional.of(chunks.get(number).get(firstIn(chunks.get(number), isReached)));
+  }
+
+  private static <E> int firstIn(List<E> list, Predicate<E> isReached) {
+    int low = 0;
+    int high = list.size();
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (isReached.test(list.get(middle))) {
+        high = middle;
+      } else {
+        low = middle + 1;
+      }
+    }
+    return low;
   }
 
   @Override

@@ -84,7 +84,12 @@ public final class JobReader {
   private static Optional<String> name(ClusterState state, CopyJob job) {
     Stream<ImageId> copies =
         targets(state, job).stream().flatMap(target -> target.imageId().stream());
-    return Stream.concat(copies, job.sourceImage().stream())
+    // The source of a repair is a copy of the repaired image, so it mostly has the same name.
+    Stream<ImageId> sources =
+        job.kind() == CopyJob.Kind.REPAIR
+            ? job.sourceSnapshots().stream().flatMap(id -> state.images().madeOf(id).stream())
+            : job.sourceImage().stream();
+    return Stream.concat(copies, sources)
         .flatMap(id -> state.image(id).stream())
         // Another account may have stopped sharing its image.
         .filter(image -> image.account().equals(job.account()))

@@ -2,11 +2,15 @@ package io.sealift.coordinator.engine;
 
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.RegionStore;
+import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Scrub;
 import io.sealift.coordinator.state.Suspended;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.ClusterId;
+import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
+import io.sealift.copy.SnapshotId;
 import io.sealift.copy.StoreId;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,6 +33,20 @@ final class TestRecovery {
     AccountId account = new AccountId("acme");
     all.put("suspended-access-key", new Suspended.AccessKey(account, "LTAI1"));
     all.put("suspended-share", new Suspended.Share(new ImageId("m-1"), account, TestEntities.AT));
+    Scrub.Pass pass =
+        new Scrub.Pass(
+            TestEntities.AT, new Scrub.Position(TestEntities.AT, new SnapshotId("s-1"), 8), 2);
+    all.put(
+        "scrub",
+        new Scrub(
+            TestEntities.SOUTH,
+            86_400,
+            50 << 20,
+            Optional.of(pass),
+            Optional.of(new Scrub.Ended(TestEntities.AT, TestEntities.AT, 1))));
+    all.put(
+        "repair",
+        new Repair(new SnapshotId("s-1"), new CopyJobId("j-1"), List.of(new SnapshotId("s-2")), 1));
     return all;
   }
 }

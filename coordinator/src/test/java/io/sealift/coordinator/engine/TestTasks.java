@@ -6,8 +6,10 @@ import static io.sealift.coordinator.engine.TestEntities.SOUTH;
 import static io.sealift.coordinator.engine.TestEntities.TARGET;
 
 import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.Scrub;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.TaskId;
+import io.sealift.protocol.SnapshotCheck;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +26,13 @@ final class TestTasks {
     all.put("task-commit", task(new CopyTask.Commit()));
     all.put("task-delete", task(new CopyTask.Delete(List.of(TARGET))));
     all.put("task-operate", task(new CopyTask.Operate()));
+    all.put(
+        "task-check",
+        task(
+            new CopyTask.Check(
+                List.of(new SnapshotCheck(TARGET, "ab".repeat(32), 0, 8)),
+                Optional.of(1L << 20),
+                Optional.of(new Scrub.Pass(AT, new Scrub.Position(AT, TARGET, 8), 0)))));
     all.put("task-read-files", task(new CopyTask.ReadFiles()));
     all.put(
         "task-held-up",

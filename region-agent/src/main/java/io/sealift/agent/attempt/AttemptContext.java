@@ -6,7 +6,10 @@ import io.sealift.copy.AgentId;
 import io.sealift.copy.AttemptId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.SnapshotId;
 import io.sealift.copy.TraceParent;
+import io.sealift.protocol.ReportMessage;
 import io.sealift.protocol.ReportMessage.AttemptReport;
 import io.sealift.protocol.ReportMessage.RunningAttempt;
 import io.sealift.protocol.TargetDirective;
@@ -32,6 +35,17 @@ public final class AttemptContext implements StopSignal {
     /** Returns the same dependencies, with reports that belong to this trace. */
     public Dependencies in(TraceParent trace) {
       return new Dependencies(agentId, directives, tickets, reporter.in(trace), stopping);
+    }
+
+    /**
+     * Asks the engine to check a segment of this region's store, if damage may be why reading it
+     * failed.
+     */
+    public void readFailed(
+        RegionId region, SnapshotId snapshot, int segment, FailureException cause) {
+      if (cause.code().mayBeDamage()) {
+        reporter.hint(new ReportMessage.DamageSuspected(agentId, region, snapshot, segment));
+      }
     }
   }
 
@@ -89,6 +103,10 @@ public final class AttemptContext implements StopSignal {
 
   public RateLimiter rateLimiter() {
     return dependencies.directives().rateLimiter(head.jobId());
+  }
+
+  void readFailed(SnapshotId snapshot, int segment, FailureException cause) {
+    dependencies.readFailed(head.region(), snapshot, segment, cause);
   }
 
   void done(long plainBytes) {

@@ -110,7 +110,7 @@ public record AttemptRunner(
       return delete(context, delete);
     }
     if (task instanceof TaskMessage.VerifySnapshots verify) {
-      return new VerifySnapshots(mine).run(context, verify);
+      return new VerifySnapshots(mine, context, verify).run();
     }
     if (task instanceof TaskMessage.ReadFiles read) {
       return new ReadFiles(mine).run(context, read);

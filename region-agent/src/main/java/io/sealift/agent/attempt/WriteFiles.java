@@ -13,6 +13,7 @@ import io.sealift.agent.store.StoreException;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotGeometry;
+import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.ExportPlan;
 import io.sealift.protocol.ReportMessage.FilesWritten;
 import io.sealift.protocol.SegmentReceipt;
@@ -43,7 +44,7 @@ record WriteFiles(AttemptTools tools) {
     for (int disk = 0; disk < plan.snapshots().size(); disk++) {
       String name = plan.fileName(disk);
       String mark = context.attempt().value();
-      try (OpenedSnapshot opened = tools.snapshots().open(plan.snapshots().get(disk));
+      try (OpenedSnapshot opened = open(context, plan.snapshots().get(disk));
           ExportedFile file = exchange.create(plan.account(), plan.bucket(), name, mark)) {
         plainBytes =
             format == ImageFormat.RAW
@@ -58,6 +59,15 @@ record WriteFiles(AttemptTools tools) {
     }
     return new FilesWritten(
         context.head(), context.attempt(), context.agentId(), names, plainBytes);
+  }
+
+  private OpenedSnapshot open(AttemptContext context, SnapshotId snapshot) throws FailureException {
+    try {
+      return tools.snapshots().open(snapshot);
+    } catch (FailureException e) {
+      context.readFailed(snapshot, 0, e);
+      throw e;
+    }
   }
 
   private long raw(AttemptContext context, OpenedSnapshot opened, ExportedFile file, long before)
@@ -136,6 +146,9 @@ record WriteFiles(AttemptTools tools) {
             context.done(done);
           }
         }
+      } catch (StoreException e) {
+        context.readFailed(opened.manifest().snapshotId(), receipt.segment(), e);
+        throw e;
       }
     }
     return done;

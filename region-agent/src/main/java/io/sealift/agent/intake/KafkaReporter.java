@@ -115,6 +115,8 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
       key = report.head().jobId().value();
     } else if (message instanceof StoreInventory inventory) {
       key = inventory.agentId().value();
+    } else if (message instanceof ReportMessage.DamageSuspected suspected) {
+      key = suspected.agentId().value();
     } else if (message instanceof AttemptsRunning running) {
       key = running.agentId().value();
     } else {

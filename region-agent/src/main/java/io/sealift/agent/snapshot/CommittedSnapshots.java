@@ -18,6 +18,7 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.SegmentFileName;
 import io.sealift.protocol.SegmentReceipt;
+import io.sealift.signature.Hashes;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Optional;
@@ -168,7 +169,25 @@ public final class CommittedSnapshots implements Sweeper.NamedFiles {
    * result.
    */
   public OpenedSnapshot open(SnapshotId snapshot) throws StoreException, KmsException {
-    UnverifiedManifest unverified = read(snapshot);
+    return open(read(snapshot));
+  }
+
+  /**
+   * Opens a snapshot whose manifest file must have this SHA-256. The digest is compared first,
+   * because an altered manifest may name a key that does not exist.
+   */
+  public OpenedSnapshot open(SnapshotId snapshot, String digest)
+      throws StoreException, KmsException {
+    byte[] file = manifestFile(snapshot);
+    if (!Hashes.sha256Hex(file).equals(digest)) {
+      throw new StoreException(
+          FailureCode.SOURCE_CORRUPT,
+          "the manifest of snapshot %s was altered".formatted(snapshot));
+    }
+    return open(parse(snapshot, file));
+  }
+
+  private OpenedSnapshot open(UnverifiedManifest unverified) throws StoreException, KmsException {
     DataKey dataKey =
         kms.unwrap(unverified.claims().wrappedKey(), EncryptionContext.of(unverified.claims()));
     try {
@@ -235,7 +254,10 @@ public final class CommittedSnapshots implements Sweeper.NamedFiles {
   }
 
   private UnverifiedManifest read(SnapshotId snapshot) throws StoreException {
-    byte[] bytes = manifestFile(snapshot);
+    return parse(snapshot, manifestFile(snapshot));
+  }
+
+  private UnverifiedManifest parse(SnapshotId snapshot, byte[] bytes) throws StoreException {
     try {
       UnverifiedManifest manifest = ManifestCodec.parse(bytes);
       Manifest claims = manifest.claims();

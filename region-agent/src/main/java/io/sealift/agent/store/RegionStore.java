@@ -78,7 +78,7 @@ public final class RegionStore {
   }
 
   /** Fails if another directory hides the store. Any answer about its files would then be wrong. */
-  private void requireMounted() throws StoreException {
+  public void requireMounted() throws StoreException {
     if (!isMounted()) {
       throw new StoreException(
           FailureCode.STORE_FAILED, "the region's store is not mounted any more");

@@ -56,6 +56,17 @@ public final class StoreException extends FailureException {
     return of("read " + segment, cause);
   }
 
+  /**
+   * Whether a snapshot's file is missing, altered or on a bad sector. Wrong permissions are no
+   * damage.
+   */
+  public boolean isDamage() {
+    if (getCause() instanceof IOException cause && isBadSector(cause)) {
+      return true;
+    }
+    return code().mayBeDamage() && !(getCause() instanceof AccessDeniedException);
+  }
+
   // The JDK has no exception type for ENOSPC and EDQUOT, only the C library's message.
   private static boolean isFull(IOException cause) {
     String message = String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);

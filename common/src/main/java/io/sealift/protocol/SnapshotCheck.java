@@ -1,0 +1,30 @@
+package io.sealift.protocol;
+
+import io.sealift.copy.CopyJobId;
+import io.sealift.copy.SnapshotId;
+
+/**
+ * The manifest of a snapshot and a range of its segments, to be checked for damage.
+ *
+ * @param manifestDigest SHA-256 of the manifest file, from the journal
+ * @param endSegment the first segment after the range
+ */
+public record SnapshotCheck(
+    SnapshotId snapshotId, String manifestDigest, int firstSegment, int endSegment) {
+  /** Takes the place of a job's id in the tasks of a region's scrub. They use no agent's slot. */
+  public static final CopyJobId SCRUB = new CopyJobId("j-scrub");
+
+  /** Returns the check of a whole snapshot. */
+  public static SnapshotCheck of(CommittedSnapshot snapshot) {
+    return of(snapshot, 0, snapshot.segments().length());
+  }
+
+  public static SnapshotCheck of(CommittedSnapshot snapshot, int firstSegment, int endSegment) {
+    return new SnapshotCheck(
+        snapshot.snapshotId(), snapshot.manifestDigest(), firstSegment, endSegment);
+  }
+
+  public boolean covers(int segment) {
+    return segment >= firstSegment && segment < endSegment;
+  }
+}

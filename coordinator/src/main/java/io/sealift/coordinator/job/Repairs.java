@@ -1,0 +1,195 @@
+package io.sealift.coordinator.job;
+
+import io.sealift.coordinator.command.HealthCommand;
+import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.rules.AccountResources;
+import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.coordinator.rules.FieldRules;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Repair;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TargetState;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.CopyJobId;
+import io.sealift.copy.IdSource;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.Transfer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Starts repairs. A repair is a job that copies a healthy snapshot with the same plain bytes, with
+ * the broken snapshot as its base. {@link TargetLifecycle} swaps the two when the copy is durable.
+ */
+record Repairs(
+    Changes changes,
+    TargetLifecycle lifecycle,
+    CatalogPolicy policy,
+    AgentRoster roster,
+    IdSource ids,
+    Instant now) {
+  /** The pause before a source is tried again. It doubles with each try. */
+  private static final Duration FIRST_PAUSE = Duration.ofMinutes(1);
+
+  /** Also the pause after a user has cancelled a repair. */
+  private static final Duration LONGEST_PAUSE = Duration.ofDays(1);
+
+  /** How many copies are compared, so that a decision takes no longer with more. */
+  private static final int MAX_CANDIDATES = 200;
+
+  private ClusterState state() {
+    return changes.state();
+  }
+
+  /** Starts the repairs of these damaged snapshots that are possible now. */
+  void startDue(List<Snapshot> damaged) {
+    for (Snapshot broken : damaged) {
+      if (Repair.running(state(), broken).isEmpty() && keyLoss(broken).isEmpty()) {
+        sources(broken, Optional.empty())
+            .filter(source -> hasAgents(source) && isDue(broken, source))
+            .findFirst()
+            .ifPresent(source -> start(broken, source));
+      }
+    }
+  }
+
+  /** After a failure, another source is tried at once, and the same one after a pause. */
+  private boolean isDue(Snapshot broken, Snapshot source) {
+    Optional<Repair> repair = Repair.of(state(), broken.snapshotId());
+    Optional<CopyJob> last = repair.flatMap(tried -> state().job(tried.jobId()));
+    if (last.isEmpty()) {
+      return true;
+    }
+    Duration pause = Duration.ZERO;
+    if (last.get().state() == CopyJob.State.CANCELLED) {
+      pause = LONGEST_PAUSE;
+    } else if (tried(broken).contains(source.snapshotId())
+        || repair.get().sources().size() == MAX_CANDIDATES) {
+      pause = FIRST_PAUSE.multipliedBy(1L << Math.min(repair.get().tries() - 1, Short.SIZE));
+    }
+    Duration passed = Duration.between(last.get().finishedAt().orElse(now), now).abs();
+    return passed.compareTo(pause) >= 0 || passed.compareTo(LONGEST_PAUSE) >= 0;
+  }
+
+  /** Starts the repairs of an image now. Returns the ids of their jobs, separated by commas. */
+  String requested(AccountId account, HealthCommand.RepairImage request) {
+    Image image =
+        new AccountResources(state(), account)
+            .requireImage(Optional.empty(), request.imageId().value());
+    Optional<RegionId> from =
+        request.from().map(region -> FieldRules.region("from", region, policy.regions()));
+    if (image.status() != Image.Status.DAMAGED && image.status() != Image.Status.LOST) {
+      throw refusal(image, "it is neither damaged nor lost");
+    }
+    if (!SnapshotChecks.mayRun(state(), image.region())) {
+      throw refusal(
+          image,
+          "the store of region %s is missing, or not yet compared after a restore"
+              .formatted(image.region()));
+    }
+    List<String> jobs = new ArrayList<>();
+    for (SnapshotId id : new LinkedHashSet<>(image.snapshots())) {
+      Snapshot disk =
+          state()
+              .snapshot(id)
+              .orElseThrow(() -> refusal(image, "snapshot %s was deleted".formatted(id)));
+      if (disk.status() != Snapshot.Status.AVAILABLE) {
+        jobs.add(repair(image, disk, from).value());
+      }
+    }
+    return String.join(",", jobs);
+  }
+
+  private CopyJobId repair(Image image, Snapshot broken, Optional<RegionId> from) {
+    Optional<TargetCopy> running = Repair.running(state(), broken);
+    Optional<CopyJob> same =
+        running
+            .flatMap(target -> state().job(target.jobId()))
+            .filter(job -> from.isEmpty() || from.equals(job.sourceRegion()));
+    if (same.isPresent()) {
+      running
+          .filter(target -> target.state() instanceof TargetState.Paused)
+          .ifPresent(lifecycle::resume);
+      return same.get().jobId();
+    }
+    Optional<TargetRights.Loss> loss = keyLoss(broken);
+    if (loss.isPresent()) {
+      throw refusal(image, loss.get().reason());
+    }
+    String where = from.map(region -> "region " + region + " has no").orElse("no region has a");
+    Snapshot source =
+        sources(broken, from)
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    refusal(
+                        image,
+                        "%s healthy copy of snapshot %s with a usable key"
+                            .formatted(where, broken.snapshotId())));
+    running.ifPresent(lifecycle::cancel);
+    return start(broken, source);
+  }
+
+  private static RefusedException refusal(Image image, String reason) {
+    return RefusedException.conflict(
+        "imageId", "cannot repair image %s: %s".formatted(image.imageId(), reason));
+  }
+
+  private Optional<TargetRights.Loss> keyLoss(Snapshot broken) {
+    return new TargetRights(state(), policy).ofKey(broken.account(), broken.keyReference());
+  }
+
+  /**
+   * Returns the healthy copies, the best first: with agents, not tried for longest, in the same
+   * region.
+   */
+  private Stream<Snapshot> sources(Snapshot broken, Optional<RegionId> from) {
+    return state()
+        .health()
+        .equalTo(broken)
+        .filter(source -> from.isEmpty() || from.get().equals(source.region()))
+        .filter(
+            source ->
+                policy.regions().contains(source.region())
+                    && SnapshotChecks.mayRun(state(), source.region()))
+        .filter(
+            source -> source.prepared().isPresent() && SnapshotChecks.isReadable(state(), source))
+        .limit(MAX_CANDIDATES)
+        .sorted(
+            Comparator.<Snapshot, Boolean>comparing(source -> !hasAgents(source))
+                .thenComparing(source -> tried(broken).indexOf(source.snapshotId()))
+                .thenComparing(source -> !source.region().equals(broken.region())));
+  }
+
+  private boolean hasAgents(Snapshot source) {
+    return roster.agents(source.region(), changes.time()) > 0;
+  }
+
+  private List<SnapshotId> tried(Snapshot broken) {
+    return Repair.of(state(), broken.snapshotId()).map(Repair::sources).orElse(List.of());
+  }
+
+  private CopyJobId start(Snapshot broken, Snapshot source) {
+    Transfer transfer = policy.transfer(broken.account(), source.region(), broken.region());
+    CopyJobId job = new JobFactory(changes, ids, now).repair(broken, source, transfer);
+    Optional<Repair> before = Repair.of(state(), broken.snapshotId());
+    List<SnapshotId> tried = new ArrayList<>(tried(broken));
+    tried.remove(source.snapshotId());
+    if (tried.size() < MAX_CANDIDATES) {
+      tried.add(source.snapshotId());
+    }
+    changes.put(
+        new Repair(broken.snapshotId(), job, tried, before.map(Repair::tries).orElse(0) + 1));
+    return job;
+  }
+}

@@ -1,0 +1,121 @@
+package io.sealift.coordinator.state;
+
+import io.sealift.copy.AccountId;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.SnapshotId;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Derived index for scrub and repair: the available snapshots of each region by age, its damaged
+ * snapshots, and the available copies of each origin.
+ */
+public final class HealthIndex {
+  private static final Comparator<Snapshot> OLDEST_FIRST =
+      Comparator.comparing(Snapshot::createdAt).thenComparing(Snapshot::snapshotId);
+
+  private record Origin(SnapshotId id, AccountId account) implements Comparable<Origin> {
+    private static final Comparator<Origin> ORDER =
+        Comparator.comparing(Origin::id).thenComparing(Origin::account);
+
+    static Origin of(Snapshot snapshot) {
+      return new Origin(snapshot.origin(), snapshot.account());
+    }
+
+    @Override
+    public int compareTo(Origin other) {
+      return ORDER.compare(this, other);
+    }
+  }
+
+  private final ClusterState state;
+  private final Map<RegionId, SortedChunks<Snapshot>> available = new HashMap<>();
+  private final Map<RegionId, NavigableSet<SnapshotId>> damaged = new HashMap<>();
+
+  /** The origin itself is left out: its id finds it. */
+  private final LargeMap<Origin, Set<SnapshotId>> copies = new LargeMap<>();
+
+  HealthIndex(ClusterState state) {
+    this.state = state;
+  }
+
+  void changed(@Nullable Entity before, @Nullable Entity after) {
+    if (before instanceof Snapshot snapshot) {
+      remove(snapshot);
+    }
+    if (after instanceof Snapshot snapshot) {
+      add(snapshot);
+    }
+  }
+
+  private void remove(Snapshot snapshot) {
+    if (snapshot.status() == Snapshot.Status.AVAILABLE) {
+      Groups.remove(available, snapshot.region(), snapshot);
+      Groups.remove(copies, Origin.of(snapshot), snapshot.snapshotId());
+    } else if (snapshot.status() == Snapshot.Status.DAMAGED) {
+      Groups.remove(damaged, snapshot.region(), snapshot.snapshotId());
+    }
+  }
+
+  private void add(Snapshot snapshot) {
+    if (snapshot.status() == Snapshot.Status.AVAILABLE) {
+      available
+          .computeIfAbsent(snapshot.region(), region -> new SortedChunks<>(OLDEST_FIRST))
+          .add(snapshot);
+      if (!snapshot.origin().equals(snapshot.snapshotId())) {
+        Groups.add(copies, Origin.of(snapshot), snapshot.snapshotId());
+      }
+    } else if (snapshot.status() == Snapshot.Status.DAMAGED) {
+      damaged
+          .computeIfAbsent(snapshot.region(), region -> new TreeSet<>())
+          .add(snapshot.snapshotId());
+    }
+  }
+
+  /** Returns the region's oldest available snapshot. */
+  public Optional<Snapshot> oldest(RegionId region) {
+    return first(region, snapshot -> true);
+  }
+
+  /** Returns the available snapshot with the segment at this position, or else the next one. */
+  public Optional<Snapshot> at(RegionId region, Scrub.Position position) {
+    return first(
+        region,
+        snapshot -> {
+          int age = snapshot.createdAt().compareTo(position.createdAt());
+          int order = age == 0 ? snapshot.snapshotId().compareTo(position.snapshotId()) : age;
+          return order > 0
+              || (order == 0 && position.segment() < snapshot.geometry().segmentCount());
+        });
+  }
+
+  private Optional<Snapshot> first(RegionId region, Predicate<Snapshot> isReached) {
+    return Optional.ofNullable(available.get(region))
+        .flatMap(snapshots -> snapshots.first(isReached));
+  }
+
+  /** Returns the region's damaged snapshots. The set is a live view. */
+  public NavigableSet<SnapshotId> damaged(RegionId region) {
+    return Collections.unmodifiableNavigableSet(
+        damaged.getOrDefault(region, Collections.emptyNavigableSet()));
+  }
+
+  /** Returns the other available snapshots of the same account that have the same plain bytes. */
+  public Stream<Snapshot> equalTo(Snapshot snapshot) {
+    return Stream.concat(
+            Stream.of(snapshot.origin()), Groups.of(copies, Origin.of(snapshot)).stream())
+        .filter(id -> !id.equals(snapshot.snapshotId()))
+        .flatMap(id -> state.snapshot(id).stream())
+        .filter(other -> other.status() == Snapshot.Status.AVAILABLE)
+        .filter(other -> Origin.of(other).equals(Origin.of(snapshot)));
+  }
+}

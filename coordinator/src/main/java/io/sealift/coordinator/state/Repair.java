@@ -1,0 +1,50 @@
+package io.sealift.coordinator.state;
+
+import io.sealift.copy.CopyJobId;
+import io.sealift.copy.SnapshotId;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The tries to repair a damaged or lost snapshot. The record is removed with the snapshot.
+ *
+ * @param jobId the last try
+ * @param sources the sources that were tried, the latest last
+ * @param tries 1 or more
+ */
+public record Repair(SnapshotId snapshotId, CopyJobId jobId, List<SnapshotId> sources, int tries)
+    implements Entity {
+  public static final String KIND = "repair/";
+
+  public Repair {
+    sources = List.copyOf(sources);
+  }
+
+  @Override
+  public String key() {
+    return KIND + snapshotId;
+  }
+
+  public static Optional<Repair> of(ClusterState state, SnapshotId snapshotId) {
+    return state.find(Repair.class, KIND + snapshotId);
+  }
+
+  /** Returns the open target that repairs a snapshot. */
+  public static Optional<TargetCopy> running(ClusterState state, Snapshot broken) {
+    return of(state, broken.snapshotId())
+        .flatMap(repair -> state.target(new TargetId(repair.jobId(), broken.region())))
+        .filter(target -> !target.state().isEnd());
+  }
+
+  /**
+   * Returns the snapshot that an unfinished snapshot will replace: its base. Empty unless a repair
+   * creates it.
+   */
+  public static Optional<Snapshot> replacedBy(ClusterState state, Snapshot unfinished) {
+    return state
+        .job(unfinished.jobId())
+        .filter(job -> job.kind() == CopyJob.Kind.REPAIR)
+        .flatMap(job -> unfinished.base())
+        .flatMap(state::snapshot);
+  }
+}

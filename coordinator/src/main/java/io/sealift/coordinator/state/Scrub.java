@@ -1,0 +1,96 @@
+package io.sealift.coordinator.state;
+
+import io.sealift.copy.RegionId;
+import io.sealift.copy.SnapshotId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * The settings and the progress of a region's scrub. A pass checks the region's snapshots from the
+ * oldest to the newest. So this one record is enough for any number of snapshots.
+ *
+ * @param everySeconds the time from the start of one pass to the start of the next; 0 for never
+ * @param bytesPerSecond the limit for reading while no copy uses the region
+ * @param pass the pass that has not ended
+ * @param last the last pass that has ended
+ */
+public record Scrub(
+    RegionId region,
+    long everySeconds,
+    long bytesPerSecond,
+    Optional<Pass> pass,
+    Optional<Ended> last)
+    implements Entity {
+  public static final String KIND = "scrub/";
+  private static final Duration DEFAULT_EVERY = Duration.ofDays(30);
+  private static final long DEFAULT_BYTES_PER_SECOND = 50L << 20;
+
+  /**
+   * A pass over the snapshots that were created before its start.
+   *
+   * @param next the first segment that is not checked yet
+   * @param unchecked how many snapshots could not be checked, for example because of their key
+   */
+  public record Pass(Instant startedAt, Position next, long unchecked) {
+    public Pass skipping(long snapshots) {
+      return new Pass(startedAt, next, unchecked + snapshots);
+    }
+  }
+
+  /** A segment in the order of a pass. Its snapshot may have been deleted. */
+  public record Position(Instant createdAt, SnapshotId snapshotId, int segment) {
+    public static Position of(Snapshot snapshot, int segment) {
+      return new Position(snapshot.createdAt(), snapshot.snapshotId(), segment);
+    }
+  }
+
+  /** A pass that has ended. */
+  public record Ended(Instant startedAt, Instant endedAt, long unchecked) {}
+
+  /** Returns the region's record, or one with the default settings. */
+  public static Scrub of(ClusterState state, RegionId region) {
+    return state
+        .find(Scrub.class, KIND + region)
+        .orElseGet(
+            () ->
+                new Scrub(
+                    region,
+                    DEFAULT_EVERY.toSeconds(),
+                    DEFAULT_BYTES_PER_SECOND,
+                    Optional.empty(),
+                    Optional.empty()));
+  }
+
+  @Override
+  public String key() {
+    return KIND + region;
+  }
+
+  /**
+   * Returns when the running or the next pass is due. Empty if the scrub is off, or the region is
+   * empty.
+   */
+  public Optional<Instant> dueAt(ClusterState state) {
+    return state
+        .health()
+        .oldest(region)
+        .filter(oldest -> everySeconds > 0)
+        .map(Snapshot::createdAt)
+        .map(created -> last.map(Ended::startedAt).filter(created::isBefore).orElse(created))
+        .map(since -> since.plusSeconds(everySeconds));
+  }
+
+  public Scrub at(Pass reached) {
+    return new Scrub(region, everySeconds, bytesPerSecond, Optional.of(reached), last);
+  }
+
+  public Scrub ended(Pass whole, Instant now) {
+    return new Scrub(
+        region,
+        everySeconds,
+        bytesPerSecond,
+        Optional.empty(),
+        Optional.of(new Ended(whole.startedAt(), now, whole.unchecked())));
+  }
+}

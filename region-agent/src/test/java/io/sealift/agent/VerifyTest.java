@@ -1,0 +1,158 @@
+package io.sealift.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.KeyId;
+import io.sealift.copy.KeyReference;
+import io.sealift.copy.SnapshotGeometry;
+import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.CommittedSnapshot;
+import io.sealift.protocol.CopyMode;
+import io.sealift.protocol.PreparedSnapshot;
+import io.sealift.protocol.ReportMessage;
+import io.sealift.protocol.ReportMessage.SnapshotsVerified;
+import io.sealift.protocol.SnapshotCheck;
+import io.sealift.protocol.SnapshotPlan;
+import io.sealift.protocol.SnapshotProblem;
+import io.sealift.protocol.TaskMessage;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a check of a snapshot calls damage, and what it does not. */
+class VerifyTest {
+  private static final SnapshotGeometry GEOMETRY = new SnapshotGeometry(49_152, 4096, 16_384);
+  private static final SnapshotId ID = new SnapshotId("s-1");
+
+  private final TestCluster cluster;
+  private final TestRegion north;
+  private final Path manifest;
+
+  VerifyTest(@TempDir Path root) throws Exception {
+    cluster = new TestCluster(root);
+    north = cluster.north;
+    byte[] disk = new byte[49_152];
+    new SplittableRandom(1).nextBytes(disk);
+    cluster.imported(north, ID.value(), GEOMETRY, disk);
+    manifest = TestCluster.manifest(north, ID);
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  private static CommittedSnapshot committed(TestRegion region, SnapshotId id) {
+    return region.reporter.published(ReportMessage.TargetCommitted.class).stream()
+        .flatMap(report -> report.snapshots().stream())
+        .filter(found -> found.snapshotId().equals(id))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  static SnapshotsVerified verified(TestCluster cluster, TestRegion region, SnapshotId id)
+      throws Exception {
+    return (SnapshotsVerified) run(cluster, region, SnapshotCheck.of(committed(region, id)));
+  }
+
+  private static ReportMessage run(TestCluster cluster, TestRegion region, SnapshotCheck check)
+      throws Exception {
+    return region.run(
+        new TaskMessage.VerifySnapshots(cluster.head(region), List.of(check), Optional.empty()));
+  }
+
+  private List<SnapshotProblem> problems() throws Exception {
+    return verified(cluster, north, ID).problems();
+  }
+
+  private Path segment(int number) throws Exception {
+    return TestCluster.file(
+        north, ID, number, north.services.store().files(ID, number).get(0).attempt());
+  }
+
+  @Test
+  void aFlippedBitIsDamageOfItsBlock() throws Exception {
+    SealedCopyTest.flip(segment(2), 4096 + 5000);
+
+    assertThat(problems())
+        .containsExactly(
+            new SnapshotProblem(
+                ID, true, "block 1 of segment 2 of snapshot s-1 does not open: it was altered"));
+    assertThat(cluster.download(north, ID, 0).statusCode()).isEqualTo(200);
+  }
+
+  @Test
+  void onlyTheSegmentsOfTheRangeAreRead() throws Exception {
+    Files.delete(segment(2));
+
+    var report =
+        (SnapshotsVerified) run(cluster, north, SnapshotCheck.of(committed(north, ID), 1, 2));
+
+    assertThat(report.problems()).isEmpty();
+    assertThat(report.plainBytes()).isEqualTo(16_384);
+  }
+
+  @Test
+  void aFlippedBitAnywhereInACachedManifestIsDamage() throws Exception {
+    assertThat(cluster.download(north, ID, 0).statusCode()).isEqualTo(200);
+
+    for (int position = 0; position < Files.size(manifest); position += 7) {
+      SealedCopyTest.flip(manifest, position);
+      assertThat(problems())
+          .containsExactly(
+              new SnapshotProblem(ID, true, "the manifest of snapshot s-1 was altered"));
+      SealedCopyTest.flip(manifest, position);
+    }
+    assertThat(problems()).isEmpty();
+  }
+
+  @Test
+  void aMissingManifestIsDamage() throws Exception {
+    Files.delete(manifest);
+
+    assertThat(problems()).singleElement().matches(SnapshotProblem::damage);
+  }
+
+  @Test
+  void anUnmountedStoreIsNoDamage() throws Exception {
+    Files.move(north.directory.resolve("store"), north.directory.resolve("away"));
+
+    assertThat(run(cluster, north, SnapshotCheck.of(committed(north, ID))))
+        .isInstanceOfSatisfying(
+            ReportMessage.AttemptFailed.class,
+            failed -> assertThat(failed.code()).isEqualTo(FailureCode.STORE_FAILED));
+  }
+
+  @Test
+  void aDisabledKeyIsNoDamage() throws Exception {
+    KeyId key = new KeyId("key-own");
+    change(key, TaskMessage.KeyAction.CREATE);
+    SnapshotPlan plan = new SnapshotPlan(new SnapshotId("s-2"), GEOMETRY, Optional.empty());
+    PreparedSnapshot prepared =
+        cluster.prepare(north, CopyMode.IMPORTED, KeyReference.of(key), plan, List.of());
+    cluster.commit(north, CopyMode.IMPORTED, plan, prepared, List.of());
+    change(key, TaskMessage.KeyAction.DISABLE);
+
+    assertThat(verified(cluster, north, plan.snapshotId()).problems())
+        .singleElement()
+        .matches(problem -> !problem.damage());
+  }
+
+  private void change(KeyId key, TaskMessage.KeyAction action) throws Exception {
+    north.run(
+        new TaskMessage.ChangeKey(
+            cluster.head(north),
+            action,
+            key,
+            TestCluster.ACCOUNT,
+            "",
+            Optional.empty(),
+            Optional.empty()));
+  }
+}
