@@ -1,7 +1,6 @@
 package io.sealift.protocol;
 
 import io.sealift.copy.AccountId;
-import io.sealift.copy.CopyJobId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.SnapshotId;
 import java.util.Optional;
@@ -12,15 +11,20 @@ import java.util.Optional;
  *
  * @param key the key that wraps the data key
  * @param keyOwner owner of this key; empty for the region's own keys
- * @param jobId the job that copied the snapshot; empty for an import
+ * @param damage one line for users, if a file is missing or has another length
  */
 public record FoundSnapshot(
     SnapshotPlan plan,
     PreparedSnapshot prepared,
     KeyReference key,
     Optional<AccountId> keyOwner,
-    Optional<CopyJobId> jobId,
-    CommittedSnapshot committed) {
+    CommittedSnapshot committed,
+    CatalogText catalog,
+    Optional<String> damage) {
+  public FoundSnapshot {
+    damage = damage.map(ForeignText::of);
+  }
+
   public SnapshotId snapshotId() {
     return plan.snapshotId();
   }

@@ -1,9 +1,19 @@
 package io.sealift.protocol;
 
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.KeyId;
 import io.sealift.copy.SnapshotId;
+import java.util.Optional;
 
-/** A snapshot in a store that cannot be reported, and the reason in one line for people. */
-public record ManifestProblem(SnapshotId snapshotId, String reason) {
+/**
+ * A snapshot in a store that cannot be reported, and the reason in one line for people.
+ *
+ * @param code {@code SOURCE_GONE} if it has no manifest, {@code SOURCE_CORRUPT} if its manifest is
+ *     damaged. With any other code, the snapshot may be intact
+ * @param keyId the key that the manifest names, if that key is the problem
+ */
+public record ManifestProblem(
+    SnapshotId snapshotId, FailureCode code, String reason, Optional<KeyId> keyId) {
   public ManifestProblem {
     reason = ForeignText.of(reason);
   }

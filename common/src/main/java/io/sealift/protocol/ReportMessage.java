@@ -164,11 +164,15 @@ public sealed interface ReportMessage extends RegionMessage {
    * Some of the region's keys, and some of the snapshots in its store. The pages of an attempt are
    * in the order of the snapshots' ids. Each snapshot is either in {@code snapshots} or in {@code
    * problems}.
+   *
+   * @param after the last snapshot before this page. The store has no other snapshot between that
+   *     one and the last one of this page
    */
   record ManifestPage(
       TaskHead head,
       AttemptId attempt,
       AgentId agentId,
+      Optional<SnapshotId> after,
       List<KeyDescription> keys,
       List<FoundSnapshot> snapshots,
       List<ManifestProblem> problems)
@@ -180,8 +184,12 @@ public sealed interface ReportMessage extends RegionMessage {
     }
   }
 
-  /** All keys and all snapshots of the region were reported before. */
-  record ManifestsRead(TaskHead head, AttemptId attempt, AgentId agentId)
+  /**
+   * All keys and all snapshots of the region were reported before.
+   *
+   * @param last the last snapshot in the store
+   */
+  record ManifestsRead(TaskHead head, AttemptId attempt, AgentId agentId, Optional<SnapshotId> last)
       implements AttemptReport {}
 
   /**

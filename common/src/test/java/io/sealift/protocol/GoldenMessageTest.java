@@ -33,6 +33,8 @@ class GoldenMessageTest {
           "segment-sealed.times",
           "change-key.deletionDays",
           "read-manifests.after",
+          "manifest-page.after",
+          "manifests-read.last",
           "store-offered.store",
           "copy-request.imageId",
           "copy-request.snapshotId",

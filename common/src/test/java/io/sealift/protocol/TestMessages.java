@@ -90,7 +90,8 @@ final class TestMessages {
                     PREPARED,
                     List.of(
                         new SegmentFileName(0, new AttemptId("a-76")),
-                        new SegmentFileName(1, ATTEMPT))))),
+                        new SegmentFileName(1, ATTEMPT)),
+                    new CatalogText("{}")))),
         new TaskMessage.DeleteSnapshots(HEAD, List.of(SNAPSHOT)),
         new TaskMessage.VerifySnapshots(
             HEAD, List.of(SnapshotCheck.of(COMMITTED)), Optional.of(50L << 20)),
@@ -154,6 +155,7 @@ final class TestMessages {
             HEAD,
             ATTEMPT,
             AGENT,
+            Optional.of(new SnapshotId("s-0")),
             List.of(DESCRIBED),
             List.of(
                 new FoundSnapshot(
@@ -161,10 +163,16 @@ final class TestMessages {
                     PREPARED,
                     KeyReference.of(KEY),
                     Optional.of(ACCOUNT),
-                    Optional.of(JOB),
-                    COMMITTED)),
-            List.of(new ManifestProblem(new SnapshotId("s-t2"), "it has no manifest"))),
-        new ReportMessage.ManifestsRead(HEAD, ATTEMPT, AGENT));
+                    COMMITTED,
+                    new CatalogText("{}"),
+                    Optional.of("segment 1 is missing"))),
+            List.of(
+                new ManifestProblem(
+                    new SnapshotId("s-t2"),
+                    FailureCode.KEY_DISABLED,
+                    "the key is disabled",
+                    Optional.of(KEY)))),
+        new ReportMessage.ManifestsRead(HEAD, ATTEMPT, AGENT, Optional.of(SNAPSHOT)));
   }
 
   static List<DirectiveMessage> control() {

@@ -2,7 +2,6 @@ package io.sealift.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.copy.CopyJobId;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.SnapshotGeometry;
@@ -12,6 +11,7 @@ import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.FoundSnapshot;
 import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.ManifestProblem;
+import io.sealift.protocol.ReportMessage;
 import io.sealift.protocol.ReportMessage.ManifestPage;
 import io.sealift.protocol.ReportMessage.ManifestsRead;
 import io.sealift.protocol.ReportMessage.SegmentSealed;
@@ -153,14 +153,18 @@ class ReadManifestsTest {
     assertThat(imported.prepared().sealId()).isEqualTo(source.sealId());
     assertThat(imported.key()).isEqualTo(KeyReference.STORAGE);
     assertThat(imported.keyOwner()).isEmpty();
-    assertThat(imported.jobId()).isEmpty();
+    assertThat(imported.catalog()).isEqualTo(TestCluster.CATALOG);
+    assertThat(imported.damage()).isEmpty();
+    assertThat(snapshot(cluster.north, "s-b").resolve("manifest.json"))
+        .content()
+        .doesNotContain("payroll");
     assertThat(imported.committed())
         .isEqualTo(committed(cluster.north, source.snapshotId()))
         .matches(committed -> committed.segments().cardinality() == 3);
     assertThat(copied.plan()).isEqualTo(copy);
     assertThat(copied.key()).isEqualTo(KeyReference.of(KEY));
     assertThat(copied.keyOwner()).contains(TestCluster.ACCOUNT);
-    assertThat(copied.jobId()).contains(new CopyJobId("j-1"));
+
     assertThat(copied.committed()).isEqualTo(committed(cluster.south, copy.snapshotId()));
     assertThat(read(cluster.south, Optional.empty()).get(0).keys())
         .extracting(KeyDescription::keyId)
@@ -239,7 +243,7 @@ class ReadManifestsTest {
   }
 
   @Test
-  void aManifestWhoseFilesAreNotThereIsNotTrusted() throws Exception {
+  void aSnapshotWithAMissingOrCutFileIsReportedAsDamaged() throws Exception {
     cluster.imported(cluster.north, "s-a", GEOMETRY, disk);
     cluster.imported(cluster.north, "s-b", GEOMETRY, disk);
     Files.delete(segments(cluster.north, "s-a").get(1));
@@ -247,11 +251,24 @@ class ReadManifestsTest {
     byte[] bytes = Files.readAllBytes(shortened);
     Files.write(shortened, Arrays.copyOf(bytes, 5_000));
 
-    assertThat(problem(cluster.north, "s-a"))
-        .isEqualTo("segment 1 of snapshot s-a is missing from the region's store");
-    assertThat(problem(cluster.north, "s-b"))
-        .isEqualTo(
+    assertThat(parts(cluster.north))
+        .extracting(found -> found.damage().orElseThrow())
+        .containsExactly(
+            "segment 1 of snapshot s-a is missing from the region's store",
             "segment 2 of snapshot s-b has 5000 bytes and should have %d".formatted(bytes.length));
+  }
+
+  @Test
+  void anUnmountedStoreIsNotReportedAsEmpty() throws Exception {
+    cluster.imported(cluster.north, "s-a", GEOMETRY, disk);
+    Path store = cluster.north.directory.resolve("store");
+    Files.move(store, store.resolveSibling("unmounted"));
+    Files.createDirectory(store);
+
+    assertThat(
+            cluster.north.run(
+                new TaskMessage.ReadManifests(cluster.head(cluster.north), Optional.empty())))
+        .isInstanceOf(ReportMessage.AttemptFailed.class);
   }
 
   @Test
@@ -266,6 +283,12 @@ class ReadManifestsTest {
         receipts(cluster.north, source.snapshotId()));
     change(cluster.south, TaskMessage.KeyAction.DISABLE);
     assertThat(problem(cluster.south, "s-c")).isEqualTo("key key-9 is disabled");
+    assertThat(
+            read(cluster.south, Optional.empty()).stream()
+                .flatMap(page -> page.problems().stream()))
+        .singleElement()
+        .extracting(ManifestProblem::keyId)
+        .isEqualTo(Optional.of(KEY));
 
     change(cluster.south, TaskMessage.KeyAction.ENABLE);
 

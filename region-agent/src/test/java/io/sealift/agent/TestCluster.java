@@ -10,6 +10,7 @@ import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.TaskId;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
+import io.sealift.protocol.CatalogText;
 import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.PreparedSnapshot;
 import io.sealift.protocol.ReportMessage;
@@ -48,6 +49,7 @@ import java.util.Set;
 
 /** Two regions, a coordinator's ticket key, and the steps of an import, a copy and an export. */
 final class TestCluster implements AutoCloseable {
+  static final CatalogText CATALOG = new CatalogText("{\"name\":\"payroll\"}");
   static final AccountId ACCOUNT = new AccountId("acme");
   final TestRegion north;
   final TestRegion south;
@@ -272,7 +274,7 @@ final class TestCluster implements AutoCloseable {
     expect(
         region.run(
             new TaskMessage.CommitTarget(
-                head(region), mode, List.of(new SnapshotCommit(plan, prepared, files)))),
+                head(region), mode, List.of(new SnapshotCommit(plan, prepared, files, CATALOG)))),
         ReportMessage.TargetCommitted.class);
   }
 

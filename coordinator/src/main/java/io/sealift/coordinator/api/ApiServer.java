@@ -31,6 +31,7 @@ import io.sealift.coordinator.api.rest.OperationsResource;
 import io.sealift.coordinator.api.rest.RebuildResource;
 import io.sealift.coordinator.api.rest.RegionsResource;
 import io.sealift.coordinator.api.rest.ResourceGroupsResource;
+import io.sealift.coordinator.api.rest.RestoreResource;
 import io.sealift.coordinator.api.rest.SessionsResource;
 import io.sealift.coordinator.api.rest.SnapshotsResource;
 import io.sealift.coordinator.api.rest.TokensResource;
@@ -211,6 +212,7 @@ public final class ApiServer implements AutoCloseable {
     new AuditResource(services.auditLog()).addTo(routes);
     new RegionsResource(services.view(), regions, services.clock()).addTo(routes);
     new RebuildResource(commands).addTo(routes);
+    new RestoreResource(services.view(), commands, regions.regions()).addTo(routes);
     new OperationsResource(services.view(), catalog, services.archive()).addTo(routes);
     new TokensResource(services.authenticator().tokens(), services.clock()).addTo(routes);
     new OpenApiResource().addTo(routes);

@@ -32,6 +32,7 @@ public sealed interface Command
         Command.VerifyImage,
         Command.RebuildRegion,
         Command.AcceptStore,
+        Command.ConfirmRestore,
         CatalogCommand,
         AccountCommand,
         FileCommand,
@@ -108,17 +109,26 @@ public sealed interface Command
   /**
    * Rebuilds the catalogue from a region's store and key ring. Only for administrators. Outcome:
    * the operation's id.
-   *
-   * @param accountId the account that will own the images; images with a customer key go to the
-   *     owner of that key
    */
-  record RebuildRegion(String region, String accountId, Effect effect) implements Command {}
+  record RebuildRegion(String region, Effect effect) implements Command {}
 
   /**
    * Accepts the store that a region's agents have found in place of the lost one. Only for
    * administrators. Outcome: the operation's id.
    */
   record AcceptStore(String region) implements Command {}
+
+  /**
+   * Lets the access keys and shares of a restored backup work again. Only for administrators.
+   * Outcome: the time of the restore.
+   *
+   * @param except the names of the suspended rights that stay withdrawn
+   */
+  record ConfirmRestore(List<String> except) implements Command {
+    public ConfirmRestore {
+      except = List.copyOf(except);
+    }
+  }
 
   /** The actions of {@link ControlJob}. */
   enum Action {

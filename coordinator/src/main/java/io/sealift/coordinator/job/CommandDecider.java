@@ -18,13 +18,11 @@ import io.sealift.coordinator.rules.ImportRules;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyJob;
-import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImportSource;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.TargetCopy;
-import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
@@ -111,7 +109,9 @@ final class CommandDecider {
       return verify(account, verify);
     } else if (command instanceof Command.RebuildRegion rebuild) {
       RegionId region = Rebuilding.allowed(state(), policy.regions(), account, rebuild);
-      return operate(account, region, Rebuilding.begun(rebuild));
+      return operate(account, region, Rebuilding.begun(rebuild.effect()));
+    } else if (command instanceof Command.ConfirmRestore confirm) {
+      return new Restoring(changes, policy, lifecycle, ids, now).confirm(account, confirm);
     } else if (command instanceof Command.AcceptStore accept) {
       return new StoreReplacement(changes, lifecycle, ids, now)
           .accept(account, FieldRules.region("region", accept.region(), policy.regions()));
@@ -246,8 +246,7 @@ final class CommandDecider {
     Operation operation =
         Operation.begun(new CopyJobId(CopyJobId.PREFIX + ids.next()), account, region, kind, now)
             .causedBy(changes.cause());
-    changes.put(operation);
-    lifecycle.start(new TargetId(operation.operationId(), region), new CopyTask.Operate());
+    lifecycle.operate(operation);
     return operation.operationId().value();
   }
 }

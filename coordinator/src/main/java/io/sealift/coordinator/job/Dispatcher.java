@@ -2,6 +2,7 @@ package io.sealift.coordinator.job;
 
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.SegmentRef;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
@@ -37,6 +38,8 @@ final class Dispatcher {
   private final TargetLifecycle lifecycle;
   private final TargetRights rights;
   private final RegionVisits visits;
+  private final IdSource ids;
+  private final Instant now;
   private int room = SEGMENTS_AT_ONCE;
 
   /** Creates the dispatcher of one turn. */
@@ -52,6 +55,8 @@ final class Dispatcher {
     this.roster = roster;
     this.lifecycle = new TargetLifecycle(changes, ids, now);
     this.visits = visits;
+    this.ids = ids;
+    this.now = now;
     this.rights = new TargetRights(changes.state(), policy.catalog());
   }
 
@@ -60,17 +65,30 @@ final class Dispatcher {
     List<Decision> dispatches = new ArrayList<>();
     Set<RegionId> regions = new LinkedHashSet<>(visited);
     for (TargetId id : state().queue().next(policy.runningPerAccountAndRegion())) {
-      dispatches.add(admission(TargetCopy.KIND + id));
-      // A resumed target has segments at once.
-      regions.add(id.region());
+      if (!Restore.holds(state(), id.region())) {
+        dispatches.add(admission(TargetCopy.KIND + id));
+        // A resumed target has segments at once.
+        regions.add(id.region());
+      }
     }
     FileWork files = new FileWork(changes, roster, lifecycle);
     for (RegionId region : regions) {
+      dispatches.add(Decision.repeated("store of region " + region, () -> compare(region)));
+      if (Restore.holds(state(), region)) {
+        continue;
+      }
       dispatches.add(Decision.repeated("segments of region " + region, () -> fillWindow(region)));
       dispatches.add(Decision.repeated("files of region " + region, () -> files.start(region)));
       dispatches.add(Decision.repeated("garbage of region " + region, () -> deleteGarbage(region)));
     }
     return dispatches;
+  }
+
+  private void compare(RegionId region) {
+    if (roster.agents(region, changes.time()) > 0) {
+      new Restoring(changes, policy, lifecycle, ids, now).compare(region);
+      Rebuilding.readUnread(changes, lifecycle, region, ids, now);
+    }
   }
 
   private Decision admission(String key) {
@@ -133,7 +151,7 @@ final class Dispatcher {
     Set<SnapshotId> waiting = state().garbage().waiting(region);
     if (waiting.isEmpty()
         || roster.agents(region, changes.time()) == 0
-        || state().work().isRebuilding(region)) {
+        || !Rebuilding.mayDelete(state(), region)) {
       return;
     }
     List<SnapshotId> some = waiting.stream().limit(SNAPSHOTS_PER_DELETION).toList();

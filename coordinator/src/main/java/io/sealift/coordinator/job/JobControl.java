@@ -115,6 +115,14 @@ record JobControl(
             "region",
             "image %s in region %s was deleted".formatted(deleted.get(), target.region()));
       }
+      Optional<Image> found =
+          target.imageId().flatMap(changes.state()::image).filter(Image::isFinished);
+      if (found.isPresent()) {
+        throw RefusedException.conflict(
+            "region",
+            "image %s was found in the store of region %s"
+                .formatted(found.get().imageId(), target.region()));
+      }
       AccountResources own = new AccountResources(changes.state(), job.account());
       job.sourceImage()
           .ifPresent(source -> own.requireNotCopied("region", source, target.region()));

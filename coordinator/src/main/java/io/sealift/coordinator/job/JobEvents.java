@@ -2,9 +2,12 @@ package io.sealift.coordinator.job;
 
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.RebuildTally;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.copy.AccountId;
 import io.sealift.copy.IdSource;
 import io.sealift.copy.RequestToken;
 import io.sealift.protocol.JobEventMessage;
@@ -85,6 +88,29 @@ record JobEvents(IdSource ids) {
         "imageIds",
         state.images().madeOf(snapshot.snapshotId()).stream().map(Object::toString).toList());
     return event("snapshot." + change, snapshot.snapshotId().value(), now, data);
+  }
+
+  /** Builds the event of a region that was compared with its store after a restore. */
+  JobEventMessage compared(Operation comparison, Instant now) {
+    RebuildTally tally = ((Operation.Rebuild) comparison.kind()).tally();
+    String region = comparison.region().value();
+    return event(
+        "region.compared",
+        region,
+        now,
+        Map.of(
+            "region",
+            region,
+            "added",
+            tally.added(),
+            "lost",
+            tally.lost(),
+            "skipped",
+            tally.leftAlone()));
+  }
+
+  JobEventMessage confirmed(AccountId administrator, Instant now) {
+    return event("restore.confirmed", "restore", now, Map.of("account", administrator.value()));
   }
 
   private static Map<String, Object> jobData(CopyJob job) {

@@ -8,10 +8,17 @@ import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RebuildTally;
+import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.UnreadSnapshots;
 import io.sealift.copy.AccountId;
+import io.sealift.copy.CopyJobId;
+import io.sealift.copy.IdSource;
+import io.sealift.copy.KeyId;
+import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
-import java.util.Optional;
+import java.time.Instant;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -27,19 +34,15 @@ final class Rebuilding {
       ClusterState state, Set<RegionId> regions, AccountId caller, Command.RebuildRegion wanted) {
     new AccountResources(state, caller).requireAdministrator();
     RegionId region = FieldRules.region("region", wanted.region(), regions);
-    if (state.find(Account.KIND + wanted.accountId()).isEmpty()) {
-      throw RefusedException.invalid("accountId", "there is no such account");
+    if (Restore.holds(state, region)) {
+      throw RefusedException.conflict(
+          "region",
+          "region %s is being compared with its store after a restore, which includes a rebuild"
+              .formatted(region));
     }
     if (state.work().isRebuilding(region)) {
       throw RefusedException.conflict(
           "region", "another rebuild of region %s is still running".formatted(region));
-    }
-    Optional<TargetCopy> open = state.references().targetsIn(region).findFirst();
-    if (open.isPresent()) {
-      throw RefusedException.conflict(
-          "region",
-          "job %s is creating an image in region %s; wait until it ends, or cancel it"
-              .formatted(open.get().jobId(), region));
     }
     if (state.garbage().count(region) > 0) {
       throw RefusedException.conflict(
@@ -50,9 +53,51 @@ final class Rebuilding {
     return region;
   }
 
-  static Operation.Rebuild begun(Command.RebuildRegion wanted) {
-    return new Operation.Rebuild(
-        new AccountId(wanted.accountId()), wanted.effect(), RebuildTally.NONE);
+  static Operation.Rebuild begun(Operation.Effect effect) {
+    return new Operation.Rebuild(effect, RebuildTally.NONE, List.of());
+  }
+
+  /** Starts a rebuild if a key can be used again that an earlier one needed. */
+  static void readUnread(
+      Changes changes, TargetLifecycle lifecycle, RegionId region, IdSource ids, Instant now) {
+    ClusterState state = changes.state();
+    UnreadSnapshots unread = UnreadSnapshots.of(state, region);
+    if (unread.keys().stream().anyMatch(key -> isUsable(state, key))
+        && mayDelete(state, region)
+        && state.garbage().count(region) == 0) {
+      changes.remove(unread.key());
+      CopyJobId id = new CopyJobId(CopyJobId.PREFIX + ids.next());
+      lifecycle.operate(
+          Operation.begun(
+              id, Account.FIRST_ADMINISTRATOR, region, begun(Operation.Effect.ADD), now));
+    }
+  }
+
+  /**
+   * Tells a running rebuild that the target's snapshots may be newer than its list of the store.
+   */
+  static void finished(Changes changes, TargetCopy target) {
+    changes
+        .state()
+        .work()
+        .rebuild(target.region())
+        .ifPresent(
+            running ->
+                changes.ensure(
+                    running.with(
+                        ((Operation.Rebuild) running.kind()).withNewer(target.snapshots()))));
+  }
+
+  static boolean isUsable(ClusterState state, KeyId key) {
+    return state.key(key).isPresent() && state.unusable(KeyReference.of(key)).isEmpty();
+  }
+
+  /**
+   * Whether files may be deleted from a region's store: not while the journal may be wrong about
+   * it.
+   */
+  static boolean mayDelete(ClusterState state, RegionId region) {
+    return !state.work().isRebuilding(region) && !Restore.holds(state, region);
   }
 
   /**
@@ -61,6 +106,6 @@ final class Rebuilding {
    * because the journal itself may have been lost.
    */
   static boolean mayDeleteUnknown(ClusterState state, RegionId region) {
-    return !state.work().isRebuilding(region) && !state.snapshots().isEmpty(region);
+    return mayDelete(state, region) && !state.snapshots().isEmpty(region);
   }
 }

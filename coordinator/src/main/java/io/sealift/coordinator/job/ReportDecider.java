@@ -36,6 +36,7 @@ final class ReportDecider {
   private final Changes changes;
   private final Policy policy;
   private final TaskLiveness liveness;
+  private final IdSource ids;
   private final Instant now;
   private final TargetLifecycle lifecycle;
   private final SnapshotChecks checks;
@@ -45,6 +46,7 @@ final class ReportDecider {
     this.policy = policy;
     this.liveness = liveness;
     this.checks = new SnapshotChecks(changes, ids, now);
+    this.ids = ids;
     this.now = now;
     this.lifecycle = new TargetLifecycle(changes, liveness::bytesDone, ids, now);
   }
@@ -70,10 +72,9 @@ final class ReportDecider {
     } else if (message instanceof ReportMessage.FilesWritten written) {
       filesWritten(written);
     } else if (message instanceof ReportMessage.ManifestPage page) {
-      new RebuildReports(changes, now).page(page, operation(page));
+      new RebuildReports(changes, policy, lifecycle, ids, now).page(page, operation(page));
     } else if (message instanceof ReportMessage.ManifestsRead read) {
-      new RebuildReports(changes, now).read(read.head().region().value(), operation(read));
-      task(read).ifPresent(task -> changes.remove(task.key()));
+      new RebuildReports(changes, policy, lifecycle, ids, now).read(read, operation(read));
     } else if (message instanceof ReportMessage.StoreInventory inventory) {
       inventory(inventory);
     } else if (message instanceof ReportMessage.AttemptFailed failed) {

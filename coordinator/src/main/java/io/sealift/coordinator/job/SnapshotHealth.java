@@ -57,15 +57,7 @@ record SnapshotHealth(Changes changes, IdSource ids, Instant now) {
     changes
         .state()
         .find(SnapshotProfile.class, SnapshotProfile.KIND + broken.snapshotId())
-        .ifPresent(
-            old ->
-                changes.put(
-                    new SnapshotProfile(
-                        id,
-                        old.description(),
-                        old.resourceGroup(),
-                        old.tags(),
-                        old.retentionDays())));
+        .ifPresent(old -> changes.put(old.forSnapshot(id)));
     replace(broken.snapshotId(), id);
   }
 

@@ -9,9 +9,11 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Repair;
+import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.SealedSegment;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.SnapshotProfile;
+import io.sealift.coordinator.state.Suspended;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
@@ -95,8 +97,28 @@ final class TargetLifecycle {
   }
 
   void commit(TargetCopy target) {
-    move(target, new TargetState.Committing(now));
-    start(target.id(), new CopyTask.Commit());
+    restart(move(target, new TargetState.Committing(now)));
+  }
+
+  /**
+   * Hands out the task that the target's state needs. A restore drops all tasks, and none starts
+   * until the region is compared.
+   */
+  void restart(TargetCopy target) {
+    if (isHeld(target)) {
+      return;
+    }
+    if (target.state() instanceof TargetState.Preflight) {
+      start(target.id(), new CopyTask.Prepare());
+    } else if (target.state() instanceof TargetState.Committing) {
+      start(target.id(), new CopyTask.Commit());
+    } else {
+      commitIfComplete(target);
+    }
+  }
+
+  private boolean isHeld(TargetCopy target) {
+    return Restore.holds(state(), target.region());
   }
 
   /**
@@ -113,7 +135,7 @@ final class TargetLifecycle {
     if (CommitBatch.of(state(), target).isEmpty()) {
       available(target);
     } else {
-      start(target.id(), new CopyTask.Commit());
+      restart(target);
     }
     // Readers see one record after the other. Without this order, they would see progress fall.
     manifests.forEach(manifest -> removeSegments(manifest.snapshotId()));
@@ -127,6 +149,7 @@ final class TargetLifecycle {
         target,
         new TargetState.Available(now, state().segments().transferredBytes(target.snapshots())));
     imageStatus(target, Image.Status.AVAILABLE);
+    Rebuilding.finished(changes, target);
     for (SnapshotId id : target.snapshots()) {
       Snapshot made = state().snapshot(id).orElseThrow();
       Repair.replacedBy(state(), made).ifPresent(broken -> swap(broken, made));
@@ -146,7 +169,18 @@ final class TargetLifecycle {
     discard(broken.region(), broken.snapshotId());
   }
 
+  /**
+   * Ends a target without a copy. After a restore, the target may have succeeded long ago. So it
+   * stays open until its region is compared, and its rights are checked again then.
+   */
   void fail(TargetCopy target, FailureCode code, String reason) {
+    if (!isHeld(target)) {
+      giveUp(target, code, reason);
+    }
+  }
+
+  /** Ends a target without a copy, also before its region is compared. */
+  void giveUp(TargetCopy target, FailureCode code, String reason) {
     end(target, new TargetState.CreateFailed(now, code, reason, bytesDone(target)));
     target
         .imageId()
@@ -196,24 +230,36 @@ final class TargetLifecycle {
   void forget(ImageId imageId) {
     changes.remove(Image.KIND + imageId);
     changes.remove(ImageProfile.KIND + imageId);
+    List.copyOf(state().byPrefix(Suspended.Share.prefix(imageId)).keySet())
+        .forEach(changes::remove);
   }
 
   /**
    * Removes a snapshot and its segments from the journal, and has their files deleted from the
    * store. The files of a lost snapshot are not deleted: users remove its record because they
-   * believe that the data is gone. If the data is still there, a rebuild must find it.
+   * believe that the data is gone. If the data is still there, a rebuild must find it. The same
+   * holds for a snapshot that may have been finished after a restored backup.
    */
   void discard(RegionId region, SnapshotId snapshotId) {
-    boolean isLost = state().snapshot(snapshotId).filter(Snapshot::isLost).isPresent();
+
     state()
         .snapshot(snapshotId)
         .flatMap(snapshot -> Repair.running(state(), snapshot))
         .ifPresent(this::cancel);
     changes.remove(Repair.KIND + snapshotId);
+    boolean keepsFiles =
+        state()
+            .snapshot(snapshotId)
+            .filter(
+                snapshot ->
+                    snapshot.isLost()
+                        || (snapshot.status() == Snapshot.Status.CREATING
+                            && Restore.holds(state(), region)))
+            .isPresent();
     removeSegments(snapshotId);
     changes.remove(Snapshot.KIND + snapshotId);
     changes.remove(SnapshotProfile.KIND + snapshotId);
-    if (!isLost) {
+    if (!keepsFiles) {
       changes.put(new Garbage(region, snapshotId));
     }
   }
@@ -228,6 +274,12 @@ final class TargetLifecycle {
     changes.put(moved);
     changes.tell(events.target(moved, state().segments().plainBytes(moved.snapshots()), now));
     return moved;
+  }
+
+  /** Journals a new operation, and hands it to its region's agents. */
+  void operate(Operation operation) {
+    changes.put(operation);
+    start(new TargetId(operation.operationId(), operation.region()), new CopyTask.Operate());
   }
 
   void start(TargetId id, CopyTask.Work work) {

@@ -10,6 +10,7 @@ import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.ReferenceIndex;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.Suspended;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.FailureCode;
@@ -104,8 +105,13 @@ record TargetRights(ClusterState state, CatalogPolicy policy) {
   private boolean isDisabled(AccountId id) {
     return state
         .account(id)
-        .filter(account -> account.accessKeys().stream().noneMatch(key -> key.enabled()))
+        .filter(account -> account.accessKeys().stream().noneMatch(this::mayWork))
         .isPresent();
+  }
+
+  /** The jobs of an account continue while its keys wait for the confirmation of a restore. */
+  private boolean mayWork(Account.StoredAccessKey key) {
+    return key.enabled() || state.find(Suspended.AccessKey.key(key.id())).isPresent();
   }
 
   /** Returns why the account cannot encrypt new data with this key. */

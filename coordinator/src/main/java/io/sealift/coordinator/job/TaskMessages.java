@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job;
 
+import io.sealift.coordinator.state.CatalogEntry;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopyTask;
@@ -148,7 +149,12 @@ public record TaskMessages(ClusterState state, TaskTickets tickets) {
           state.segments().of(id).values().stream()
               .map(receipt -> new SegmentFileName(receipt.segment(), receipt.attempt()))
               .toList();
-      commits.add(new SnapshotCommit(snapshot.plan(), snapshot.prepared().orElseThrow(), files));
+      commits.add(
+          new SnapshotCommit(
+              snapshot.plan(),
+              snapshot.prepared().orElseThrow(),
+              files,
+              CatalogEntry.of(state, snapshot).text()));
     }
     return new TaskMessage.CommitTarget(task.head(), target.mode(), commits);
   }

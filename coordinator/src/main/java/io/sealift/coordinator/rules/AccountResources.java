@@ -162,10 +162,12 @@ public record AccountResources(ClusterState state, AccountId account) {
     }
   }
 
+  public boolean hasGroup(String id) {
+    return id.equals(DEFAULT_GROUP) || state.find(ResourceGroup.key(account, id)).isPresent();
+  }
+
   void requireGroup(String field, Optional<String> group) {
-    if (group.isPresent()
-        && !group.get().equals(DEFAULT_GROUP)
-        && state.find(ResourceGroup.key(account, group.get())).isEmpty()) {
+    if (group.isPresent() && !hasGroup(group.get())) {
       throw new RefusedException(Reason.NO_SUCH_GROUP, field, group.get());
     }
   }

@@ -13,6 +13,7 @@ import io.sealift.coordinator.state.Account.Role;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.ResourceGroup;
+import io.sealift.coordinator.state.Suspended;
 import io.sealift.copy.AccountId;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -87,7 +88,11 @@ public final class AccountRules {
     if (!administered) {
       throw RefusedException.conflict("accessKeyId", "is the last enabled key of an administrator");
     }
-    return CatalogChange.of(request.accessKeyId(), changed);
+    // The confirmation of a restore must not undo this decision.
+    return new CatalogChange(
+        request.accessKeyId(),
+        List.of(changed),
+        List.of(Suspended.AccessKey.key(request.accessKeyId())));
   }
 
   public static CatalogChange createGroup(

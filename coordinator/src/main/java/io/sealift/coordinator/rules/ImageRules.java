@@ -11,6 +11,7 @@ import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.ImageProfile.Share;
 import io.sealift.coordinator.state.ImageProfile.Standing;
 import io.sealift.coordinator.state.ImageProfile.Traits;
+import io.sealift.coordinator.state.Suspended;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.KeyReference;
 import java.time.Instant;
@@ -154,7 +155,13 @@ public final class ImageRules {
     if (shares.size() > policy.maxShares()) {
       throw new RefusedException(Reason.TOO_MANY_SHARES, "addAccounts", policy.maxShares());
     }
-    return CatalogChange.of(image.imageId().value(), profile.withShares(shares));
+    // The confirmation of a restore must not bring back a share that is withdrawn now.
+    List<String> suspended =
+        first(request.remove()).stream()
+            .map(other -> Suspended.Share.prefix(image.imageId()) + other)
+            .toList();
+    return new CatalogChange(
+        image.imageId().value(), List.of(profile.withShares(shares)), suspended);
   }
 
   // More than ten accounts are ignored, as documented.

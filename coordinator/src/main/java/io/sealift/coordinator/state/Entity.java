@@ -39,6 +39,7 @@ public sealed interface Entity
         Restore,
         Scrub,
         Repair,
+        UnreadSnapshots,
         Suspended {
   /** The record's key: {@code <kind>/<name>}. */
   @JsonIgnore

@@ -58,6 +58,17 @@ public record Image(
     return !keyReference.equals(KeyReference.STORAGE);
   }
 
+  /** Whether the image was complete once. It may be damaged or lost now. */
+  @JsonIgnore
+  public boolean isFinished() {
+    return status == Status.AVAILABLE || status == Status.DAMAGED || status == Status.LOST;
+  }
+
+  /** Names the image in a report for administrators. */
+  public String words() {
+    return "image %s (%s) of account %s".formatted(imageId, attributes.name(), account);
+  }
+
   public Image with(Status changed) {
     return with(attributes, changed, snapshots, source);
   }

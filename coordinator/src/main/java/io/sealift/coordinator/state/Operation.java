@@ -14,6 +14,7 @@ import io.sealift.protocol.TaskMessage.KeyAction;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Work of a region's agents for a user that is not a copy: changes to keys, verification, exports
@@ -128,13 +129,24 @@ public record Operation(
   public record Export(ImageId imageId, ExportPlan plan) implements Kind {}
 
   /**
-   * Rebuild the catalogue of a region from its store and key ring.
+   * Compare the catalogue of a region with its store and key ring, and correct it.
    *
-   * @param owner the account that gets the images if their key has no owner
+   * @param newer the snapshots that were finished while it runs. The agent's list may lack them
    */
-  public record Rebuild(AccountId owner, Effect effect, RebuildTally tally) implements Kind {
+  public record Rebuild(Effect effect, RebuildTally tally, List<SnapshotId> newer) implements Kind {
+    public Rebuild {
+      newer = List.copyOf(newer);
+    }
+
+    public Rebuild withNewer(List<SnapshotId> more) {
+      return new Rebuild(
+          effect,
+          tally,
+          Stream.concat(newer.stream(), more.stream()).filter(tally::isNew).toList());
+    }
+
     public Rebuild with(RebuildTally other) {
-      return new Rebuild(owner, effect, other);
+      return new Rebuild(effect, other, newer);
     }
   }
 
@@ -149,7 +161,7 @@ public record Operation(
     }
   }
 
-  /** Whether a rebuild adds the objects it finds, or only reports them. */
+  /** Whether a rebuild corrects the catalogue, or only reports the differences. */
   public enum Effect {
     ADD,
     TELL

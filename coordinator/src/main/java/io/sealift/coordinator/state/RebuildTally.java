@@ -11,8 +11,9 @@ import java.util.Optional;
  * to {@code after} are already counted, and are not counted again when a report is repeated.
  *
  * @param keys customer keys that were added to the catalogue
- * @param added snapshots that were added, each with an image
+ * @param added snapshots that were added, or that finished an open target
  * @param known snapshots that the journal already had
+ * @param lost snapshots that the journal had, but the store has not
  * @param leftAlone snapshots that cannot be added; {@code lines} gives the reason for each
  * @param lines report for the administrator
  * @param unlisted number of lines left out because the report was full
@@ -22,11 +23,12 @@ public record RebuildTally(
     int keys,
     int added,
     int known,
+    int lost,
     int leftAlone,
     List<String> lines,
     int unlisted) {
   public static final RebuildTally NONE =
-      new RebuildTally(Optional.empty(), 0, 0, 0, 0, List.of(), 0);
+      new RebuildTally(Optional.empty(), 0, 0, 0, 0, 0, List.of(), 0);
 
   // The whole tally is journaled again with each page of the report, so it must stay small.
   private static final int MAX_LINES = 1_000;
@@ -43,29 +45,41 @@ public record RebuildTally(
   /** Marks all snapshots up to this one as counted. */
   public RebuildTally upTo(SnapshotId snapshot) {
     return isNew(snapshot)
-        ? new RebuildTally(Optional.of(snapshot), keys, added, known, leftAlone, lines, unlisted)
+        ? new RebuildTally(
+            Optional.of(snapshot), keys, added, known, lost, leftAlone, lines, unlisted)
         : this;
   }
 
   public RebuildTally withKey() {
-    return new RebuildTally(after, keys + 1, added, known, leftAlone, lines, unlisted);
+    return new RebuildTally(after, keys + 1, added, known, lost, leftAlone, lines, unlisted);
   }
 
   public RebuildTally withAdded() {
-    return new RebuildTally(after, keys, added + 1, known, leftAlone, lines, unlisted);
+    return new RebuildTally(after, keys, added + 1, known, lost, leftAlone, lines, unlisted);
   }
 
   public RebuildTally withKnown() {
-    return new RebuildTally(after, keys, added, known + 1, leftAlone, lines, unlisted);
+    return new RebuildTally(after, keys, added, known + 1, lost, leftAlone, lines, unlisted);
+  }
+
+  public RebuildTally withLost() {
+    return new RebuildTally(after, keys, added, known, lost + 1, leftAlone, lines, unlisted);
   }
 
   public RebuildTally withLeftAlone(SnapshotId snapshot, String reason) {
-    return new RebuildTally(after, keys, added, known, leftAlone + 1, lines, unlisted)
+    return new RebuildTally(after, keys, added, known, lost, leftAlone + 1, lines, unlisted)
         .withLine("snapshot %s was skipped: %s".formatted(snapshot, reason));
   }
 
   public boolean has(String line) {
     return lines.contains(line);
+  }
+
+  /** Adds a line about something that went well. Half of the report stays free for problems. */
+  public RebuildTally withNote(String line) {
+    return lines.size() < MAX_LINES / 2
+        ? withLine(line)
+        : new RebuildTally(after, keys, added, known, lost, leftAlone, lines, unlisted + 1);
   }
 
   /** Adds a line, unless the report already has it. */
@@ -74,10 +88,10 @@ public record RebuildTally(
       return this;
     }
     if (lines.size() >= MAX_LINES) {
-      return new RebuildTally(after, keys, added, known, leftAlone, lines, unlisted + 1);
+      return new RebuildTally(after, keys, added, known, lost, leftAlone, lines, unlisted + 1);
     }
     List<String> more = new ArrayList<>(lines);
     more.add(line);
-    return new RebuildTally(after, keys, added, known, leftAlone, more, unlisted);
+    return new RebuildTally(after, keys, added, known, lost, leftAlone, more, unlisted);
   }
 }

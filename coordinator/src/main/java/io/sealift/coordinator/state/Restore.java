@@ -1,9 +1,13 @@
 package io.sealift.coordinator.state;
 
+import io.sealift.copy.CopyJobId;
 import io.sealift.copy.RegionId;
+import io.sealift.signature.Hashes;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Marks a journal that was restored from a backup. The record is removed when all regions are
@@ -40,5 +44,21 @@ public record Restore(Instant at, List<RegionId> compared, boolean confirmed) im
   /** Whether a restore waits for its confirmation. No key is destroyed meanwhile. */
   public static boolean isUnconfirmed(ClusterState state) {
     return of(state).filter(restore -> !restore.confirmed).isPresent();
+  }
+
+  /**
+   * Returns the id of the operation that compares a region. It is the same for all coordinators.
+   */
+  public CopyJobId comparisonOf(RegionId region) {
+    String hash = Hashes.sha256Hex((at + "/" + region).getBytes(StandardCharsets.UTF_8));
+    return new CopyJobId(CopyJobId.PREFIX + hash.substring(0, 20));
+  }
+
+  public Restore withCompared(RegionId region) {
+    return new Restore(at, Stream.concat(compared.stream(), Stream.of(region)).toList(), confirmed);
+  }
+
+  public Restore withConfirmation() {
+    return new Restore(at, compared, true);
   }
 }

@@ -38,6 +38,11 @@ public record SnapshotProfile(
     return KIND + snapshotId;
   }
 
+  /** Returns the same attributes for another snapshot. */
+  public SnapshotProfile forSnapshot(SnapshotId other) {
+    return new SnapshotProfile(other, description, resourceGroup, tags, retentionDays);
+  }
+
   public SnapshotProfile withTags(Map<String, String> others) {
     return new SnapshotProfile(snapshotId, description, resourceGroup, others, retentionDays);
   }

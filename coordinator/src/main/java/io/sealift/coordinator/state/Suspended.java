@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.ImageId;
 import java.time.Instant;
+import java.util.List;
 
 /**
  * A right from a backup. It may have been withdrawn after the backup, so it does not work until an
@@ -15,12 +16,25 @@ public sealed interface Suspended extends Entity {
   /** The account that had the right. */
   AccountId account();
 
+  /** The name for administrators: the id of an access key, or {@code IMAGE:ACCOUNT}. */
+  String name();
+
+  /** Returns all suspended rights, the access keys first. */
+  static List<Suspended> all(ClusterState state) {
+    return List.copyOf(state.all(Suspended.class, KIND));
+  }
+
   /** An access key that was enabled. Its account keeps it as a disabled key. */
   @JsonTypeName("suspended-access-key")
   record AccessKey(AccountId account, String accessKeyId) implements Suspended {
     @Override
     public String key() {
       return key(accessKeyId);
+    }
+
+    @Override
+    public String name() {
+      return accessKeyId;
     }
 
     public static String key(String accessKeyId) {
@@ -34,6 +48,11 @@ public sealed interface Suspended extends Entity {
     @Override
     public String key() {
       return prefix(imageId) + account;
+    }
+
+    @Override
+    public String name() {
+      return imageId + ":" + account;
     }
 
     /** Returns the start of the keys of an image's suspended shares. */

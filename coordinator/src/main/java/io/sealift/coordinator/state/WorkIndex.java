@@ -232,6 +232,13 @@ public final class WorkIndex {
     return Optional.ofNullable(tasksBySegment.get(ref));
   }
 
+  /** Returns the region's running rebuild. */
+  public Optional<Operation> rebuild(RegionId region) {
+    return rebuilds.getOrDefault(region, Set.of()).stream()
+        .flatMap(id -> state.operation(id.jobId()).stream())
+        .findFirst();
+  }
+
   public boolean isRebuilding(RegionId region) {
     return rebuilds.containsKey(region);
   }

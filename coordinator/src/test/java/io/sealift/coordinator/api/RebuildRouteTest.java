@@ -14,6 +14,7 @@ import io.sealift.copy.CopyJobId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -42,16 +43,15 @@ final class RebuildRouteTest {
 
   @Test
   void itIsHandedToTheEngineAndAnsweredWithItsOperation() throws Exception {
-    Reply reply = rebuild("{\"accountId\":\"alice\"}");
+    Reply reply = rebuild("{}");
 
     assertThat(reply.status()).isEqualTo(202);
     assertThat(reply.text()).isEqualTo("{\"operationId\":\"j-rebuild\"}");
-    assertThat(rebuild("{\"accountId\":\"alice\",\"dryRun\":true}").status()).isEqualTo(202);
+    assertThat(rebuild("{\"dryRun\":true}").status()).isEqualTo(202);
     assertThat(api.engine.sent())
         .extracting(FakeEngine.Sent::command)
         .containsExactly(
-            new RebuildRegion("east", "alice", Effect.ADD),
-            new RebuildRegion("east", "alice", Effect.TELL));
+            new RebuildRegion("east", Effect.ADD), new RebuildRegion("east", Effect.TELL));
   }
 
   @Test
@@ -63,7 +63,7 @@ final class RebuildRouteTest {
                 new CopyJobId("j-rebuild"),
                 new AccountId("admin"),
                 new RegionId("east"),
-                new Operation.Rebuild(new AccountId("alice"), Effect.TELL, tally),
+                new Operation.Rebuild(Effect.TELL, tally, List.of()),
                 NOW)
             .succeeded("would add 1", NOW));
 
@@ -80,13 +80,13 @@ final class RebuildRouteTest {
 
   @Test
   void itIsRefusedInOneLine() throws Exception {
-    assertThat(api.post(PATH, "{\"accountId\":\"alice\"}").message())
+    assertThat(api.post(PATH, "{}").message())
         .isEqualTo("account: only an administrator may do this");
-    assertThat(rebuild("{}").message()).isEqualTo("accountId: is missing");
+    assertThat(rebuild("{\"dryRun\":1}").message()).startsWith("dryRun: ");
     assertThat(api.engine.sent()).isEmpty();
 
     api.engine.decides((account, command) -> FakeEngine.refused(Reason.CONFLICT, "region", "busy"));
-    Reply reply = rebuild("{\"accountId\":\"alice\"}");
+    Reply reply = rebuild("{}");
     assertThat(reply.status()).isEqualTo(409);
     assertThat(reply.message()).isEqualTo("region: busy");
   }

@@ -90,6 +90,7 @@ final class RolesTest {
         boolean administers =
             path.startsWith("/v1/accounts")
                 || path.equals("/v1/audit")
+                || path.startsWith("/v1/restore")
                 || path.endsWith("/rebuild")
                 || path.endsWith("/accept-store");
         boolean looks = method.equals("GET") || FOR_VIEWERS_TOO.contains(name);

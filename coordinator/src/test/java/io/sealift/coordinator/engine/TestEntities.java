@@ -351,9 +351,9 @@ final class TestEntities {
     kinds.put(
         "rebuild",
         new Operation.Rebuild(
-            ACCOUNT,
             Operation.Effect.TELL,
-            new RebuildTally(Optional.of(TARGET), 1, 2, 3, 1, List.of("what is left alone"), 4)));
+            new RebuildTally(Optional.of(TARGET), 1, 2, 3, 5, 1, List.of("what is left alone"), 4),
+            List.of(SOURCE)));
     kinds.put("store-replacement", new Operation.StoreReplacement(List.of("image m-1 is lost")));
     return kinds;
   }

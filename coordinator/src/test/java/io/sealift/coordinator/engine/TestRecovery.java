@@ -6,10 +6,12 @@ import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Scrub;
 import io.sealift.coordinator.state.Suspended;
+import io.sealift.coordinator.state.UnreadSnapshots;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.ClusterId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
+import io.sealift.copy.KeyId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.StoreId;
 import java.util.LinkedHashMap;
@@ -47,6 +49,8 @@ final class TestRecovery {
     all.put(
         "repair",
         new Repair(new SnapshotId("s-1"), new CopyJobId("j-1"), List.of(new SnapshotId("s-2")), 1));
+    all.put(
+        "unread-snapshots", new UnreadSnapshots(TestEntities.SOUTH, List.of(new KeyId("key-1"))));
     return all;
   }
 }

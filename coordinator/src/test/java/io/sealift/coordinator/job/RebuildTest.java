@@ -9,7 +9,6 @@ import static io.sealift.coordinator.job.TestCluster.copy;
 import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
 import io.sealift.coordinator.command.CatalogCommand.Retention;
 import io.sealift.coordinator.command.Command;
@@ -20,374 +19,330 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Operation.Effect;
 import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.copy.AccountId;
-import io.sealift.copy.AgentId;
 import io.sealift.copy.CopyJobId;
-import io.sealift.copy.FailureCode;
-import io.sealift.copy.KeyId;
-import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
-import io.sealift.copy.SealId;
-import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
-import io.sealift.protocol.CommittedSnapshot;
+import io.sealift.protocol.CatalogText;
+import io.sealift.protocol.CopyTargetRequest;
 import io.sealift.protocol.FoundSnapshot;
-import io.sealift.protocol.KeyDescription;
-import io.sealift.protocol.KeyState;
-import io.sealift.protocol.ManifestProblem;
-import io.sealift.protocol.PreparedSnapshot;
 import io.sealift.protocol.ReportMessage;
-import io.sealift.protocol.SnapshotPlan;
-import io.sealift.protocol.SourceSnapshot;
-import io.sealift.protocol.StrictJson;
 import io.sealift.protocol.TaskMessage;
-import io.sealift.protocol.WrappedKey;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What becomes known again of a region's store, when, and what waits meanwhile. */
+/** A rebuild corrects the catalogue from a region's store. */
 class RebuildTest {
   private static final AccountId ROOT = new AccountId("root");
-  private static final AgentId AGENT = new AgentId("south-1");
-  private static final KeyId KEY = new KeyId("key-9");
-  private static final CopyJobId LOST_JOB = new CopyJobId("j-lost");
+
   private final TestCluster cluster = new TestCluster();
+  private final TestStores stores = new TestStores(cluster);
+  private final Account root = TestAccounts.account(ROOT, Account.Role.ADMINISTRATOR);
 
   @BeforeEach
-  void accounts() {
-    Account root = TestAccounts.account(ROOT, Account.Role.ADMINISTRATOR);
-    Account acme = TestAccounts.account(ACME, Account.Role.OPERATOR);
-    List.of(root, acme).forEach(account -> cluster.state.apply(account.key(), account));
-    cluster.agents(NORTH, 4, 4);
-    cluster.agents(SOUTH, 4, 4);
+  void start() {
+    cluster.state.apply(root.key(), root);
+    List.of(NORTH, SOUTH, WEST).forEach(region -> cluster.agents(region, 4, 4));
   }
 
-  private static Command.RebuildRegion rebuild(Effect effect) {
-    return new Command.RebuildRegion(SOUTH.value(), ACME.value(), effect);
+  private void loseJournal() {
+    stores.replaceJournal(Map.of());
+    start();
   }
 
-  private TaskMessage.ReadManifests begin(Effect effect) {
-    cluster.accepted(ROOT, rebuild(effect));
+  private TaskMessage.ReadManifests begin(RegionId region, Effect effect) {
+    cluster.accepted(ROOT, new Command.RebuildRegion(region.value(), effect));
     return cluster.take(TaskMessage.ReadManifests.class);
   }
 
-  private Operation operation(TaskMessage task) {
+  private Operation rebuild(RegionId region, Effect effect) {
+    TaskMessage task = begin(region, effect);
+    stores.perform(task);
     return cluster.operation(task.head().jobId());
   }
 
-  private List<String> lines(TaskMessage task) {
-    return ((Operation.Rebuild) operation(task).kind()).tally().lines();
+  private static List<String> lines(Operation rebuild) {
+    return ((Operation.Rebuild) rebuild.kind()).tally().lines();
   }
 
-  /** A snapshot of four segments of which the first three hold data. */
-  private FoundSnapshot found(String id, Optional<AccountId> keyOwner) {
-    SnapshotId snapshot = new SnapshotId(id);
-    return new FoundSnapshot(
-        new SnapshotPlan(
-            snapshot,
-            new SnapshotGeometry(200L << 20, 512 << 10, 64L << 20),
-            keyOwner.map(
-                owner ->
-                    new SourceSnapshot(NORTH, new SnapshotId("s-source"), new SealId("c-5eal")))),
-        new PreparedSnapshot(snapshot, new SealId("c-5eal"), new WrappedKey(KEY, 1, "wrapped")),
-        keyOwner.isPresent() ? KeyReference.of(KEY) : KeyReference.STORAGE,
-        keyOwner,
-        keyOwner.map(owner -> LOST_JOB),
-        new CommittedSnapshot(snapshot, "ab".repeat(32), "e0", 300, 20_000));
+  private Optional<Image> now(Image image) {
+    return cluster.state.image(image.imageId());
   }
 
-  private FoundSnapshot found(String id) {
-    return found(id, Optional.empty());
+  private Image copied(Image image, CopyTargetRequest target) {
+    CopyJobId job =
+        cluster.accepted(
+            image.account(), new Command.SubmitCopy(copy("t-" + cluster.next(), image, target)));
+    stores.work();
+    return cluster.image(cluster.target(job, new RegionId(target.region())));
   }
 
-  private void page(TaskMessage task, FoundSnapshot... snapshots) {
-    page(task, List.of(), List.of(), snapshots);
+  private void report(
+      SnapshotId id, Optional<AccountId> keyOwner, String catalog, Optional<String> damage) {
+    FoundSnapshot found = manifest(id);
+    stores.manifests.put(
+        id,
+        new FoundSnapshot(
+            found.plan(),
+            found.prepared(),
+            found.key(),
+            keyOwner,
+            found.committed(),
+            new CatalogText(catalog),
+            damage));
   }
 
-  private void page(
-      TaskMessage task,
-      List<KeyDescription> keys,
-      List<ManifestProblem> problems,
-      FoundSnapshot... snapshots) {
-    cluster.report(
-        new ReportMessage.ManifestPage(
-            task.head(), cluster.attempt(), AGENT, keys, List.of(snapshots), problems));
-  }
-
-  private TaskMessage rebuilt(FoundSnapshot found) {
-    TaskMessage task = begin(Effect.ADD);
-    page(task, found);
-    end(task);
-    return task;
-  }
-
-  private void end(TaskMessage task) {
-    cluster.report(new ReportMessage.ManifestsRead(task.head(), cluster.attempt(), AGENT));
-  }
-
-  private KeyDescription key(AccountId owner, KeyState state) {
-    return TestKeys.unrotated(KEY, SOUTH, Optional.of(owner), state, cluster.now);
-  }
-
-  private Optional<Snapshot> snapshot(String id) {
-    return cluster.state.find(Snapshot.class, Snapshot.KIND + id);
-  }
-
-  private long images() {
-    return cluster.state.all(Image.class, Image.KIND).stream()
-        .filter(image -> image.region().equals(SOUTH))
-        .count();
+  private FoundSnapshot manifest(SnapshotId id) {
+    return Objects.requireNonNull(stores.manifests.get(id));
   }
 
   @Test
-  void aSnapshotAndItsImageAreWhatTheManifestSays() {
-    TaskMessage.ReadManifests task = begin(Effect.ADD);
-    FoundSnapshot found = found("s-1", Optional.of(ACME));
-    page(task, List.of(key(ACME, KeyState.DISABLED)), List.of(), found);
-    end(task);
-
-    Snapshot snapshot = snapshot("s-1").orElseThrow();
-    assertThat(snapshot)
-        .isEqualTo(
-            new Snapshot(
-                new SnapshotId("s-1"),
-                SOUTH,
-                ACME,
-                "rebuilt-s-1",
-                found.plan().geometry(),
-                KeyReference.of(KEY),
-                Snapshot.Status.AVAILABLE,
-                LOST_JOB,
-                found.plan().source(),
-                Optional.of(found.prepared()),
+  void wholeImagesComeBackToTheirOwners() {
+    Image ofAcme = stores.imported(ACME);
+    Image ofBold = stores.imported(BOLD);
+    Image copy =
+        copied(
+            ofAcme,
+            new CopyTargetRequest(
+                SOUTH.value(),
                 Optional.empty(),
-                0,
-                Optional.of(found.committed()),
-                cluster.now,
-                new SnapshotId("s-1"),
+                Optional.empty(),
+                Optional.of("shop"),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(Map.of("team", "web")),
+                Optional.empty(),
                 Optional.empty()));
-    Image image = cluster.state.find(Image.class, Image.KIND + "m-1").orElseThrow();
-    assertThat(image.snapshots()).containsExactly(snapshot.snapshotId());
-    assertThat(image.status()).isEqualTo(Image.Status.AVAILABLE);
-    assertThat(image.attributes().name()).isEqualTo("rebuilt-s-1");
-    assertThat(image.attributes().description())
-        .contains(
-            "Rebuilt from its manifest. Job j-lost copied it from snapshot s-source of region"
-                + " north-1.");
-    assertThat(cluster.key(KEY).orElseThrow().description().state()).isEqualTo(KeyState.DISABLED);
-    assertThat(operation(task).result())
-        .contains(
-            "added 1 snapshots with an image for each, and 1 keys; 0 snapshots were known, 0 were"
-                + " skipped");
-    assertThat(lines(task)).isEmpty();
-  }
+    loseJournal();
 
-  /** Its region's disk was given up, and found again. */
-  @Test
-  void aLostSnapshotThatIsInTheStoreIsAvailableAgainWithItsImage() {
-    rebuilt(found("s-1"));
-    Snapshot snapshot = snapshot("s-1").orElseThrow();
-    Image image = cluster.state.find(Image.class, Image.KIND + "m-1").orElseThrow();
-    cluster.state.apply(snapshot.key(), snapshot.lost());
-    cluster.state.apply(image.key(), image.with(Image.Status.LOST));
+    Operation north = rebuild(NORTH, Effect.ADD);
+    rebuild(SOUTH, Effect.ADD);
 
-    TaskMessage again = rebuilt(found("s-1"));
-
-    assertThat(snapshot("s-1")).contains(snapshot);
-    assertThat(cluster.state.find(Image.class, Image.KIND + "m-1")).contains(image);
-    assertThat(lines(again)).containsExactly("lost snapshot s-1 was found");
-  }
-
-  /** The restore of an older backup writes such snapshots. */
-  @Test
-  void aLostSnapshotWithoutADigestGetsThatOfItsManifest() throws Exception {
-    rebuilt(found("s-1"));
-    Snapshot snapshot = snapshot("s-1").orElseThrow();
-    ObjectNode older = StrictJson.mapper().valueToTree(snapshot.lost());
-    older.remove("committed");
-    cluster.state.apply(snapshot.key(), StrictJson.mapper().treeToValue(older, Entity.class));
-
-    rebuilt(found("s-1"));
-
-    assertThat(snapshot("s-1")).contains(snapshot);
+    assertThat(cluster.state.all(Image.class, Image.KIND)).containsExactly(ofAcme, ofBold, copy);
+    assertThat(copy.attributes().tags()).containsEntry("team", "web");
+    assertThat(cluster.state.snapshot(copy.snapshots().get(1)).orElseThrow().origin())
+        .isEqualTo(ofAcme.snapshots().get(1));
+    assertThat(cluster.state.account(BOLD).orElseThrow().accessKeys()).isEmpty();
+    assertThat(north.result())
+        .contains("snapshots: 4 added, 0 known, 0 lost, 0 skipped; keys: 0 added");
   }
 
   @Test
   void aRebuiltImageCanBeCopied() {
-    rebuilt(found("s-1"));
-    Image image = cluster.state.find(Image.class, Image.KIND + "m-1").orElseThrow();
+    Image image = stores.imported(ROOT);
+    loseJournal();
+    rebuild(NORTH, Effect.ADD);
 
-    cluster.agents(WEST, 2, 2);
-    CopyJobId job = cluster.accepted(ACME, new Command.SubmitCopy(copy("t", image, to(WEST))));
-    cluster.work();
-
-    assertThat(cluster.image(cluster.target(job, WEST)).status()).isEqualTo(Image.Status.AVAILABLE);
-    assertThat(cluster.snapshot(cluster.target(job, WEST)).committed().orElseThrow().dataSegments())
-        .isEqualTo("e0");
+    assertThat(copied(image, to(WEST)).status()).isEqualTo(Image.Status.AVAILABLE);
   }
 
   @Test
-  void aSecondRunAddsNothing() {
-    TaskMessage.ReadManifests first = begin(Effect.ADD);
-    page(first, List.of(key(ACME, KeyState.ENABLED)), List.of(), found("s-1"), found("s-2"));
-    end(first);
-    Map<String, Entity> before = new TreeMap<>(cluster.state.byPrefix(Snapshot.KIND));
+  void anImageWithoutOneOfItsDisksIsLost() {
+    Image image = stores.imported(ACME);
+    stores.delete(image.snapshots().get(1));
+    loseJournal();
 
-    TaskMessage.ReadManifests second = begin(Effect.ADD);
-    page(second, List.of(key(ACME, KeyState.DISABLED)), List.of(), found("s-1"), found("s-2"));
-    end(second);
+    rebuild(NORTH, Effect.ADD);
 
-    assertThat(cluster.state.byPrefix(Snapshot.KIND)).isEqualTo(before);
-    assertThat(images()).isEqualTo(2);
-    assertThat(cluster.key(KEY).orElseThrow().description().state()).isEqualTo(KeyState.ENABLED);
-    assertThat(operation(second).result())
-        .contains(
-            "added 0 snapshots with an image for each, and 0 keys; 2 snapshots were known, 0 were"
-                + " skipped");
+    assertThat(now(image)).contains(image.with(Image.Status.LOST));
   }
 
   @Test
-  void anImageThatWasDeletedSinceIsNotMadeAgain() {
-    rebuilt(found("s-1"));
-    Image image = cluster.state.find(Image.class, Image.KIND + "m-1").orElseThrow();
+  void aSnapshotIsNeverGivenToAnotherAccountThanItsKey() {
+    Image image = stores.imported(ACME);
+    image
+        .snapshots()
+        .forEach(
+            id -> report(id, Optional.of(BOLD), manifest(id).catalog().value(), Optional.empty()));
+    loseJournal();
+
+    assertThat(lines(rebuild(NORTH, Effect.ADD)))
+        .hasSize(2)
+        .allMatch(
+            line -> line.endsWith("its key belongs to another account than its manifest names"));
+    assertThat(now(image)).isEmpty();
+  }
+
+  @Test
+  void aManifestCannotTakeOverAnImageOfAnotherRegion() {
+    Image image = stores.imported(ACME);
+    Map<String, Entity> before = cluster.state.entities();
+    Image copy = copied(image, to(SOUTH));
+    for (SnapshotId id : copy.snapshots()) {
+      report(
+          id,
+          Optional.empty(),
+          manifest(id).catalog().value().replace(copy.imageId().value(), image.imageId().value()),
+          Optional.empty());
+    }
+    stores.replaceJournal(before);
+
+    rebuild(SOUTH, Effect.ADD);
+
+    assertThat(cluster.state.all(Image.class, Image.KIND)).containsExactly(image);
+  }
+
+  @Test
+  void anEntryThatCouldControlATerminalIsSkipped() {
+    SnapshotId id = stores.imported(ACME).snapshots().get(0);
+    report(
+        id,
+        Optional.empty(),
+        manifest(id).catalog().value().replace("the shop", "\\u001b[2J"),
+        Optional.empty());
+    loseJournal();
+
+    assertThat(lines(rebuild(NORTH, Effect.ADD)))
+        .anyMatch(line -> line.contains(id + " was skipped: its catalogue entry cannot be read"));
+  }
+
+  @Test
+  void anImageIsLostWhileTheStoreDoesNotHaveIt() {
+    Image image = stores.imported(ACME);
+    SnapshotId disk = image.snapshots().get(0);
+    FoundSnapshot manifest = stores.manifests.remove(disk);
+    cluster.pass(Duration.ofSeconds(1));
+
+    assertThat(lines(rebuild(NORTH, Effect.ADD)))
+        .containsExactly(image.words() + " is lost: the store does not have it");
+    assertThat(now(image)).contains(image.with(Image.Status.LOST));
+
+    stores.manifests.put(disk, manifest);
+    assertThat(lines(rebuild(NORTH, Effect.ADD)))
+        .containsExactly("lost " + image.words() + " was found");
+    assertThat(now(image)).contains(image);
+  }
+
+  @Test
+  void aMissingFileMakesItsImageDamaged() {
+    Image image = stores.imported(ACME);
+    SnapshotId id = image.snapshots().get(1);
+    report(
+        id, Optional.empty(), manifest(id).catalog().value(), Optional.of("segment 0 is missing"));
+
+    assertThat(lines(rebuild(NORTH, Effect.ADD)))
+        .containsExactly(image.words() + " is damaged: segment 0 is missing");
+    assertThat(now(image)).contains(image.with(Image.Status.DAMAGED));
+  }
+
+  @Test
+  void anImportThatEndsDuringARebuildIsNeitherInTheWayNorLost() {
+    TargetCopy upload = stores.uploaded(ACME);
+    List<ReportMessage> listed = stores.reports(begin(NORTH, Effect.ADD));
+    stores.complete(upload);
+    stores.work();
+
+    listed.forEach(cluster::report);
+
+    assertThat(cluster.image(upload).status()).isEqualTo(Image.Status.AVAILABLE);
+  }
+
+  @Test
+  void anImageThatWasDeletedWithoutItsSnapshotsIsNotMadeAgain() {
+    Image image = stores.imported(ACME);
     cluster.done(ACME, new DeleteImage(Optional.empty(), image.imageId().value(), Retention.KEEP));
 
-    rebuilt(found("s-1"));
-
-    assertThat(images()).isZero();
+    assertThat(rebuild(NORTH, Effect.ADD).result())
+        .contains("snapshots: 0 added, 2 known, 0 lost, 0 skipped; keys: 0 added");
+    assertThat(now(image)).isEmpty();
   }
 
   @Test
-  void aDryRunTellsAndChangesNothing() {
-    TaskMessage.ReadManifests task = begin(Effect.TELL);
-    Map<String, Entity> before = new TreeMap<>(cluster.state.byPrefix(Snapshot.KIND));
-    page(
-        task,
-        List.of(key(BOLD, KeyState.ENABLED)),
-        List.of(new ManifestProblem(new SnapshotId("s-2"), "not written under this data key")),
-        found("s-1"),
-        found("s-3", Optional.of(BOLD)));
-    end(task);
+  void aDryRunReportsAndChangesNothing() {
+    Image image = stores.imported(ACME);
+    loseJournal();
 
-    assertThat(cluster.state.byPrefix(Snapshot.KIND)).isEqualTo(before).isEmpty();
-    assertThat(images()).isZero();
-    assertThat(cluster.key(KEY)).isEmpty();
-    assertThat(lines(task))
+    Operation dryRun = rebuild(NORTH, Effect.TELL);
+
+    assertThat(cluster.state.byPrefix(Snapshot.KIND)).isEmpty();
+    assertThat(cluster.state.account(ACME)).isEmpty();
+    assertThat(lines(dryRun))
         .containsExactly(
-            "key key-9 of account bold, enabled",
-            "account bold owns keys but does not exist: create it",
-            "snapshot s-1 as image m-1 of account acme: 209715200 bytes, key"
-                + " alias/sealift/storage, imported",
-            "snapshot s-3 as image m-3 of account bold: 209715200 bytes, key key-9, copied by job"
-                + " j-lost",
-            "snapshot s-2 was skipped: not written under this data key");
-    assertThat(operation(task).result())
-        .contains(
-            "would add 2 snapshots with an image for each, and 1 keys; 0 snapshots were known, 1"
-                + " were skipped");
+            "account acme was added; give it a key with: sealift account key-create acme",
+            image.words() + " was added");
+    assertThat(dryRun.result().orElseThrow())
+        .startsWith("dry run, nothing was changed; snapshots: 2 added");
   }
 
   @Test
-  void anotherAttemptGoesOnWhereTheLastCameToAndNothingCountsTwice() {
-    TaskMessage.ReadManifests task = begin(Effect.ADD);
-    page(task, found("s-1"));
-    cluster.fail(task, FailureCode.STORE_FAILED);
-    cluster.pass(Duration.ofSeconds(5));
+  void aPageThatWentMissingLosesNothingAndIsReadAgain() {
+    Image image = stores.imported(ACME);
+    cluster.pass(Duration.ofSeconds(1));
+    TaskMessage.ReadManifests task = begin(NORTH, Effect.ADD);
+    List<ReportMessage> reports = stores.reports(task);
+    List.of(0, 1, 1, 3).forEach(page -> cluster.report(reports.get(page)));
+    assertThat(now(image)).contains(image);
 
+    cluster.listen(Policy.SILENCE.plusSeconds(5), NORTH, 4, 4);
     TaskMessage.ReadManifests again = cluster.take(TaskMessage.ReadManifests.class);
-    assertThat(again.after()).contains(new SnapshotId("s-1"));
-    page(task, found("s-1"));
-    page(again, found("s-2"));
-    end(again);
+    stores.perform(again);
 
-    assertThat(operation(task).result().orElseThrow())
-        .startsWith("added 2 snapshots with an image for each, and 0 keys; 0 snapshots were known");
-  }
-
-  @Test
-  void aReportThatComesAfterTheEndAddsNothing() {
-    TaskMessage.ReadManifests task = begin(Effect.ADD);
-    end(task);
-
-    page(task, found("s-1"));
-
-    assertThat(cluster.last.fencedResults()).isEqualTo(1);
-    assertThat(snapshot("s-1")).isEmpty();
+    assertThat(again.after()).contains(image.snapshots().get(0));
+    assertThat(cluster.operation(task.head().jobId()).result().orElseThrow())
+        .startsWith("snapshots: 0 added, 2 known, 0 lost");
   }
 
   @Test
   void aRebuildIsRefusedWhereItWouldBeUnsafe() {
-    assertThat(cluster.refusal(ACME, rebuild(Effect.ADD)))
+    Command.RebuildRegion rebuild = new Command.RebuildRegion(NORTH.value(), Effect.ADD);
+    assertThat(cluster.refusal(ACME, rebuild))
         .isEqualTo("FORBIDDEN account: only an administrator may do this");
-    assertThat(cluster.refusal(ROOT, new Command.RebuildRegion("south-1", "nobody", Effect.ADD)))
-        .isEqualTo("INVALID accountId: there is no such account");
-    assertThat(cluster.refusal(ROOT, new Command.RebuildRegion("east", "acme", Effect.ADD)))
+    cluster.done(
+        ACME,
+        new DeleteImage(
+            Optional.empty(), stores.imported(ACME).imageId().value(), Retention.DELETE));
+    assertThat(cluster.refusal(ROOT, rebuild))
         .isEqualTo(
-            "NOT_FOUND region: unknown region \"east\"; there are: north-1, south-1, west-1");
-
-    begin(Effect.TELL);
-    assertThat(cluster.refusal(ROOT, rebuild(Effect.ADD)))
-        .isEqualTo("CONFLICT region: another rebuild of region south-1 is still running");
+            "CONFLICT region: snapshots of region north-1 are being deleted; try again when this is"
+                + " done");
+    stores.work();
+    begin(NORTH, Effect.TELL);
+    assertThat(cluster.refusal(ROOT, rebuild))
+        .isEqualTo("CONFLICT region: another rebuild of region north-1 is still running");
   }
 
   @Test
-  void aRebuildIsRefusedWhileTheRegionsSnapshotsComeAndGo() {
-    CopyJobId job =
-        cluster.accepted(ACME, new Command.SubmitCopy(copy("t", cluster.image(0), to(SOUTH))));
-    assertThat(cluster.refusal(ROOT, rebuild(Effect.ADD)))
-        .isEqualTo(
-            "CONFLICT region: job %s is creating an image in region south-1; wait until it ends,"
-                    .formatted(job)
-                + " or cancel it");
+  void anImageThatIsDeletedDuringARebuildStaysDeleted() {
+    Image image = stores.imported(ACME);
+    TaskMessage task = begin(NORTH, Effect.ADD);
+    cluster.done(
+        ACME, new DeleteImage(Optional.empty(), image.imageId().value(), Retention.DELETE));
+    assertThat(cluster.tasks).isEmpty();
 
-    cluster.control(job, Command.Action.CANCEL);
-    assertThat(cluster.refusal(ROOT, rebuild(Effect.ADD)))
-        .isEqualTo(
-            "CONFLICT region: snapshots of region south-1 are being deleted; try again when this"
-                + " is done");
+    stores.perform(task);
+    stores.work();
+
+    assertThat(now(image)).isEmpty();
+    assertThat(stores.manifests).isEmpty();
   }
 
-  @Test
-  void nothingIsDeletedInARegionWhileItIsRebuiltAndWhatIsToBeDeletedIsNotAdded() {
-    TaskMessage.ReadManifests task = begin(Effect.ADD);
-    page(task, found("s-1"));
-    cluster.done(ACME, new DeleteImage(Optional.empty(), "m-1", Retention.DELETE));
-    inventory(SOUTH, "s-left");
-    assertThat(cluster.all(TaskMessage.DeleteSnapshots.class)).isEmpty();
-
-    page(task, found("s-1"));
-    assertThat(snapshot("s-1")).isEmpty();
-    end(task);
-    cluster.pass(Duration.ofSeconds(1));
-
-    assertThat(cluster.take(TaskMessage.DeleteSnapshots.class).snapshots())
-        .containsExactly(new SnapshotId("s-1"));
-  }
-
-  private void inventory(RegionId region, String snapshot) {
+  private void inventory(RegionId region) {
     cluster.report(
-        new ReportMessage.StoreInventory(AGENT, region, List.of(new SnapshotId(snapshot))));
+        new ReportMessage.StoreInventory(
+            TestStores.AGENT, region, List.of(new SnapshotId("s-left"))));
   }
 
   @Test
   void anEmptyCatalogueMakesNothingGarbage() {
-    inventory(SOUTH, "s-left");
-    assertThat(cluster.state.all(Garbage.class, Garbage.KIND)).isEmpty();
-    TaskMessage.ReadManifests task = begin(Effect.ADD);
-    page(task, found("s-1"));
-    inventory(SOUTH, "s-left");
-    inventory(NORTH, "s-left");
+    stores.imported(ACME);
+    loseJournal();
+    inventory(NORTH);
+    List<ReportMessage> reports = stores.reports(begin(NORTH, Effect.ADD));
+    reports.subList(0, 3).forEach(cluster::report);
+    inventory(NORTH);
+    inventory(SOUTH);
     assertThat(cluster.state.all(Garbage.class, Garbage.KIND)).isEmpty();
 
-    end(task);
-    inventory(SOUTH, "s-left");
-    inventory(NORTH, "s-lost");
+    cluster.report(reports.get(3));
+    inventory(NORTH);
+
     assertThat(cluster.state.all(Garbage.class, Garbage.KIND))
-        .containsExactly(new Garbage(SOUTH, new SnapshotId("s-left")));
+        .containsExactly(new Garbage(NORTH, new SnapshotId("s-left")));
   }
 }

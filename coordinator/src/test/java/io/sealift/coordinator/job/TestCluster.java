@@ -226,7 +226,7 @@ final class TestCluster {
     }
   }
 
-  private CommittedSnapshot committed(SnapshotCommit commit) {
+  CommittedSnapshot committed(SnapshotCommit commit) {
     SnapshotId id = commit.plan().snapshotId();
     return CommittedSnapshot.of(
         id, commit.plan().geometry(), state.segments().of(id).values(), "ab".repeat(32), 1);

@@ -2,6 +2,7 @@ package io.sealift.cli;
 
 import io.sealift.cli.command.AcceptStoreCommand;
 import io.sealift.cli.command.CommandFailures;
+import io.sealift.cli.command.ConfirmRestoreCommand;
 import io.sealift.cli.command.Listing;
 import io.sealift.cli.command.RebuildCommand;
 import io.sealift.cli.command.RequestSign;
@@ -57,6 +58,7 @@ final class CommandTree {
               "coordinator",
               "region-agent",
               "journal",
+              "confirm-restore",
               "rebuild",
               "request"),
           heading("More", "help", "completion", "version"));
@@ -124,6 +126,7 @@ final class CommandTree {
     program.add("region-agent", () -> new RegionAgentCommand(environment));
     program.add("kafka", () -> new KafkaCommand(environment));
     program.add("journal", CommandTree::journal);
+    program.add("confirm-restore", () -> new ConfirmRestoreCommand(environment));
     program.add("rebuild", () -> new RebuildCommand(environment));
     program.add("request", this::request);
     program.add("help", HelpCommand::new);

@@ -6,6 +6,7 @@ import io.sealift.agent.envelope.Lineage;
 import io.sealift.agent.envelope.Manifest;
 import io.sealift.agent.envelope.ManifestCodec;
 import io.sealift.agent.envelope.SealContext;
+import io.sealift.agent.envelope.SealedCatalog;
 import io.sealift.agent.kms.EncryptionContext;
 import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.snapshot.StoredSegment;
@@ -59,7 +60,13 @@ record CommitTarget(AttemptTools tools) {
           commit.plan().source().map(source -> new Lineage(source, context.head().jobId()));
       return ManifestCodec.encode(
           new Manifest(
-              tools.region(), snapshot, content, commit.prepared().wrappedKey(), receipts, lineage),
+              tools.region(),
+              snapshot,
+              content,
+              commit.prepared().wrappedKey(),
+              receipts,
+              lineage,
+              SealedCatalog.seal(commit.catalog(), dataKey, snapshot, tools.salt())),
           dataKey);
     }
   }

@@ -1,18 +1,14 @@
 package io.sealift.agent.attempt;
 
-import io.sealift.agent.envelope.Manifest;
-import io.sealift.copy.KeyReference;
 import io.sealift.copy.SnapshotId;
-import io.sealift.protocol.CommittedSnapshot;
-import io.sealift.protocol.ForeignText;
 import io.sealift.protocol.FoundSnapshot;
 import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.ManifestProblem;
-import io.sealift.protocol.PreparedSnapshot;
 import io.sealift.protocol.ReportMessage.ManifestPage;
-import io.sealift.protocol.SnapshotPlan;
+import io.sealift.protocol.ReportMessage.ManifestsRead;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Collects keys and manifests into messages, and sends each message when it is full. The manifests
@@ -20,18 +16,24 @@ import java.util.List;
  */
 final class ManifestPages {
   // These limits keep a message under about 700 KiB: a key's description may have 24 KiB, a wrapped
-  // key 4 KiB, and the list of segments 8 KiB.
+  // key 4 KiB, the list of segments 8 KiB, and a character of a catalogue entry 3 bytes.
+  private static final int MAX_CATALOG_CHARACTERS = 32_768;
   private static final int MAX_KEYS = 8;
-  private static final int MAX_SNAPSHOTS = 40;
-  private static final int MAX_REASON = 300;
+  private static final int MAX_SNAPSHOTS = 24;
 
   private final AttemptContext context;
   private final List<KeyDescription> keys = new ArrayList<>();
   private final List<FoundSnapshot> snapshots = new ArrayList<>();
   private final List<ManifestProblem> problems = new ArrayList<>();
 
-  ManifestPages(AttemptContext context) {
+  private Optional<SnapshotId> sent;
+  private Optional<SnapshotId> last;
+
+  /** Starts after the last snapshot that an earlier attempt has reported. */
+  ManifestPages(AttemptContext context, Optional<SnapshotId> after) {
     this.context = context;
+    this.sent = after;
+    this.last = after;
   }
 
   void add(KeyDescription key) throws ReportFailedException {
@@ -41,55 +43,39 @@ final class ManifestPages {
     }
   }
 
-  void add(SnapshotId snapshot, String problem) throws ReportFailedException {
-    String line = ForeignText.printable(problem);
-    problems.add(
-        new ManifestProblem(
-            snapshot, line.length() > MAX_REASON ? line.substring(0, MAX_REASON) : line));
-    sendIfFull();
+  void add(ManifestProblem problem) throws ReportFailedException {
+    problems.add(problem);
+    added(problem.snapshotId());
   }
 
-  /**
-   * Adds a manifest.
-   *
-   * @param key the key that wraps the manifest's data key
-   */
-  void add(Manifest manifest, KeyDescription key, CommittedSnapshot committed)
-      throws ReportFailedException {
-    SnapshotId id = manifest.snapshotId();
-    snapshots.add(
-        new FoundSnapshot(
-            new SnapshotPlan(
-                id, manifest.geometry(), manifest.lineage().map(lineage -> lineage.source())),
-            new PreparedSnapshot(id, manifest.sealId(), manifest.wrappedKey()),
-            referenceTo(key),
-            key.owner(),
-            manifest.lineage().map(lineage -> lineage.jobId()),
-            committed));
-    sendIfFull();
+  void add(FoundSnapshot found) throws ReportFailedException {
+    snapshots.add(found);
+    added(found.snapshotId());
   }
 
-  // The description of a region's own key is its name.
-  private static KeyReference referenceTo(KeyDescription key) {
-    return key.owner().isPresent()
-        ? KeyReference.of(key.keyId())
-        : new KeyReference(key.description());
-  }
-
-  private void sendIfFull() throws ReportFailedException {
-    if (snapshots.size() + problems.size() >= MAX_SNAPSHOTS) {
+  private void added(SnapshotId snapshot) throws ReportFailedException {
+    last = Optional.of(snapshot);
+    int catalog = snapshots.stream().mapToInt(found -> found.catalog().value().length()).sum();
+    if (snapshots.size() + problems.size() >= MAX_SNAPSHOTS || catalog >= MAX_CATALOG_CHARACTERS) {
       send();
     }
   }
 
+  /** Sends the rest, and returns the attempt's result. */
+  ManifestsRead end() throws ReportFailedException {
+    send();
+    return new ManifestsRead(context.head(), context.attempt(), context.agentId(), last);
+  }
+
   /** Sends everything that was added since the last message. Sends nothing if that is empty. */
-  void send() throws ReportFailedException {
+  private void send() throws ReportFailedException {
     if (keys.isEmpty() && snapshots.isEmpty() && problems.isEmpty()) {
       return;
     }
     context.publish(
         new ManifestPage(
-            context.head(), context.attempt(), context.agentId(), keys, snapshots, problems));
+            context.head(), context.attempt(), context.agentId(), sent, keys, snapshots, problems));
+    sent = last;
     keys.clear();
     snapshots.clear();
     problems.clear();

@@ -1,15 +1,22 @@
 package io.sealift.agent.attempt;
 
+import io.sealift.agent.envelope.Lineage;
 import io.sealift.agent.envelope.Manifest;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.snapshot.OpenedSnapshot;
 import io.sealift.agent.store.StoreException;
+import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.KeyId;
+import io.sealift.copy.KeyReference;
 import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.FoundSnapshot;
 import io.sealift.protocol.KeyDescription;
+import io.sealift.protocol.ManifestProblem;
+import io.sealift.protocol.PreparedSnapshot;
 import io.sealift.protocol.ReportMessage.ManifestsRead;
 import io.sealift.protocol.SegmentReceipt;
+import io.sealift.protocol.SnapshotPlan;
 import io.sealift.protocol.TaskMessage;
 import java.util.HashMap;
 import java.util.List;
@@ -28,7 +35,7 @@ record ReadManifests(AttemptTools tools) {
 
   ManifestsRead run(AttemptContext context, TaskMessage.ReadManifests task)
       throws FailureException, ReportFailedException {
-    ManifestPages pages = new ManifestPages(context);
+    ManifestPages pages = new ManifestPages(context, task.after());
     Map<KeyId, KeyDescription> keys = new HashMap<>();
     for (KeyDescription key : tools.kms().list()) {
       keys.put(key.keyId(), key);
@@ -42,62 +49,93 @@ record ReadManifests(AttemptTools tools) {
     for (SnapshotId snapshot : snapshots) {
       context.check();
       try {
-        read(context, snapshot, keys, pages);
+        pages.add(read(context, snapshot, keys));
       } catch (StoreException e) {
-        leave(snapshot, String.valueOf(e.getMessage()), pages);
+        // An unmounted store says nothing about its snapshots.
+        if (!tools.store().isMounted()) {
+          throw e;
+        }
+        pages.add(problem(snapshot, e, Optional.empty()));
       } catch (KmsException e) {
         if (e.code().retryable()) {
           throw e;
         }
-        leave(snapshot, String.valueOf(e.getMessage()), pages);
+        pages.add(problem(snapshot, e, tools.snapshots().keyOf(snapshot)));
       }
     }
-    pages.send();
-    return new ManifestsRead(context.head(), context.attempt(), context.agentId());
+    return pages.end();
   }
 
-  private void read(
-      AttemptContext context,
-      SnapshotId snapshot,
-      Map<KeyId, KeyDescription> keys,
-      ManifestPages pages)
-      throws FailureException, ReportFailedException {
-    Optional<byte[]> file = tools.store().manifest(snapshot);
-    if (file.isEmpty()) {
-      leave(snapshot, "it has no manifest: its copy or import was not finished", pages);
-      return;
-    }
+  private FoundSnapshot read(
+      AttemptContext context, SnapshotId snapshot, Map<KeyId, KeyDescription> keys)
+      throws FailureException {
+    byte[] file =
+        tools
+            .store()
+            .manifest(snapshot)
+            .orElseThrow(
+                () ->
+                    new StoreException(
+                        FailureCode.SOURCE_GONE,
+                        "it has no manifest: its copy or import was not finished"));
     try (OpenedSnapshot opened = tools.snapshots().open(snapshot)) {
       Manifest manifest = opened.manifest();
       @Nullable KeyDescription key = keys.get(manifest.wrappedKey().keyId());
       if (key == null) {
         // The snapshot opened a moment ago, so its key was created after the keys were listed.
-        leave(snapshot, "key %s is new".formatted(manifest.wrappedKey().keyId()), pages);
-        return;
+        throw new KmsException(
+            FailureCode.KEY_SERVICE_UNAVAILABLE,
+            "key %s is new".formatted(manifest.wrappedKey().keyId()));
       }
-      requireFiles(context, manifest);
-      pages.add(manifest, key, manifest.committedAs(file.get()));
+      return new FoundSnapshot(
+          new SnapshotPlan(snapshot, manifest.geometry(), manifest.lineage().map(Lineage::source)),
+          new PreparedSnapshot(snapshot, manifest.sealId(), manifest.wrappedKey()),
+          referenceTo(key),
+          key.owner(),
+          manifest.committedAs(file),
+          manifest
+              .catalog()
+              .open(opened.dataKey(), snapshot)
+              .orElseThrow(
+                  () ->
+                      new StoreException(
+                          FailureCode.SOURCE_CORRUPT, "its catalogue entry cannot be decrypted")),
+          damage(context, manifest));
     }
   }
 
-  /**
-   * A manifest is useless without the files that it names. Their content is checked when it is
-   * read.
-   */
-  private void requireFiles(AttemptContext context, Manifest manifest) throws FailureException {
-    for (SegmentReceipt receipt : manifest.segments()) {
-      context.check();
-      tools.snapshots().file(manifest.snapshotId(), receipt).close();
+  // The description of a region's own key is its name.
+  private static KeyReference referenceTo(KeyDescription key) {
+    return key.owner().isPresent()
+        ? KeyReference.of(key.keyId())
+        : new KeyReference(key.description());
+  }
+
+  /** Checks that the files exist and have their lengths. Only a scrub reads their content. */
+  private Optional<String> damage(AttemptContext context, Manifest manifest)
+      throws FailureException {
+    try {
+      for (SegmentReceipt receipt : manifest.segments()) {
+        context.check();
+        tools.snapshots().file(manifest.snapshotId(), receipt).close();
+      }
+      return Optional.empty();
+    } catch (StoreException e) {
+      if (e.code() != FailureCode.SOURCE_CORRUPT) {
+        throw e;
+      }
+      return Optional.of(String.valueOf(e.getMessage()));
     }
   }
 
-  private static void leave(SnapshotId snapshot, String reason, ManifestPages pages)
-      throws ReportFailedException {
+  private static ManifestProblem problem(
+      SnapshotId snapshot, FailureException cause, Optional<KeyId> key) {
+    String reason = String.valueOf(cause.getMessage());
     LOGGER
         .atWarn()
         .addKeyValue("snapshotId", snapshot)
         .addKeyValue("reason", reason)
         .log("snapshot skipped");
-    pages.add(snapshot, reason);
+    return new ManifestProblem(snapshot, cause.code(), reason, key);
   }
 }

@@ -17,6 +17,7 @@ import java.util.Optional;
  *
  * @param segments in ascending order, each once
  * @param lineage empty for an imported snapshot
+ * @param catalog the owner and the image, for a rebuild
  */
 public record Manifest(
     RegionId region,
@@ -24,7 +25,8 @@ public record Manifest(
     SealContext context,
     WrappedKey wrappedKey,
     List<SegmentReceipt> segments,
-    Optional<Lineage> lineage) {
+    Optional<Lineage> lineage,
+    SealedCatalog catalog) {
   public Manifest {
     segments = List.copyOf(segments);
     int next = 0;

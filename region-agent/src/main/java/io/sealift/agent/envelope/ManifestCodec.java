@@ -128,7 +128,8 @@ public final class ManifestCodec {
       SnapshotGeometry geometry,
       WrappedKey wrappedKey,
       List<SegmentReceipt> segments,
-      Optional<Lineage> lineage) {
+      Optional<Lineage> lineage,
+      SealedCatalog catalog) {
     static Body of(Manifest manifest) {
       return new Body(
           FORMAT,
@@ -139,7 +140,8 @@ public final class ManifestCodec {
           manifest.geometry(),
           manifest.wrappedKey(),
           manifest.segments(),
-          manifest.lineage());
+          manifest.lineage(),
+          manifest.catalog());
     }
 
     Manifest toManifest() throws EnvelopeException {
@@ -148,7 +150,7 @@ public final class ManifestCodec {
       }
       try {
         SealContext context = new SealContext(sealId, geometry);
-        return new Manifest(region, snapshotId, context, wrappedKey, segments, lineage);
+        return new Manifest(region, snapshotId, context, wrappedKey, segments, lineage, catalog);
       } catch (IllegalArgumentException e) {
         throw new EnvelopeException("segments: " + e.getMessage(), e);
       }

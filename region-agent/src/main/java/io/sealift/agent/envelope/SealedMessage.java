@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Seals bytes for another agent with the same data key. The format is a salt of 32 bytes, the
+ * Seals bytes for a reader with the same data key. The format is a salt of 32 bytes, the
  * ciphertext, and a tag of 16 bytes.
  *
  * <p>Each message has its own key, derived from the data key and a new salt. So no message uses a

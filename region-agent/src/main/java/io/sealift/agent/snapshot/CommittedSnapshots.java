@@ -14,6 +14,7 @@ import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoredFile;
 import io.sealift.agent.store.Sweeper;
 import io.sealift.copy.FailureCode;
+import io.sealift.copy.KeyId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.SegmentFileName;
@@ -232,6 +233,15 @@ public final class CommittedSnapshots implements Sweeper.NamedFiles {
     Manifest manifest = verified(read(snapshot), dataKey);
     manifests.keepVerified(manifest);
     return manifest;
+  }
+
+  /** Returns the key that the snapshot's manifest names. Empty if the manifest cannot be read. */
+  public Optional<KeyId> keyOf(SnapshotId snapshot) {
+    try {
+      return Optional.of(read(snapshot).claims().wrappedKey().keyId());
+    } catch (StoreException e) {
+      return Optional.empty();
+    }
   }
 
   public static SegmentFileName fileOf(SegmentReceipt receipt) {

@@ -299,6 +299,8 @@ public final class RegionStore {
     } catch (IOException e) {
       throw StoreException.of("list the region's store", e);
     }
+    // Otherwise all snapshots would seem lost.
+    requireMounted();
     return found;
   }
 

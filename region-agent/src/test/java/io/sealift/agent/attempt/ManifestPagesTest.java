@@ -2,13 +2,11 @@ package io.sealift.agent.attempt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.agent.envelope.Manifest;
 import io.sealift.agent.envelope.ManifestCodec;
-import io.sealift.agent.envelope.SealContext;
-import io.sealift.agent.envelope.SegmentSealer;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.AttemptId;
 import io.sealift.copy.CopyJobId;
+import io.sealift.copy.FailureCode;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
@@ -16,12 +14,17 @@ import io.sealift.copy.SealId;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.TaskId;
+import io.sealift.protocol.CatalogText;
+import io.sealift.protocol.CommittedSnapshot;
+import io.sealift.protocol.FoundSnapshot;
 import io.sealift.protocol.JsonMessageCodec;
 import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.KeyState;
+import io.sealift.protocol.ManifestProblem;
+import io.sealift.protocol.PreparedSnapshot;
 import io.sealift.protocol.ReportMessage;
 import io.sealift.protocol.ReportMessage.ManifestPage;
-import io.sealift.protocol.SegmentReceipt;
+import io.sealift.protocol.SnapshotPlan;
 import io.sealift.protocol.TaskHead;
 import io.sealift.protocol.WrappedKey;
 import io.sealift.telemetry.Traces;
@@ -59,7 +62,8 @@ class ManifestPagesTest {
               new Traces().begin(),
               new TaskHead(new TaskId("t-1"), 1, new CopyJobId("j-1"), SOUTH),
               new AttemptId("a-1"),
-              StopPolicy.NEVER));
+              StopPolicy.NEVER),
+          Optional.empty());
 
   private static KeyDescription key(String description) {
     return new KeyDescription(
@@ -74,31 +78,18 @@ class ManifestPagesTest {
         Optional.empty());
   }
 
-  /** A snapshot with the longest wrapped key. */
-  private static Manifest manifest(String id, int segments) {
-    SnapshotGeometry geometry = new SnapshotGeometry(segments * 4096L, 4096, 4096);
-    List<SegmentReceipt> receipts = new ArrayList<>();
-    for (int segment = 0; segment < segments; segment++) {
-      receipts.add(
-          new SegmentReceipt(
-              segment,
-              new AttemptId("a-" + "x".repeat(32)),
-              1,
-              4096,
-              SegmentSealer.headLength(geometry, segment) + 4096L,
-              "ab".repeat(32)));
-    }
-    return new Manifest(
-        SOUTH,
-        new SnapshotId(id),
-        new SealContext(new SealId("c-1"), geometry),
-        new WrappedKey(KEY, 1, "x".repeat(4096)),
-        receipts,
-        Optional.empty());
-  }
-
-  private void add(Manifest manifest) throws ReportFailedException {
-    pages.add(manifest, key(KeyReference.STORAGE.value()), manifest.committedAs(new byte[1]));
+  /** A snapshot with the longest wrapped key and the most segments. */
+  private static FoundSnapshot found(String name, int catalogCharacters) {
+    SnapshotId id = new SnapshotId(name);
+    int segments = ManifestCodec.MAX_SEGMENTS;
+    return new FoundSnapshot(
+        new SnapshotPlan(id, new SnapshotGeometry(segments * 4096L, 4096, 4096), Optional.empty()),
+        new PreparedSnapshot(id, new SealId("c-1"), new WrappedKey(KEY, 1, "x".repeat(4096))),
+        KeyReference.STORAGE,
+        Optional.empty(),
+        new CommittedSnapshot(id, "ab".repeat(32), "f".repeat(segments / 4), 1, 2),
+        new CatalogText("\u20ac".repeat(catalogCharacters)),
+        Optional.of("x".repeat(10_000)));
   }
 
   private void assertNoneIsTooLong() {
@@ -112,23 +103,27 @@ class ManifestPagesTest {
       pages.add(key("\u20ac".repeat(8192)));
     }
     for (int i = 0; i < 100; i++) {
-      add(manifest("s-" + i, ManifestCodec.MAX_SEGMENTS));
-      pages.add(new SnapshotId("s-p" + i), "line\n" + "x".repeat(10_000));
+      pages.add(found("s-" + i, i % 25 == 0 ? CatalogText.MAX_CHARACTERS : 1_300));
+      pages.add(
+          new ManifestProblem(
+              new SnapshotId("s-p" + i),
+              FailureCode.SOURCE_GONE,
+              "line\n" + "x".repeat(10_000),
+              Optional.empty()));
     }
-    pages.send();
+    assertThat(pages.end().last()).contains(new SnapshotId("s-p99"));
 
     assertThat(sent.stream().mapToInt(page -> page.keys().size()).sum()).isEqualTo(100);
     assertThat(sent.stream().mapToInt(page -> page.snapshots().size()).sum()).isEqualTo(100);
     assertThat(sent.stream().flatMap(page -> page.problems().stream()))
         .hasSize(100)
-        .allMatch(problem -> problem.reason().matches("line\\?x{295}"));
+        .allMatch(problem -> problem.reason().matches("line\\?x{994}…"));
     assertNoneIsTooLong();
   }
 
   @Test
   void nothingIsNoMessage() throws Exception {
-    pages.send();
-
+    assertThat(pages.end().last()).isEmpty();
     assertThat(sent).isEmpty();
   }
 }

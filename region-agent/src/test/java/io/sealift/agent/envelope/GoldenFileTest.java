@@ -14,6 +14,7 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.SealId;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.CatalogText;
 import io.sealift.protocol.WrappedKey;
 import java.io.IOException;
 import java.io.InputStream;
@@ -92,6 +93,7 @@ class GoldenFileTest {
         decoder(counting(0, 32), GOLDEN).decodeManifest(read("golden/manifest.v1.json"));
 
     assertThat(body.get("version").intValue()).isEqualTo(1);
+    assertThat(decoder(counting(0, 32), GOLDEN).decodeCatalog(body)).isEqualTo("{}");
     assertThat(body.at("/segments/0/digest").textValue())
         .isEqualTo(IndependentDecoder.digest(goldenSegment()));
   }
@@ -121,7 +123,9 @@ class GoldenFileTest {
         GOLDEN,
         new WrappedKey(new KeyId("key-golden"), 1, "AAAA"),
         List.of(head.receipt(new AttemptId("a-golden"))),
-        Optional.empty());
+        Optional.empty(),
+        SealedCatalog.seal(
+            new CatalogText("{}"), key, new SnapshotId("s-golden"), counting(64, 32)));
   }
 
   private static IndependentDecoder decoder(byte[] key, SealContext context) {

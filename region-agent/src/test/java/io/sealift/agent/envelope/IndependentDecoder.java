@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -157,5 +158,15 @@ final class IndependentDecoder {
     if (!holds) {
       throw new IllegalStateException("does not decode: " + what);
     }
+  }
+
+  /** The catalogue entry in the body of a manifest. */
+  String decodeCatalog(JsonNode body) throws GeneralSecurityException {
+    byte[] sealed = Base64.getDecoder().decode(body.get("catalog").textValue());
+    byte[] info = ascii("sealift/1/message" + "catalog/" + body.get("snapshotId").textValue());
+    SecretKeySpec key = new SecretKeySpec(hkdf(Arrays.copyOf(sealed, 32), info), "AES");
+    return new String(
+        gcmOpen(key, new byte[12], info, Arrays.copyOfRange(sealed, 32, sealed.length)),
+        StandardCharsets.UTF_8);
   }
 }

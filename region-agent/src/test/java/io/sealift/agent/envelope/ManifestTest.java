@@ -43,7 +43,8 @@ class ManifestTest {
             new Lineage(
                 new SourceSnapshot(
                     new RegionId("region-b"), new SnapshotId("s-0"), new SealId("c-0")),
-                new CopyJobId(CopyJobId.PREFIX + "1"))));
+                new CopyJobId(CopyJobId.PREFIX + "1"))),
+        new SealedCatalog("A".repeat(64)));
   }
 
   @Test
@@ -64,7 +65,8 @@ class ManifestTest {
             CONTEXT,
             copied.wrappedKey(),
             List.of(),
-            Optional.empty());
+            Optional.empty(),
+            new SealedCatalog("A".repeat(64)));
 
     byte[] file = ManifestCodec.encode(imported, key);
 
@@ -151,7 +153,8 @@ class ManifestTest {
             new SealContext(CONTEXT.sealId(), geometry),
             new WrappedKey(new KeyId("key-1"), 1, "AAAA"),
             receipts,
-            Optional.empty());
+            Optional.empty(),
+            new SealedCatalog("A".repeat(64)));
 
     byte[] file = ManifestCodec.encode(manifest, key);
 

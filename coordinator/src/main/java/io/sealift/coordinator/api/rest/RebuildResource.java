@@ -14,10 +14,9 @@ import java.util.concurrent.CompletionStage;
 /** Helps administrators recover after the journal or a region's store is lost. */
 public final class RebuildResource {
   /**
-   * @param accountId the owner of images with a key of the region
-   * @param dryRun report what would be added, without changing anything
+   * @param dryRun report the differences, without changing anything
    */
-  private record Rebuild(String accountId, Optional<Boolean> dryRun) {}
+  private record Rebuild(Optional<Boolean> dryRun) {}
 
   private final Commands commands;
 
@@ -48,7 +47,6 @@ public final class RebuildResource {
         call,
         new RebuildRegion(
             call.id("region", RegionId::new).value(),
-            body.accountId(),
             body.dryRun().orElse(false) ? Effect.TELL : Effect.ADD),
         OperationAccepted::response);
   }

@@ -20,27 +20,18 @@ import picocli.CommandLine.Option;
 @Command(
     name = "rebuild",
     description = {
-      "Rebuild the catalogue from storage after losing Kafka.",
-      "Adds missing images and keys only. You can repeat it safely.",
+      "Rebuild the catalogue from the regions' storage.",
+      "Adds missing images, keys and accounts, and marks lost images. Deletes nothing.",
       "Administrators only."
     })
 public final class RebuildCommand extends ClientCommand {
-  @Option(
-      names = "--account",
-      required = true,
-      paramLabel = "ACCOUNT",
-      description =
-          "Account that will own the images. Images encrypted with a customer key go to that key's"
-              + " owner.")
-  private String account = "";
-
   @Option(
       names = "--region",
       paramLabel = "REGION",
       description = "Only this region; repeat the option for more.")
   private List<String> regions = new ArrayList<>();
 
-  @Option(names = "--dry-run", description = "List what would be added, and change nothing.")
+  @Option(names = "--dry-run", description = "List the differences, and change nothing.")
   private boolean dryRun;
 
   /** Creates a command that finds its cluster in this environment. */
@@ -53,8 +44,7 @@ public final class RebuildCommand extends ClientCommand {
       throws IOException, InterruptedException, CommandFailure {
     Map<String, JsonNode> begun = new LinkedHashMap<>();
     for (String region : wanted(client)) {
-      ObjectNode body =
-          StrictJson.mapper().createObjectNode().put("accountId", account).put("dryRun", dryRun);
+      ObjectNode body = StrictJson.mapper().createObjectNode().put("dryRun", dryRun);
       String path = "/v1/regions/%s/rebuild".formatted(PathSteps.require("REGION", region));
       begun.put(region, client.post(path, body));
     }

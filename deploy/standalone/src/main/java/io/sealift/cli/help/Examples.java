@@ -32,6 +32,9 @@ final class Examples {
           Map.entry(
               "init certificates",
               List.of("init certificates --dir tls --regions north,south --brokers 1")),
+          Map.entry(
+              "confirm-restore",
+              List.of("confirm-restore", "confirm-restore --yes --except ACCESS_KEY_ID")),
           Map.entry("help", List.of("help image copy")));
 
   private Examples() {}

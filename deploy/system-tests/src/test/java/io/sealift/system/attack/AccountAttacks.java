@@ -64,7 +64,9 @@ record AccountAttacks(Scene scene) {
       POST /v1/accounts/{alice}/keys/{aliceKey}/enable
       DELETE /v1/accounts/{alice}/keys/{aliceKey}
       GET /v1/audit
-      POST /v1/regions/{region}/rebuild {"accountId":"{bob}","dryRun":true}
+      POST /v1/regions/{region}/rebuild {"dryRun":true}
+      GET /v1/restore
+      POST /v1/restore/confirm
       POST /v1/regions/{region}/accept-store
       """
           .lines()

@@ -76,8 +76,7 @@ class RebuildIT {
 
   /** What became of each region, by its name. */
   private static JsonNode rebuild(ClusterClient client, String... more) throws IOException {
-    List<String> arguments =
-        Stream.concat(Stream.of("--json", "--account", "administrator"), Stream.of(more)).toList();
+    List<String> arguments = Stream.concat(Stream.of("--json"), Stream.of(more)).toList();
     String out =
         ClusterClient.run(
             new RebuildCommand(client.environment()), arguments.toArray(String[]::new));
@@ -137,19 +136,18 @@ class RebuildIT {
 
       JsonNode added = rebuild(client);
       assertThat(added.path(SOUTH).path("result").asText())
-          .isEqualTo(
-              "added 1 snapshots with an image for each, and 1 keys; 0 snapshots were known, 0"
-                  + " were skipped");
+          .isEqualTo("snapshots: 1 added, 0 known, 0 lost, 0 skipped; keys: 1 added");
       assertThat(client.get("/v1/keys/" + key).path("state").asText()).isEqualTo("ENABLED");
       for (String region : ALL) {
         assertThat(client.images(region)).hasSize(1);
+        assertThat(client.get("/v1/images/" + client.images(region).get(0)).path("name").asText())
+            .isEqualTo("web");
         requireSame(client, region, client.images(region).get(0), disk);
       }
 
       JsonNode again = rebuild(client);
       assertThat(again.path(SOUTH).path("result").asText())
-          .startsWith(
-              "added 0 snapshots with an image for each, and 0 keys; 1 snapshots were known");
+          .startsWith("snapshots: 0 added, 1 known, 0 lost");
       assertThat(ALL).allSatisfy(region -> assertThat(client.images(region)).hasSize(1));
 
       String job = client.submit(ClusterClient.copy(client.images(SOUTH).get(0), SOUTH, NORTH));

@@ -150,7 +150,8 @@ class LargeBaseIT {
               large,
               small.wrappedKey(),
               receipts,
-              small.lineage());
+              small.lineage(),
+              small.catalog());
       Files.write(file, ManifestCodec.encode(manifest, key));
     }
   }

@@ -1,0 +1,51 @@
+package io.sealift.coordinator.api.rest;
+
+import io.sealift.coordinator.api.http.Call;
+import io.sealift.coordinator.api.http.Commands;
+import io.sealift.coordinator.api.http.Response;
+import io.sealift.coordinator.api.http.Routes;
+import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.view.ClusterView;
+import io.sealift.coordinator.view.RestoreJson;
+import io.sealift.copy.RegionId;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+
+/** {@code /v1/restore}, for administrators: the steps after the restore of a backup. */
+public final class RestoreResource {
+  /**
+   * @param except the access keys and shares that stay withdrawn, by {@code accessKeyId} and {@code
+   *     share}
+   */
+  private record Confirmation(Optional<List<String>> except) {}
+
+  private final ClusterView view;
+  private final Commands commands;
+  private final Set<RegionId> regions;
+
+  public RestoreResource(ClusterView view, Commands commands, Set<RegionId> regions) {
+    this.view = view;
+    this.commands = commands;
+    this.regions = Set.copyOf(regions);
+  }
+
+  public void addTo(Routes routes) {
+    routes.get("/v1/restore", this::getRestore).post("/v1/restore/confirm", this::confirmRestore);
+  }
+
+  /** Shows which regions are compared, and which access keys and shares are suspended. */
+  private Response getRestore(Call call) {
+    call.requireAdministrator();
+    return Response.ok(view.read(state -> RestoreJson.of(state, regions)));
+  }
+
+  /** Lets the suspended access keys and shares work again. */
+  private CompletionStage<Response> confirmRestore(Call call) {
+    call.requireAdministrator();
+    Confirmation body = call.body(Confirmation.class);
+    return commands.send(
+        call, new Command.ConfirmRestore(body.except().orElse(List.of())), at -> Response.empty());
+  }
+}

@@ -1,0 +1,164 @@
+package io.sealift.coordinator.job;
+
+import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.rules.AccountResources;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.ImageProfile;
+import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.Suspended;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TargetState;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.CopyJobId;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.IdSource;
+import io.sealift.copy.RegionId;
+import io.sealift.protocol.ForeignText;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Decides the two steps after the restore of a backup. Each region is compared with its store and
+ * key ring, by itself. An administrator confirms the access keys and shares.
+ */
+record Restoring(
+    Changes changes, Policy policy, TargetLifecycle lifecycle, IdSource ids, Instant now) {
+  /** The pause after a comparison that has failed. */
+  private static final Duration RETRY = Duration.ofSeconds(30);
+
+  /** Starts the region's comparison if it is due. The region must have an agent. */
+  void compare(RegionId region) {
+    if (!Restore.holds(state(), region)) {
+      return;
+    }
+    CopyJobId id = Restore.of(state()).orElseThrow().comparisonOf(region);
+    Optional<Operation> before = state().operation(id);
+    // A clock that was set back must not hold the region.
+    boolean due =
+        before.isEmpty()
+            || before
+                .get()
+                .endedAt()
+                .filter(ended -> Duration.between(ended, now).abs().compareTo(RETRY) > 0)
+                .isPresent();
+    if (due) {
+      lifecycle.operate(
+          Operation.begun(
+              id,
+              Account.FIRST_ADMINISTRATOR,
+              region,
+              before.map(Operation::kind).orElse(Rebuilding.begun(Operation.Effect.ADD)),
+              now));
+    }
+  }
+
+  /** Lets the region work again, if this finished rebuild was its comparison. */
+  void compared(Operation rebuild) {
+    RegionId region = rebuild.region();
+    if (Restore.holds(state(), region)) {
+      keepOrEnd(Restore.of(state()).orElseThrow().withCompared(region));
+      changes.tell(new JobEvents(ids).compared(rebuild, now));
+      state().references().targetsIn(region).toList().forEach(this::resume);
+    }
+  }
+
+  private void resume(TargetCopy target) {
+    boolean isHalfCommitted =
+        !(target.state() instanceof TargetState.Committing)
+            && target.snapshots().stream()
+                .anyMatch(id -> state().snapshot(id).flatMap(Snapshot::committed).isPresent());
+    if (isHalfCommitted) {
+      lifecycle.fail(
+          target,
+          FailureCode.STORE_FAILED,
+          "only some of its disks were finished after the backup");
+      return;
+    }
+    rights()
+        .loss(target)
+        .ifPresentOrElse(
+            loss -> lifecycle.fail(target, loss.code(), loss.reason()),
+            () -> lifecycle.restart(target));
+  }
+
+  /** Gives back all suspended rights, except the named ones. Returns the time of the restore. */
+  String confirm(AccountId caller, Command.ConfirmRestore command) {
+    new AccountResources(state(), caller).requireAdministrator();
+    Restore restore =
+        Restore.of(state())
+            .filter(found -> !found.confirmed())
+            .orElseThrow(
+                () -> RefusedException.conflict("restore", "no restore waits for a confirmation"));
+    List<Suspended> rights = Suspended.all(state());
+    Set<String> unknown = new TreeSet<>(command.except());
+    rights.forEach(right -> unknown.remove(right.name()));
+    if (!unknown.isEmpty()) {
+      throw RefusedException.notFound(
+          "except",
+          "no access key or share \"%s\" is suspended"
+              .formatted(ForeignText.of(unknown.iterator().next())));
+    }
+    Set<String> except = Set.copyOf(command.except());
+    List<Entity> weakened = new ArrayList<>();
+    for (Suspended right : rights) {
+      changes.remove(right.key());
+      if (except.contains(right.name())) {
+        state().account(right.account()).ifPresent(weakened::add);
+      } else {
+        giveBack(right);
+      }
+    }
+    rights().endLost(lifecycle, weakened);
+    keepOrEnd(restore.withConfirmation());
+    changes.tell(new JobEvents(ids).confirmed(caller, now));
+    return restore.at().toString();
+  }
+
+  private void giveBack(Suspended right) {
+    if (right instanceof Suspended.Share share) {
+      ImageProfile profile = ImageProfile.of(state(), share.imageId());
+      if (!profile.isSharedWith(share.account())) {
+        changes.put(
+            profile.withShares(
+                Stream.concat(
+                        profile.shares().stream(),
+                        Stream.of(new ImageProfile.Share(share.account(), share.since())))
+                    .toList()));
+      }
+    } else {
+      Account account = state().account(right.account()).orElseThrow();
+      changes.put(
+          account.withKeys(
+              account.accessKeys().stream()
+                  .map(key -> key.id().equals(right.name()) ? key.enabled(true) : key)
+                  .toList()));
+    }
+  }
+
+  private void keepOrEnd(Restore restore) {
+    if (restore.confirmed() && restore.compared().containsAll(policy.regions())) {
+      changes.remove(Restore.KEY);
+    } else {
+      changes.put(restore);
+    }
+  }
+
+  private TargetRights rights() {
+    return new TargetRights(state(), policy.catalog());
+  }
+
+  private ClusterState state() {
+    return changes.state();
+  }
+}

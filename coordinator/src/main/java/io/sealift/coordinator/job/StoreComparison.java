@@ -1,0 +1,232 @@
+package io.sealift.coordinator.job;
+
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.RebuildTally;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.UnreadSnapshots;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.IdSource;
+import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.FoundSnapshot;
+import io.sealift.protocol.ManifestProblem;
+import io.sealift.protocol.ReportMessage.ManifestPage;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Corrects the journal by one page of a region's store. The store is the truth: finished targets
+ * become available, unknown snapshots are added, and missing ones are lost. No file is deleted.
+ * Confined to the engine's thread.
+ */
+final class StoreComparison {
+  private final Changes changes;
+  private final TargetLifecycle lifecycle;
+  private final Operation operation;
+  private final SnapshotHealth health;
+  private final CatalogAdditions additions;
+  private final Instant now;
+  private RebuildTally tally;
+
+  StoreComparison(
+      Changes changes, TargetLifecycle lifecycle, Operation operation, IdSource ids, Instant now) {
+    this.changes = changes;
+    this.lifecycle = lifecycle;
+    this.operation = operation;
+    this.health = new SnapshotHealth(changes, ids, now);
+    this.additions =
+        new CatalogAdditions(
+            changes,
+            lifecycle,
+            health,
+            operation.region(),
+            now,
+            line -> tally = tally().withNote(line));
+    this.now = now;
+    this.tally = ((Operation.Rebuild) operation.kind()).tally();
+  }
+
+  RebuildTally tally() {
+    return tally;
+  }
+
+  private ClusterState state() {
+    return changes.state();
+  }
+
+  void page(ManifestPage page) {
+    page.keys().stream()
+        .filter(key -> key.region().equals(operation.region()))
+        .flatMap(key -> key.owner().stream())
+        .forEach(additions::account);
+    tally =
+        new KeyComparison(changes, now)
+            .page(((Operation.Rebuild) operation.kind()).with(tally), page);
+    Map<SnapshotId, Runnable> inOrder = new TreeMap<>();
+    page.snapshots().forEach(found -> inOrder.put(found.snapshotId(), () -> found(found)));
+    page.problems().forEach(problem -> inOrder.put(problem.snapshotId(), () -> problem(problem)));
+    inOrder.forEach(
+        (id, step) -> {
+          if (tally.isNew(id)) {
+            absent(uncompared().headMap(Snapshot.KIND + id));
+            step.run();
+            tally = tally.upTo(id);
+          }
+        });
+  }
+
+  /** The store has no further snapshots. */
+  void end() {
+    absent(uncompared());
+  }
+
+  /** Returns the journal's snapshots after the last compared one, of all regions. */
+  private NavigableMap<String, Entity> uncompared() {
+    NavigableMap<String, Entity> all = state().byPrefix(Snapshot.KIND);
+    return tally.after().map(last -> all.tailMap(Snapshot.KIND + last, false)).orElse(all);
+  }
+
+  private void absent(Map<String, Entity> snapshots) {
+    List<SnapshotId> ids =
+        snapshots.values().stream()
+            .map(Snapshot.class::cast)
+            .filter(this::isHere)
+            .map(Snapshot::snapshotId)
+            .toList();
+    // The end of a target removes its other snapshots, too.
+    ids.forEach(id -> state().snapshot(id).ifPresent(this::absent));
+  }
+
+  private void absent(Snapshot snapshot) {
+    if (snapshot.status() != Snapshot.Status.CREATING) {
+      lose(snapshot);
+    } else if (snapshot.prepared().isPresent()) {
+      giveUp(snapshot, FailureCode.STORE_FAILED, "its files were deleted after the backup");
+    }
+  }
+
+  private void found(FoundSnapshot found) {
+    SnapshotId id = found.snapshotId();
+    Optional<Snapshot> known = state().snapshot(id);
+    if (known.filter(snapshot -> !isHere(snapshot)).isPresent()) {
+      tally = tally.withLeftAlone(id, "it belongs to another region");
+      return;
+    }
+    if (known.isEmpty() || (known.get().isLost() && known.get().committed().isEmpty())) {
+      Optional<String> refusal = additions.add(found);
+      tally = refusal.isPresent() ? tally.withLeftAlone(id, refusal.get()) : tally.withAdded();
+    } else if (isInterrupted(known.get())) {
+      finish(known.get(), found);
+    } else {
+      tally = tally.withKnown();
+      if (known.get().isLost()) {
+        health.intact(known.get());
+        tally = tally.withNote("lost %s was found".formatted(words(known.get())));
+      }
+    }
+    found
+        .damage()
+        .ifPresent(reason -> state().snapshot(id).ifPresent(disk -> damage(disk, reason)));
+  }
+
+  /** Takes the manifest that the snapshot's target wrote after the backup. */
+  private void finish(Snapshot snapshot, FoundSnapshot found) {
+    TargetCopy target = state().work().openTargetOf(snapshot.snapshotId()).orElseThrow();
+    changes.put(snapshot.prepared(found.prepared()));
+    lifecycle.committed(target, List.of(found.committed()));
+    tally = tally.withAdded();
+    if (state().work().openTargetOf(snapshot.snapshotId()).isEmpty()) {
+      tally = tally.withNote("%s was finished after the backup".formatted(words(snapshot)));
+    }
+  }
+
+  private void problem(ManifestProblem problem) {
+    FailureCode code = problem.code();
+    Optional<Snapshot> known = state().snapshot(problem.snapshotId()).filter(this::isHere);
+    if (known.isEmpty() || (isInterrupted(known.get()) && code != FailureCode.SOURCE_GONE)) {
+      known.ifPresent(
+          snapshot ->
+              giveUp(
+                  snapshot,
+                  code,
+                  "it was finished after the backup, but cannot be read: " + problem.reason()));
+      skip(problem);
+    } else if (known.get().status() == Snapshot.Status.CREATING) {
+      tally = tally.withKnown();
+    } else if (code == FailureCode.SOURCE_GONE) {
+      lose(known.get());
+    } else if (known.get().isLost()) {
+      skip(problem);
+    } else {
+      tally = tally.withKnown();
+      if (code == FailureCode.SOURCE_CORRUPT) {
+        damage(known.get(), problem.reason());
+      }
+    }
+  }
+
+  private void skip(ManifestProblem problem) {
+    tally = tally.withLeftAlone(problem.snapshotId(), problem.reason());
+    // A key that the journal takes for usable would start one rebuild after the other.
+    problem
+        .keyId()
+        .filter(key -> !Rebuilding.isUsable(state(), key))
+        .ifPresent(
+            key -> changes.ensure(UnreadSnapshots.of(state(), operation.region()).with(key)));
+  }
+
+  private void lose(Snapshot snapshot) {
+    if (!snapshot.isLost()
+        && !((Operation.Rebuild) operation.kind()).newer().contains(snapshot.snapshotId())) {
+      health.lost(snapshot);
+      tally =
+          tally
+              .withLost()
+              .withLine("%s is lost: the store does not have it".formatted(words(snapshot)));
+    }
+  }
+
+  private void damage(Snapshot snapshot, String reason) {
+    if (snapshot.status() == Snapshot.Status.AVAILABLE) {
+      health.damaged(snapshot, reason);
+      tally = tally.withLine("%s is damaged: %s".formatted(words(snapshot), reason));
+    }
+  }
+
+  private void giveUp(Snapshot snapshot, FailureCode code, String reason) {
+    if (isInterrupted(snapshot)) {
+      TargetCopy target = state().work().openTargetOf(snapshot.snapshotId()).orElseThrow();
+      lifecycle.giveUp(target, code, reason);
+      tally = tally.withLine("job %s failed: %s".formatted(target.jobId(), reason));
+    }
+  }
+
+  private boolean isHere(Snapshot snapshot) {
+    return snapshot.region().equals(operation.region());
+  }
+
+  /**
+   * Whether the snapshot's target was open in a restored backup. Other targets run on by
+   * themselves.
+   */
+  private boolean isInterrupted(Snapshot snapshot) {
+    return snapshot.status() == Snapshot.Status.CREATING
+        && Restore.holds(state(), snapshot.region());
+  }
+
+  private String words(Snapshot snapshot) {
+    return state().images().madeOf(snapshot.snapshotId()).stream()
+        .flatMap(id -> state().image(id).stream())
+        .findFirst()
+        .map(Image::words)
+        .orElse("snapshot %s of account %s".formatted(snapshot.snapshotId(), snapshot.account()));
+  }
+}

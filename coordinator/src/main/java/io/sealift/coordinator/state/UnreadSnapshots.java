@@ -1,0 +1,37 @@
+package io.sealift.coordinator.state;
+
+import io.sealift.copy.KeyId;
+import io.sealift.copy.RegionId;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * A region's store has snapshots that a rebuild could not read, because their keys could not be
+ * used. The region is rebuilt again as soon as one of these keys can.
+ */
+public record UnreadSnapshots(RegionId region, List<KeyId> keys) implements Entity {
+  public static final String KIND = "unread-snapshots/";
+
+  /** The limit is needed because an agent could report keys that do not exist. */
+  private static final int MAX_KEYS = 100;
+
+  public UnreadSnapshots {
+    keys = keys.stream().distinct().limit(MAX_KEYS).toList();
+  }
+
+  /** Returns the region's record, or one without keys. */
+  public static UnreadSnapshots of(ClusterState state, RegionId region) {
+    return state
+        .find(UnreadSnapshots.class, KIND + region)
+        .orElseGet(() -> new UnreadSnapshots(region, List.of()));
+  }
+
+  @Override
+  public String key() {
+    return KIND + region;
+  }
+
+  public UnreadSnapshots with(KeyId key) {
+    return new UnreadSnapshots(region, Stream.concat(keys.stream(), Stream.of(key)).toList());
+  }
+}

@@ -1,0 +1,111 @@
+package io.sealift.coordinator.view;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Suspended;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.ImageId;
+import io.sealift.copy.RegionId;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The steps that remain after the restore of a backup. Without an unfinished restore, all lists are
+ * empty.
+ *
+ * @param restoredAt absent if no restore is unfinished
+ * @param confirmed false while access keys and shares are suspended
+ * @param accessKeys the suspended access keys
+ * @param shares the suspended shares
+ */
+@JsonInclude(JsonInclude.Include.NON_ABSENT)
+public record RestoreJson(
+    Optional<Instant> restoredAt,
+    boolean confirmed,
+    List<RegionComparison> regions,
+    List<SuspendedAccessKey> accessKeys,
+    List<SuspendedShare> shares) {
+
+  /**
+   * The comparison of a region with its store and key ring.
+   *
+   * @param compared false while the region's jobs and deletions wait
+   * @param operation absent until the region has had an agent
+   */
+  @JsonInclude(JsonInclude.Include.NON_ABSENT)
+  public record RegionComparison(
+      RegionId region, boolean compared, Optional<OperationJson> operation) {}
+
+  /** An access key that was enabled in the backup. */
+  public record SuspendedAccessKey(String accessKeyId, AccountId accountId, Account.Role role) {}
+
+  /**
+   * A share in the backup.
+   *
+   * @param share its name in a confirmation: {@code IMAGE:ACCOUNT}
+   * @param name the name of the image
+   */
+  public record SuspendedShare(
+      String share,
+      ImageId imageId,
+      String name,
+      RegionId region,
+      AccountId owner,
+      AccountId sharedWith) {}
+
+  public static RestoreJson of(ClusterState state, Set<RegionId> regions) {
+    Optional<Restore> restore = Restore.of(state);
+    List<SuspendedAccessKey> accessKeys = new ArrayList<>();
+    List<SuspendedShare> shares = new ArrayList<>();
+    for (Suspended right : Suspended.all(state)) {
+      if (right instanceof Suspended.Share share) {
+        state
+            .image(share.imageId())
+            .ifPresent(
+                image ->
+                    shares.add(
+                        new SuspendedShare(
+                            share.name(),
+                            image.imageId(),
+                            image.attributes().name(),
+                            image.region(),
+                            image.account(),
+                            share.account())));
+      } else {
+        state
+            .account(right.account())
+            .ifPresent(
+                account ->
+                    accessKeys.add(
+                        new SuspendedAccessKey(right.name(), account.accountId(), account.role())));
+      }
+    }
+    accessKeys.sort(Comparator.comparing(SuspendedAccessKey::accountId));
+    return new RestoreJson(
+        restore.map(Restore::at),
+        !Restore.isUnconfirmed(state),
+        restore
+            .map(
+                found ->
+                    regions.stream()
+                        .sorted()
+                        .map(region -> comparison(state, found, region))
+                        .toList())
+            .orElse(List.of()),
+        accessKeys,
+        shares);
+  }
+
+  private static RegionComparison comparison(ClusterState state, Restore restore, RegionId region) {
+    return new RegionComparison(
+        region,
+        restore.compared().contains(region),
+        state.operation(restore.comparisonOf(region)).map(OperationJson::of));
+  }
+}

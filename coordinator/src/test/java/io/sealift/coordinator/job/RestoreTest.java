@@ -1,0 +1,343 @@
+package io.sealift.coordinator.job;
+
+import static io.sealift.coordinator.job.TestCluster.ACME;
+import static io.sealift.coordinator.job.TestCluster.BOLD;
+import static io.sealift.coordinator.job.TestCluster.NORTH;
+import static io.sealift.coordinator.job.TestCluster.SOUTH;
+import static io.sealift.coordinator.job.TestCluster.WEST;
+import static io.sealift.coordinator.job.TestCluster.copy;
+import static io.sealift.coordinator.job.TestCluster.to;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.coordinator.command.AccountCommand;
+import io.sealift.coordinator.command.CatalogCommand;
+import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
+import io.sealift.coordinator.command.CatalogCommand.Retention;
+import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.SealedSegment;
+import io.sealift.coordinator.state.Suspended;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TargetState;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.CopyJobId;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.KeyId;
+import io.sealift.copy.RegionId;
+import io.sealift.protocol.CopyTargetRequest;
+import io.sealift.protocol.ManifestProblem;
+import io.sealift.protocol.TaskMessage;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** After the restore of an older backup, the stores are the truth and old rights are suspended. */
+class RestoreTest {
+  private static final AccountId ADMIN = Account.FIRST_ADMINISTRATOR;
+
+  private final TestCluster cluster = new TestCluster();
+  private final TestStores stores = new TestStores(cluster);
+  private Map<String, Entity> backup = Map.of();
+
+  @BeforeEach
+  void start() {
+    for (AccountId id : List.of(ACME, BOLD)) {
+      Account account =
+          new Account(
+              id,
+              Account.Role.OPERATOR,
+              List.of(new Account.StoredAccessKey("ak-" + id, "sealed", true)),
+              cluster.now);
+      cluster.state.apply(account.key(), account);
+    }
+    agents(NORTH, SOUTH, WEST);
+  }
+
+  private void agents(RegionId... regions) {
+    List.of(regions).forEach(region -> cluster.agents(region, 4, 4));
+  }
+
+  private void backUp() {
+    backup = cluster.state.entities();
+  }
+
+  private void restore() {
+    stores.replaceJournal(backup);
+    RestoreMark mark = new RestoreMark();
+    backup.forEach((key, entity) -> mark.read(key, Optional.of(entity)));
+    mark.records(new Account.StoredAccessKey("ak-new", "sealed", true), cluster.now)
+        .forEach((key, entity) -> cluster.state.apply(key, entity.orElse(null)));
+  }
+
+  private void restoreAndCompare() {
+    restore();
+    agents(NORTH, SOUTH, WEST);
+    stores.work();
+  }
+
+  private TargetCopy copying(Image image, CopyTargetRequest target) {
+    CopyJobId job =
+        cluster.accepted(
+            image.account(), new Command.SubmitCopy(copy("t-" + cluster.next(), image, target)));
+    stores.perform(cluster.take(TaskMessage.PrepareTarget.class));
+    return cluster.target(job, new RegionId(target.region()));
+  }
+
+  private void delete(Image image) {
+    cluster.done(
+        image.account(),
+        new DeleteImage(Optional.empty(), image.imageId().value(), Retention.DELETE));
+    stores.work();
+  }
+
+  private Image.Status status(Image image) {
+    return cluster.state.image(image.imageId()).orElseThrow().status();
+  }
+
+  private void share(Image image, List<String> add, List<String> remove) {
+    cluster.done(
+        ACME,
+        new CatalogCommand.ShareImage(
+            image.region().value(), image.imageId().value(), add, remove));
+  }
+
+  private List<String> enabledKeys() {
+    return cluster.state.all(Account.class, Account.KIND).stream()
+        .flatMap(account -> account.accessKeys().stream())
+        .filter(Account.StoredAccessKey::enabled)
+        .map(Account.StoredAccessKey::id)
+        .toList();
+  }
+
+  @Test
+  void aCopyThatWasFinishedAfterTheBackupIsAvailableAlsoWithoutItsSource() {
+    Image source = stores.imported(ACME);
+    TargetCopy target = copying(source, to(SOUTH));
+    backUp();
+    stores.work();
+    Image moved = cluster.image(target);
+    delete(source);
+
+    restoreAndCompare();
+
+    assertThat(cluster.image(target)).isEqualTo(moved);
+    assertThat(cluster.job(target.jobId()).state()).isEqualTo(CopyJob.State.SUCCEEDED);
+    assertThat(stores.has(moved)).isTrue();
+    assertThat(status(source)).isEqualTo(Image.Status.LOST);
+  }
+
+  @Test
+  void anImportThatWasFinishedAfterTheBackupIsAvailable() {
+    TargetCopy upload = stores.uploaded(ACME);
+    backUp();
+    stores.complete(upload);
+    stores.work();
+
+    restoreAndCompare();
+
+    assertThat(cluster.image(upload).status()).isEqualTo(Image.Status.AVAILABLE);
+    assertThat(cluster.state.byPrefix(SealedSegment.KIND)).isEmpty();
+  }
+
+  @Test
+  void imagesAndAccountsThatWereMadeAfterTheBackupComeBack() {
+    backUp();
+    Image image = stores.imported(new AccountId("late"));
+
+    restoreAndCompare();
+
+    assertThat(cluster.state.image(image.imageId())).contains(image);
+    assertThat(cluster.state.account("late")).isPresent();
+  }
+
+  @Test
+  void anUnfinishedCopyResumesWhenItsRegionIsCompared() {
+    TargetCopy target = copying(stores.imported(ACME), to(SOUTH));
+    backUp();
+    restore();
+    agents(SOUTH);
+    TaskMessage comparison = cluster.take(TaskMessage.ReadManifests.class);
+    assertThat(cluster.tasks).isEmpty();
+
+    stores.perform(comparison);
+    stores.work();
+
+    assertThat(cluster.image(target).status()).isEqualTo(Image.Status.AVAILABLE);
+  }
+
+  @Test
+  void nothingIsDeletedBeforeTheComparison() {
+    Image image = stores.imported(ACME);
+    cluster.done(
+        ACME, new DeleteImage(Optional.empty(), image.imageId().value(), Retention.DELETE));
+    backUp();
+    restore();
+    agents(NORTH);
+    assertThat(cluster.all(TaskMessage.DeleteSnapshots.class)).isEmpty();
+
+    stores.work();
+
+    assertThat(stores.manifests).isEmpty();
+    assertThat(cluster.state.image(image.imageId())).isEmpty();
+  }
+
+  @Test
+  void cancellingAJobOfTheBackupDoesNotDeleteItsFinishedImage() {
+    TargetCopy target = copying(stores.imported(ACME), to(SOUTH));
+    backUp();
+    stores.work();
+    Image finished = cluster.image(target);
+    restore();
+
+    cluster.control(target.jobId(), Command.Action.CANCEL);
+    agents(SOUTH);
+    stores.work();
+
+    assertThat(stores.has(finished)).isTrue();
+    assertThat(status(finished)).isEqualTo(Image.Status.AVAILABLE);
+  }
+
+  @Test
+  void aCopyThatWasCancelledAfterTheBackupFails() {
+    TargetCopy target = copying(stores.imported(ACME), to(SOUTH));
+    backUp();
+    cluster.control(target.jobId(), Command.Action.CANCEL);
+    stores.work();
+
+    restoreAndCompare();
+
+    assertThat(cluster.again(target).state())
+        .isInstanceOfSatisfying(
+            TargetState.CreateFailed.class,
+            failed ->
+                assertThat(failed.reason()).isEqualTo("its files were deleted after the backup"));
+  }
+
+  @Test
+  void anImageThatARetryMadeAfterTheBackupComesBackAndIsNotRetriedAgain() {
+    TargetCopy target = copying(stores.imported(ACME), to(SOUTH));
+    cluster.fail(cluster.take(TaskMessage.CopySegment.class), FailureCode.NO_SPACE);
+    backUp();
+    cluster.tasks.removeIf(TaskMessage.CopySegment.class::isInstance);
+    cluster.control(target.jobId(), Command.Action.RETRY);
+    stores.work();
+    Image retried = cluster.image(target);
+
+    restoreAndCompare();
+
+    assertThat(cluster.image(target)).isEqualTo(retried);
+    assertThat(cluster.control(target.jobId(), Command.Action.RETRY).refusal()).isPresent();
+  }
+
+  @Test
+  void aFinishedCopyUnderADisabledKeyKeepsItsFilesAndComesBackWithTheKey() {
+    KeyId key = cluster.key(ACME, SOUTH);
+    TargetCopy target =
+        copying(stores.imported(ACME), to(SOUTH, Optional.of(true), Optional.of(key.value())));
+    backUp();
+    stores.work();
+    Image finished = cluster.image(target);
+    finished
+        .snapshots()
+        .forEach(
+            id ->
+                stores.problems.put(
+                    id,
+                    new ManifestProblem(
+                        id, FailureCode.KEY_DISABLED, "the key is disabled", Optional.of(key))));
+    restore();
+    cluster.done(
+        ACME, new Command.ChangeKey(key.value(), TaskMessage.KeyAction.DISABLE, Optional.empty()));
+    stores.work();
+    agents(SOUTH);
+    stores.work();
+    assertThat(status(finished)).isEqualTo(Image.Status.CREATE_FAILED);
+
+    stores.problems.clear();
+    cluster.done(
+        ACME, new Command.ChangeKey(key.value(), TaskMessage.KeyAction.ENABLE, Optional.empty()));
+    stores.work();
+
+    assertThat(cluster.image(target)).isEqualTo(finished);
+  }
+
+  @Test
+  void aComparisonThatFailedStartsAgain() {
+    backUp();
+    restore();
+    agents(NORTH);
+    cluster.fail(cluster.take(TaskMessage.ReadManifests.class), FailureCode.UNSUPPORTED);
+
+    cluster.listen(Duration.ofSeconds(32), NORTH, 4, 4);
+    stores.work();
+
+    assertThat(Restore.holds(cluster.state, NORTH)).isFalse();
+  }
+
+  @Test
+  void accessKeysAndSharesWorkOnlyAfterTheConfirmation() {
+    Image image = stores.imported(ACME);
+    share(image, List.of("bold"), List.of());
+    backUp();
+    restoreAndCompare();
+    assertThat(enabledKeys()).containsExactly("ak-new");
+    assertThat(cluster.state.images().relation(BOLD, image)).isEmpty();
+
+    cluster.done(ADMIN, new Command.ConfirmRestore(List.of()));
+
+    assertThat(enabledKeys()).containsExactly("ak-acme", "ak-new", "ak-bold");
+    assertThat(cluster.state.images().relation(BOLD, image)).isPresent();
+    assertThat(Restore.of(cluster.state)).isEmpty();
+  }
+
+  @Test
+  void exceptedRightsStayWithdrawn() {
+    Image image = stores.imported(ACME);
+    share(image, List.of("bold"), List.of());
+    backUp();
+    restore();
+
+    cluster.done(ADMIN, new Command.ConfirmRestore(List.of("ak-bold", image.imageId() + ":bold")));
+
+    assertThat(enabledKeys()).containsExactly("ak-acme", "ak-new");
+    assertThat(cluster.state.images().relation(BOLD, image)).isEmpty();
+    assertThat(Suspended.all(cluster.state)).isEmpty();
+    assertThat(Restore.holds(cluster.state, NORTH)).isTrue();
+  }
+
+  @Test
+  void rightsThatAreWithdrawnBeforeTheConfirmationStayWithdrawn() {
+    Image image = stores.imported(ACME);
+    share(image, List.of("bold"), List.of());
+    backUp();
+    restore();
+    share(image, List.of(), List.of("bold"));
+    cluster.done(
+        ADMIN,
+        new AccountCommand.ChangeAccessKey("bold", "ak-bold", AccountCommand.KeyChange.DISABLE));
+
+    cluster.done(ADMIN, new Command.ConfirmRestore(List.of()));
+
+    assertThat(enabledKeys()).containsExactly("ak-acme", "ak-new");
+    assertThat(cluster.state.images().relation(BOLD, image)).isEmpty();
+  }
+
+  @Test
+  void aWrongConfirmationChangesNothing() {
+    backUp();
+    restore();
+
+    assertThat(cluster.refusal(ACME, new Command.ConfirmRestore(List.of())))
+        .startsWith("FORBIDDEN");
+    assertThat(cluster.refusal(ADMIN, new Command.ConfirmRestore(List.of("ak-typo"))))
+        .isEqualTo("NOT_FOUND except: no access key or share \"ak-typo\" is suspended");
+    assertThat(enabledKeys()).containsExactly("ak-new");
+  }
+}

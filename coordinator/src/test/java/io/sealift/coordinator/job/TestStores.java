@@ -1,0 +1,176 @@
+package io.sealift.coordinator.job;
+
+import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.command.ImportRequest;
+import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.AgentId;
+import io.sealift.copy.AttemptId;
+import io.sealift.copy.CopyJobId;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.KeyReference;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.FoundSnapshot;
+import io.sealift.protocol.KeyDescription;
+import io.sealift.protocol.ManifestProblem;
+import io.sealift.protocol.ReportMessage;
+import io.sealift.protocol.SnapshotCommit;
+import io.sealift.protocol.TaskHead;
+import io.sealift.protocol.TaskMessage;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** The stores of a {@link TestCluster}. They outlive its journal. */
+final class TestStores {
+  static final AgentId AGENT = new AgentId("agent-1");
+
+  private final TestCluster cluster;
+  private final Map<SnapshotId, RegionId> directories = new TreeMap<>();
+  final Map<SnapshotId, FoundSnapshot> manifests = new HashMap<>();
+  final Map<SnapshotId, ManifestProblem> problems = new HashMap<>();
+  final List<KeyDescription> keys = new ArrayList<>();
+
+  TestStores(TestCluster cluster) {
+    this.cluster = cluster;
+  }
+
+  /** Does every task there is, and what follows from it. */
+  void work() {
+    while (!cluster.tasks.isEmpty()) {
+      perform(cluster.tasks.remove(0));
+    }
+  }
+
+  void perform(TaskMessage task) {
+    if (task instanceof TaskMessage.ReadManifests read) {
+      reports(read).forEach(cluster::report);
+      return;
+    }
+    if (task instanceof TaskMessage.PrepareTarget prepare) {
+      prepare.snapshots().forEach(plan -> directories.put(plan.snapshotId(), task.head().region()));
+    } else if (task instanceof TaskMessage.CommitTarget commit) {
+      commit.snapshots().forEach(this::commit);
+    } else if (task instanceof TaskMessage.DeleteSnapshots delete) {
+      delete.snapshots().forEach(this::delete);
+    }
+    cluster.perform(task);
+  }
+
+  void commit(SnapshotCommit commit) {
+    Snapshot snapshot = cluster.state.snapshot(commit.plan().snapshotId()).orElseThrow();
+    KeyReference key = snapshot.keyReference();
+    manifests.putIfAbsent(
+        snapshot.snapshotId(),
+        new FoundSnapshot(
+            commit.plan(),
+            commit.prepared(),
+            key,
+            Optional.of(snapshot.account()).filter(owner -> key.isCustomerKey()),
+            cluster.committed(commit),
+            commit.catalog(),
+            Optional.empty()));
+  }
+
+  void delete(SnapshotId id) {
+    directories.remove(id);
+    manifests.remove(id);
+  }
+
+  boolean has(Image image) {
+    return manifests.keySet().containsAll(image.snapshots());
+  }
+
+  /** Returns one page with the keys, one for each snapshot, and the end. */
+  List<ReportMessage> reports(TaskMessage.ReadManifests task) {
+    TaskHead head = task.head();
+    AttemptId attempt = cluster.attempt();
+    Optional<SnapshotId> last = task.after();
+    List<ReportMessage> reports = new ArrayList<>();
+    reports.add(
+        new ReportMessage.ManifestPage(head, attempt, AGENT, last, keys, List.of(), List.of()));
+    for (Map.Entry<SnapshotId, RegionId> directory : directories.entrySet()) {
+      SnapshotId id = directory.getKey();
+      if (directory.getValue().equals(head.region())
+          && last.filter(before -> before.compareTo(id) >= 0).isEmpty()) {
+        List<FoundSnapshot> found =
+            Stream.ofNullable(problems.containsKey(id) ? null : manifests.get(id)).toList();
+        ManifestProblem problem =
+            problems.getOrDefault(
+                id,
+                new ManifestProblem(
+                    id, FailureCode.SOURCE_GONE, "it has no manifest", Optional.empty()));
+        reports.add(
+            new ReportMessage.ManifestPage(
+                head,
+                attempt,
+                AGENT,
+                last,
+                List.of(),
+                found,
+                found.isEmpty() ? List.of(problem) : List.of()));
+        last = Optional.of(id);
+      }
+    }
+    reports.add(new ReportMessage.ManifestsRead(head, attempt, AGENT, last));
+    return reports;
+  }
+
+  /** Starts an import of two disks into the north, and uploads them. */
+  TargetCopy uploaded(AccountId account) {
+    ImportRequest.Disk disk = new ImportRequest.Disk(200L << 20);
+    CopyJobId job =
+        cluster.accepted(
+            account,
+            new Command.SubmitImport(
+                new ImportRequest(
+                    "t-" + cluster.next(),
+                    TestCluster.NORTH.value(),
+                    "web",
+                    Optional.of("the shop"),
+                    List.of(disk, disk),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty())));
+    work();
+    TargetCopy target = cluster.target(job, TestCluster.NORTH);
+    target.snapshots().forEach(id -> cluster.upload(target, id, 0));
+    return target;
+  }
+
+  void complete(TargetCopy upload) {
+    cluster.done(
+        upload.account(),
+        new Command.CompleteImport(
+            upload.jobId(),
+            upload.snapshots().stream()
+                .map(id -> new Command.UploadedDisk(id, List.of(0)))
+                .toList()));
+  }
+
+  Image imported(AccountId account) {
+    TargetCopy upload = uploaded(account);
+    complete(upload);
+    work();
+    return cluster.image(upload);
+  }
+
+  /** Replaces the journal. The tasks in Kafka are lost, too. */
+  void replaceJournal(Map<String, Entity> entities) {
+    cluster.state.entities().descendingKeySet().forEach(key -> cluster.state.apply(key, null));
+    entities.forEach(cluster.state::apply);
+    cluster.tasks.clear();
+    cluster.takeOver(cluster.policy);
+  }
+}

@@ -1,0 +1,121 @@
+package io.sealift.cli.command;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.cli.client.RestClient;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.protocol.StrictJson;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/**
+ * {@code confirm-restore}: lists the access keys and shares of a backup, and lets them work again.
+ */
+@Command(
+    name = "confirm-restore",
+    description = {
+      "Confirm the access keys and shares of a restored backup.",
+      "Lists them first. They do not work until you confirm.",
+      "Some of them may have been withdrawn after the backup. Name these with --except.",
+      "Administrators only."
+    })
+public final class ConfirmRestoreCommand extends ClientCommand {
+  @Option(
+      names = "--except",
+      split = ",",
+      paramLabel = "NAME",
+      description = "An access key or share from the list that stays withdrawn.")
+  private List<String> except = new ArrayList<>();
+
+  @Option(
+      names = {"-y", "--yes"},
+      description = "Confirm. Without this option, the command only lists.")
+  private boolean yes;
+
+  /** Creates a command that finds its cluster in this environment. */
+  public ConfirmRestoreCommand(Map<String, String> environment) {
+    super(environment);
+  }
+
+  @Override
+  protected ExitCode run(RestClient client, Printout printout)
+      throws IOException, InterruptedException, CommandFailure {
+    ObjectNode restore = (ObjectNode) client.get("/v1/restore", Map.of());
+    restore.path("regions").forEach(region -> print(region, printout));
+    if (restore.path("confirmed").asBoolean() && except.isEmpty()) {
+      printout.line("No restore waits for a confirmation.");
+      printout.result(restore);
+      return ExitCode.DONE;
+    }
+    List<List<String>> rights = rights(restore);
+    if (!rights.isEmpty()) {
+      printout.line("");
+      printout.table(List.of("SUSPENDED", "NAME", "ACCOUNT", "GIVES"), rights);
+      printout.line("");
+    }
+    if (!yes) {
+      printout.result(restore);
+      throw new CommandFailure(
+          ExitCode.REFUSED,
+          "nothing was confirmed: check the list, then add --yes, and --except NAME for each right"
+              + " that was withdrawn after the backup");
+    }
+    ObjectNode body = StrictJson.mapper().createObjectNode();
+    except.forEach(body.putArray("except")::add);
+    client.post("/v1/restore/confirm", body);
+    int withdrawn = Set.copyOf(except).size();
+    printout.line(
+        "The restore is confirmed. Rights that work again: %d. Withdrawn: %d."
+            .formatted(rights.size() - withdrawn, withdrawn));
+    printout.result(restore.put("confirmed", true).setAll(body));
+    return ExitCode.DONE;
+  }
+
+  private static void print(JsonNode region, Printout printout) {
+    String name = region.path("region").asText() + ": ";
+    JsonNode operation = region.path("operation");
+    operation.path("lines").forEach(line -> printout.line(name + line.asText()));
+    String unfinished =
+        operation.isMissingNode()
+            ? "not compared with its storage yet: it needs a running agent"
+            : "is being compared with its storage";
+    printout.line(
+        name
+            + (region.path("compared").asBoolean()
+                ? operation.path("result").asText("compared with its storage")
+                : operation.path("failure").asText(unfinished)));
+  }
+
+  private static List<List<String>> rights(JsonNode restore) {
+    List<List<String>> rows = new ArrayList<>();
+    for (JsonNode key : restore.path("accessKeys")) {
+      rows.add(
+          List.of(
+              "access key",
+              key.path("accessKeyId").asText(),
+              key.path("accountId").asText(),
+              "role " + key.path("role").asText().toLowerCase(Locale.ROOT)));
+    }
+    for (JsonNode share : restore.path("shares")) {
+      rows.add(
+          List.of(
+              "share",
+              share.path("share").asText(),
+              share.path("sharedWith").asText(),
+              "image %s of %s in %s"
+                  .formatted(
+                      share.path("name").asText(),
+                      share.path("owner").asText(),
+                      share.path("region").asText())));
+    }
+    return rows;
+  }
+}
