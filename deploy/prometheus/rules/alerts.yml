@@ -95,6 +95,15 @@ groups:
           summary: >-
             An agent of region {{ $labels.region }} has stopped reporting without deregistering
           runbook: docs/operations/alerts.md#sealiftagentsilent
+      - alert: SealiftAttemptStuck
+        expr: max by (instance, region) (sealift_attempts_stuck) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            Agent {{ $labels.instance }} of region {{ $labels.region }} hangs in a read or write
+          runbook: docs/operations/alerts.md#sealiftattemptstuck
       - alert: SealiftJobStalled
         expr: max by (job_id, region) (sealift_target_stalled_seconds) > 600
         for: 1m

@@ -257,6 +257,30 @@ tests:
     alert_rule_test:
       - eval_time: 20m
         alertname: SealiftAgentSilent
+  - name: SealiftAttemptStuck
+    interval: 1m
+    input_series:
+      - series: 'sealift_attempts_stuck{instance="west-1",region="west"}'
+        values: '0 1 1 1 1'
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: SealiftAttemptStuck
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              instance: "west-1"
+              region: "west"
+            exp_annotations:
+              summary: "Agent west-1 of region west hangs in a read or write"
+              runbook: "docs/operations/alerts.md#sealiftattemptstuck"
+  - name: SealiftAttemptStuck is quiet
+    interval: 1m
+    input_series:
+      - series: 'sealift_attempts_stuck{instance="west-1",region="west"}'
+        values: '0 1 0 0 0'
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: SealiftAttemptStuck
   - name: SealiftJobStalled
     interval: 1m
     input_series:

@@ -44,6 +44,8 @@ public enum FailureCode {
   AGENT_STOPPING(Cure.ANOTHER_TRY),
   /** The region has no agent, or none took the task in time. */
   NO_AGENT(Cure.ANOTHER_TRY),
+  /** An attempt hangs, usually in a read or write that does not return. */
+  STALLED(Cure.TIME),
   /** The agent does not know this message or format version. */
   UNSUPPORTED(Cure.USER),
   /** A defect: see the log of the agent. Also used for codes that only a newer release knows. */

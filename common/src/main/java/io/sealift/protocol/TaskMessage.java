@@ -67,6 +67,21 @@ public sealed interface TaskMessage {
       Transfer transfer,
       @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SnapshotId> base)
       implements TaskMessage {
+    /** Returns the same task, for which all blocks are transferred. */
+    public CopySegment withoutBase() {
+      return new CopySegment(
+          head,
+          mode,
+          snapshot,
+          prepared,
+          segment,
+          sourceDigest,
+          pullTicket,
+          grantTicket,
+          transfer,
+          Optional.empty());
+    }
+
     // Omits the tickets, which must not be logged.
     @Override
     public String toString() {

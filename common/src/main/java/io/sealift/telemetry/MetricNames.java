@@ -75,6 +75,9 @@ public final class MetricNames {
   @Metric(kind = GAUGE, meaning = "Running attempts of this agent.")
   public static final String ATTEMPTS_RUNNING = "sealift.attempts.running";
 
+  @Metric(kind = GAUGE, meaning = "Attempts that this agent has given up, and that still hang.")
+  public static final String ATTEMPTS_STUCK = "sealift.attempts.stuck";
+
   @Metric(
       kind = GAUGE,
       unit = "bytes",

@@ -1,5 +1,6 @@
 package io.sealift.agent;
 
+import io.sealift.agent.attempt.RunningAttempts;
 import io.sealift.agent.intake.DirectiveListener;
 import io.sealift.agent.intake.Heartbeat;
 import io.sealift.agent.intake.KafkaReporter;
@@ -22,6 +23,7 @@ import io.sealift.kafka.TopicReader;
 import io.sealift.kafka.Topics;
 import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.SnapshotCheck;
+import io.sealift.schedule.Schedule;
 import io.sealift.telemetry.Telemetry;
 import io.sealift.ticket.CoordinatorTime;
 import io.sealift.ticket.SteadyClock;
@@ -62,6 +64,8 @@ public final class RegionAgent implements AutoCloseable {
   private final List<TopicReader> readers = new ArrayList<>();
   private final TaskConsumer tasks;
   private final Heartbeat heartbeat;
+  // The other timers read the store, so they may hang together with an attempt.
+  private final Schedule stalls = new Schedule("stalls");
   private @Nullable TopicMonitor watch;
 
   private RegionAgent(RegionAgentSettings settings, Telemetry telemetry, AuditTrail audit)
@@ -87,7 +91,8 @@ public final class RegionAgent implements AutoCloseable {
             services.runner()::run,
             new TaskConsumer.Capacity(
                 services.slots(),
-                job -> job.equals(SnapshotCheck.SCRUB) || services.directives().isLimited(job)),
+                job -> job.equals(SnapshotCheck.SCRUB) || services.directives().isLimited(job),
+                services.runner().running()::hangsAt),
             health,
             telemetry.registry());
     this.heartbeat =
@@ -208,6 +213,9 @@ public final class RegionAgent implements AutoCloseable {
             topic -> readers.forEach(reader -> reader.recreated(topic)));
     awaitStore();
     heartbeat.start();
+    Duration second = RunningAttempts.WATCH_INTERVAL;
+    stalls.repeat(
+        second, second, () -> services.runner().running().watch(settings.limits().stallTimeout()));
     tasks.start();
     services.startHousekeeping(this::storeLost);
     ready.set(true);
@@ -292,6 +300,7 @@ public final class RegionAgent implements AutoCloseable {
       services.stop();
     }
     tasks.close();
+    stalls.close();
     // Not earlier: other agents refuse requests from an agent that is not registered.
     heartbeat.close();
     if (watch != null) {

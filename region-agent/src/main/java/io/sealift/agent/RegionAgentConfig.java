@@ -138,6 +138,13 @@ public final class RegionAgentConfig {
           "20s",
           "Time for running tasks to finish after a stop signal. Then the agent hands them back. A"
               + " service manager must wait longer before it kills the process.");
+  private static final ConfigKey<Duration> STALL_TIMEOUT =
+      ConfigKey.withDefault(
+          "agent.stall-timeout",
+          ConfigType.duration(Duration.ofSeconds(5), Duration.ofHours(1)),
+          "2m",
+          "An attempt that hangs in a read or write for this time is given up, and its task is"
+              + " published again. Waits for a rate limit or a slot do not count.");
   private static final ConfigKey<ByteSize> STORE_RESERVE =
       ConfigKey.withDefault(
           "agent.store-reserve",
@@ -167,6 +174,7 @@ public final class RegionAgentConfig {
           MANAGEMENT_CLEAR_TEXT,
           SLOTS,
           STOP_GRACE,
+          STALL_TIMEOUT,
           STORE_RESERVE,
           LogFormat.SETTING);
 
@@ -215,7 +223,8 @@ public final class RegionAgentConfig {
             defaults.sweepPeriod(),
             defaults.strayAge(),
             values.get(STOP_GRACE),
-            values.get(STORE_RESERVE).bytes()),
+            values.get(STORE_RESERVE).bytes(),
+            values.get(STALL_TIMEOUT)),
         values
             .find(EXCHANGE)
             .map(

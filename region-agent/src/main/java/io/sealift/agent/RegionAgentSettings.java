@@ -65,9 +65,15 @@ public record RegionAgentSettings(
    * @param stopGrace how long running attempts and transfers may continue after the agent is asked
    *     to stop
    * @param storeReserve bytes that copies leave free on the store's disk
+   * @param stallTimeout how long an attempt may hang before it is given up; whole seconds
    */
   public record Limits(
-      int slots, Duration sweepPeriod, Duration strayAge, Duration stopGrace, long storeReserve) {
+      int slots,
+      Duration sweepPeriod,
+      Duration strayAge,
+      Duration stopGrace,
+      long storeReserve,
+      Duration stallTimeout) {
     /** Kafka or other programs may use the same disk. */
     public static final long DEFAULT_STORE_RESERVE = 256 << 20;
 
@@ -76,7 +82,7 @@ public record RegionAgentSettings(
 
     /**
      * One slot per processor (2 to 16), a sweep every 20 seconds, stray files deleted after 10
-     * minutes, 20 seconds to stop, 256 MiB left free.
+     * minutes, 20 seconds to stop, 256 MiB left free, 2 minutes for an attempt that hangs.
      */
     public static final Limits DEFAULT =
         new Limits(
@@ -84,7 +90,8 @@ public record RegionAgentSettings(
             Duration.ofSeconds(20),
             Duration.ofMinutes(10),
             Duration.ofSeconds(20),
-            DEFAULT_STORE_RESERVE);
+            DEFAULT_STORE_RESERVE,
+            Duration.ofMinutes(2));
 
     public Limits {
       if (slots < 1 || slots > MAX_SLOTS) {

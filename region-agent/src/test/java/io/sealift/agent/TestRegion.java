@@ -106,7 +106,7 @@ final class TestRegion implements AutoCloseable {
 
   /** Runs the task and gives its result. */
   ReportMessage run(TaskMessage task) throws ReportFailedException {
-    services.runner().run(task, TRACE);
+    services.runner().run(task, TRACE, () -> {});
     return reporter.last();
   }
 

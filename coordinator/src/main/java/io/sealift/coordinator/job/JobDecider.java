@@ -148,6 +148,13 @@ public final class JobDecider {
   private void running(Changes changes, ReportMessage.RunningAttempt attempt) {
     if (heard(changes, attempt.head())) {
       liveness.advanced(attempt.head().taskId(), attempt.bytesDone());
+      // An attempt may run for hours. Users must not see why an earlier one hung.
+      changes
+          .state()
+          .task(attempt.head().taskId())
+          .filter(task -> task.hasStalled() && task.phase() == CopyTask.Phase.DISPATCHED)
+          .filter(task -> task.dispatch() == attempt.head().dispatch() && attempt.bytesDone() > 0)
+          .ifPresent(task -> changes.put(task.moving()));
     }
   }
 

@@ -304,7 +304,8 @@ final class ReportDecider {
       return;
     }
     if (task.work() instanceof CopyTask.Check check) {
-      if (again || code.isOutage()) {
+      // One file that hangs must not keep the region's other snapshots from being checked.
+      if (again || (code.isOutage() && code != FailureCode.STALLED)) {
         tryLater(failed);
       } else {
         checks.ended(task, check, check.snapshots().size());
@@ -324,6 +325,8 @@ final class ReportDecider {
     changes.put(counted);
     if (code.isOutage() && counted.mode() != CopyMode.IMPORTED) {
       heldUp(task, counted, code, reason);
+    } else if (again && code == FailureCode.STALLED) {
+      heldUp(failed, counted, code, reason);
     } else if (again) {
       tryLater(failed);
     } else {

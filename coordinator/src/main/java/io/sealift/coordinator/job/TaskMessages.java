@@ -130,7 +130,9 @@ public record TaskMessages(ClusterState state, TaskTickets tickets) {
             ? Optional.of(tickets.grant(task, source))
             : Optional.empty(),
         target.transfer(),
-        snapshot.base().filter(base -> target.transfer() != Transfer.FULL));
+
+        // A file of the older version may have caused the hang.
+        snapshot.base().filter(base -> target.transfer() != Transfer.FULL && !task.hasStalled()));
   }
 
   private Duration limitedTime(CopyTask task, long segmentBytes) {

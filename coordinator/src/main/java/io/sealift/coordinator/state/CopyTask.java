@@ -69,6 +69,17 @@ public record CopyTask(
     return outage.filter(by -> by.code().isOutage()).isPresent();
   }
 
+  /** Whether the last attempt hung. */
+  @JsonIgnore
+  public boolean hasStalled() {
+    return outage.filter(by -> by.code() == FailureCode.STALLED).isPresent();
+  }
+
+  /** Returns the task without its outage, because its attempt makes progress. */
+  public CopyTask moving() {
+    return in(phase, dispatch, phaseSince, Optional.empty());
+  }
+
   public CopyTask redispatched(Instant time) {
     return in(Phase.DISPATCHED, dispatch + 1, time, outage);
   }

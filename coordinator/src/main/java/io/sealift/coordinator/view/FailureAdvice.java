@@ -43,6 +43,7 @@ public final class FailureAdvice {
       case UPLOAD_ABANDONED -> "Import the image again.";
       case AGENT_STOPPING -> "Retry this target once the region has a running agent.";
       case NO_AGENT -> "Start an agent in the target region, then retry this target.";
+      case STALLED -> "Check the disks and mounts of the region's agents, then retry this target.";
       case UNSUPPORTED ->
           "Upgrade all agents to the coordinator's version, then retry this target.";
       case INTERNAL ->
@@ -65,6 +66,9 @@ public final class FailureAdvice {
           "The copy continues by itself when the coordinator hears from this agent: check its log.";
       case NO_AGENT ->
           "The copy continues by itself when the region has an agent of the coordinators' release.";
+      case STALLED ->
+          "The copy continues by itself, with another agent if there is one: check the disks and"
+              + " mounts of this agent.";
       default -> "The copy continues by itself when the problem is solved.";
     };
   }

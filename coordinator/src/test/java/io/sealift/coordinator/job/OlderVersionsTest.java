@@ -14,6 +14,7 @@ import io.sealift.copy.AccountId;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.AttemptId;
 import io.sealift.copy.CopyJobId;
+import io.sealift.copy.FailureCode;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.CopyRequest;
@@ -286,5 +287,18 @@ final class OlderVersionsTest {
                 assertThat(event.data())
                     .containsEntry("bytesTotal", 200L)
                     .containsEntry("bytesTransferred", 107L));
+  }
+
+  @Test
+  void aSegmentThatHungIsCopiedWithoutIt() {
+    copied(cluster.image(0), TestCluster.to(SOUTH));
+    cluster.creating(TestCluster.copy("new", cluster.image(0), TestCluster.to(SOUTH)), ACME);
+    TaskMessage.CopySegment first = cluster.take(TaskMessage.CopySegment.class);
+
+    cluster.fail(first, FailureCode.STALLED);
+    cluster.pass(Duration.ofSeconds(1));
+
+    assertThat(first.base()).isPresent();
+    assertThat(cluster.take(TaskMessage.CopySegment.class).base()).isEmpty();
   }
 }

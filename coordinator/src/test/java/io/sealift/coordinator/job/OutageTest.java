@@ -154,4 +154,38 @@ class OutageTest {
 
     assertThat(cluster.target(job, NORTH).state()).isInstanceOf(TargetState.CreateFailed.class);
   }
+
+  @Test
+  void aHangIsShownUntilTheNextAttemptGainsBytes() {
+    CopyJobId job = creating(0).jobId();
+    TaskMessage first = cluster.take(TaskMessage.CopySegment.class);
+    cluster.fail(first, FailureCode.STALLED);
+    cluster.pass(Duration.ofSeconds(1));
+    TaskMessage second = cluster.take(TaskMessage.CopySegment.class);
+
+    cluster.running(first, 1);
+    cluster.running(second, 0);
+    assertThat(outages(job)).extracting(CopyTask.Outage::code).containsExactly(FailureCode.STALLED);
+
+    cluster.running(second, 1);
+    assertThat(outages(job)).isEmpty();
+  }
+
+  @Test
+  void anImportThatHangsShowsWhyAndFailsAfterFiveAttempts() {
+    CopyJobId job =
+        cluster.accepted(
+            ACME,
+            new Command.SubmitImport(
+                cluster.importRequest("t", Optional.empty(), Optional.empty())));
+
+    cluster.fail(cluster.take(TaskMessage.PrepareTarget.class), FailureCode.STALLED);
+    assertThat(cluster.state.work().tasksOf(cluster.target(job, NORTH).id()))
+        .singleElement()
+        .matches(CopyTask::hasStalled);
+
+    outage(FailureCode.STALLED, Duration.ofMinutes(1));
+    assertThat(cluster.target(job, NORTH).state()).isInstanceOf(TargetState.CreateFailed.class);
+    assertThat(cluster.target(job, NORTH).failedAttempts()).isEqualTo(Policy.ATTEMPTS_PER_TASK);
+  }
 }

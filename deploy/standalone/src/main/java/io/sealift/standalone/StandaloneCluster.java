@@ -211,7 +211,8 @@ public final class StandaloneCluster implements AutoCloseable {
         Duration.ofSeconds(20),
         Duration.ofMinutes(10),
         Duration.ZERO,
-        settings.diskReserve().bytes());
+        settings.diskReserve().bytes(),
+        RegionAgentSettings.Limits.DEFAULT.stallTimeout());
   }
 
   /** Each role has a separate audit log. */

@@ -10,6 +10,7 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.TraceParent;
 import io.sealift.protocol.ReportMessage;
+import io.sealift.protocol.ReportMessage.AttemptFailed;
 import io.sealift.protocol.ReportMessage.AttemptReport;
 import io.sealift.protocol.ReportMessage.RunningAttempt;
 import io.sealift.protocol.TargetDirective;
@@ -21,8 +22,8 @@ import java.util.function.BooleanSupplier;
  * Connects one attempt to the rest of the agent: whether to continue, how fast, and where to report
  * results.
  *
- * <p>Code that waits or moves bytes must call {@link #check} ten times a second. Safe for use by
- * many threads.
+ * <p>Code that waits or moves bytes must call {@link #check} ten times a second. {@link
+ * RunningAttempts} gives up an attempt that does not. Safe for use by many threads.
  */
 public final class AttemptContext implements StopSignal {
   /** What all attempts of an agent share. */
@@ -55,6 +56,8 @@ public final class AttemptContext implements StopSignal {
   private final AttemptId attempt;
   private final StopPolicy policy;
   private volatile long bytesDone;
+  private volatile boolean isAlive = true;
+  private volatile boolean isGivenUp;
 
   /**
    * Creates the context of one attempt at a task.
@@ -111,15 +114,27 @@ public final class AttemptContext implements StopSignal {
 
   void done(long plainBytes) {
     bytesDone = plainBytes;
+    alive();
+  }
+
+  /** Shows that the attempt does not hang, for work that must not be stopped in the middle. */
+  void alive() {
+    isAlive = true;
   }
 
   /** Publishes the result, or a part of it, and returns when it is durable. */
   public void publish(AttemptReport part) throws ReportFailedException {
+    alive();
     dependencies.reporter().publish(part);
+    alive();
   }
 
   @Override
   public void check() throws FailureException {
+    alive();
+    if (isGivenUp) {
+      throw new FailureException(FailureCode.STALLED, "the attempt hung and was given up");
+    }
     if (dependencies.stopping().getAsBoolean()) {
       throw new FailureException(
           FailureCode.AGENT_STOPPING, "the agent stops and gives the task back");
@@ -138,5 +153,27 @@ public final class AttemptContext implements StopSignal {
   /** Describes the attempt in the agent's message about all its attempts. */
   RunningAttempt progress() {
     return new RunningAttempt(head, attempt, bytesDone);
+  }
+
+  /** Returns whether the attempt has worked or waited properly since the last call. */
+  boolean wasAlive() {
+    boolean was = isAlive;
+    if (was) {
+      isAlive = false;
+    }
+    return was;
+  }
+
+  /** Tells the engine, without the attempt's thread. If that thread ever continues, it stops. */
+  void giveUp(String reason) {
+    isGivenUp = true;
+    dependencies
+        .reporter()
+        .hint(new AttemptFailed(head, attempt, agentId(), FailureCode.STALLED, reason));
+  }
+
+  @Override
+  public boolean isGivenUp() {
+    return isGivenUp;
   }
 }

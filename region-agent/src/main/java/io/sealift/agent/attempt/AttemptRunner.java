@@ -14,6 +14,7 @@ import io.sealift.protocol.ReportMessage.AttemptReport;
 import io.sealift.protocol.ReportMessage.KeyChanged;
 import io.sealift.protocol.ReportMessage.SnapshotsDeleted;
 import io.sealift.protocol.TaskMessage;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,12 +31,22 @@ public record AttemptRunner(
    * Works on the task, and returns when the result, good or bad, is durably reported.
    *
    * @param trace the attempt's span
+   * @param freeSlot called by another thread if the attempt hangs
    */
-  public void run(TaskMessage task, TraceParent trace) throws ReportFailedException {
+  public void run(TaskMessage given, TraceParent trace, Runnable freeSlot)
+      throws ReportFailedException {
+    TaskMessage task =
+        given instanceof TaskMessage.CopySegment copy
+                && copy.base().filter(running::hangsIn).isPresent()
+            ? copy.withoutBase()
+            : given;
     AttemptId attempt = new AttemptId(AttemptId.PREFIX + tools.ids().next());
     AttemptContext context =
         new AttemptContext(dependencies, trace, task.head(), attempt, policyOf(task));
-    running.started(context);
+    running.started(
+        context,
+        task instanceof TaskMessage.CopySegment copy ? copy.base() : Optional.empty(),
+        freeSlot);
     long start = System.nanoTime();
     try {
       AttemptReport result = attempt(context, task);
@@ -67,6 +78,7 @@ public record AttemptRunner(
       throws ReportFailedException {
     try {
       context.check();
+      running.requireHope(context);
       return work(context, task);
     } catch (FailureException e) {
       return failed(context, e);
@@ -128,7 +140,7 @@ public record AttemptRunner(
       throws FailureException {
     for (SnapshotId snapshot : task.snapshots()) {
       context.check();
-      tools.store().delete(snapshot);
+      tools.store().delete(snapshot, context::alive);
     }
     return new SnapshotsDeleted(
         context.head(), context.attempt(), context.agentId(), task.snapshots());

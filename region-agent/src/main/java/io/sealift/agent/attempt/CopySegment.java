@@ -117,7 +117,7 @@ record CopySegment(AttemptTools tools) {
       return new Copied(receipt, pull.receivedBytes());
     } finally {
       if (hasTurn) {
-        tools.copySlots().end(task.head().jobId());
+        tools.copySlots().end(task.head().jobId(), context);
       }
     }
   }

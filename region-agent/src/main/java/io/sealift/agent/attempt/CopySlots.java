@@ -11,18 +11,21 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
- * Limits how many attempts do something at once. Some attempts with a rate limit do not count. A
- * job's limit may change while its attempts hold slots. Slots are granted in the order of the
- * requests. Safe for use by many threads.
+ * Limits how many attempts do something at once. Some attempts with a rate limit do not count, nor
+ * do attempts that were given up. A job's limit may change while its attempts hold slots. Slots are
+ * granted in the order of the requests. Safe for use by many threads.
  */
 public final class CopySlots {
   private final int count;
   private final int mostBeside;
   private final Predicate<CopyJobId> isLimited;
-  private final List<CopyJobId> holders = new ArrayList<>();
+  private final List<Holder> holders = new ArrayList<>();
   private final Queue<Thread> waiting = new ArrayDeque<>();
+
+  private record Holder(CopyJobId job, StopSignal attempt) {}
 
   /** Creates slots for which all attempts count. */
   public CopySlots(int count) {
@@ -46,13 +49,17 @@ public final class CopySlots {
 
   /** Returns the number of free slots. It is negative for a while after a limit was removed. */
   public synchronized int free() {
-    long beside = holders.stream().filter(isLimited).limit(mostBeside).count();
-    return count + (int) beside - holders.size();
+    long beside = working().filter(isLimited).limit(mostBeside).count();
+    return count + (int) beside - held();
+  }
+
+  private Stream<CopyJobId> working() {
+    return holders.stream().filter(holder -> !holder.attempt().isGivenUp()).map(Holder::job);
   }
 
   /** Returns the number of all attempts, with and without a rate limit. */
   public synchronized int held() {
-    return holders.size();
+    return (int) working().count();
   }
 
   /** Returns whether a slot is free. If none is, first waits this long for an attempt to end. */
@@ -64,8 +71,8 @@ public final class CopySlots {
   }
 
   /** Takes a slot without waiting, after {@link #awaitFree}. The caller must {@link #end} it. */
-  public synchronized void take(CopyJobId job) {
-    holders.add(job);
+  public synchronized void take(CopyJobId job, StopSignal attempt) {
+    holders.add(new Holder(job, attempt));
   }
 
   /**
@@ -82,7 +89,7 @@ public final class CopySlots {
         stop.check();
         wait(StopSignal.CHECK_MILLIS);
       }
-      take(job);
+      take(job, stop);
     } catch (InterruptedException e) {
       self.interrupt();
       throw new FailureException(FailureCode.AGENT_STOPPING, "cannot go on: the agent stops", e);
@@ -92,9 +99,9 @@ public final class CopySlots {
     }
   }
 
-  /** Frees one slot of the job. */
-  public synchronized void end(CopyJobId job) {
-    holders.remove(job);
+  /** Frees the slot that was taken with the same arguments. */
+  public synchronized void end(CopyJobId job, StopSignal attempt) {
+    holders.remove(new Holder(job, attempt));
     notifyAll();
   }
 }

@@ -5,8 +5,8 @@ import io.sealift.copy.CopyJobId;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.SealId;
 import io.sealift.copy.SnapshotId;
-import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -46,8 +46,8 @@ public final class PageIndexes {
   private final long maxPages;
   private final CopySlots turn = new CopySlots(1);
 
-  // Guarded by "turn".
-  private final Map<Use, Kept> kept = new HashMap<>();
+  // Guarded by "turn". But an attempt that was given up may continue beside the next one.
+  private final Map<Use, Kept> kept = new ConcurrentHashMap<>();
 
   private PageIndexes(long maxPages) {
     this.maxPages = maxPages;
@@ -80,7 +80,7 @@ public final class PageIndexes {
       known.usedAtNanos = System.nanoTime();
       return known.index;
     } finally {
-      turn.end(use.job());
+      turn.end(use.job(), stop);
     }
   }
 

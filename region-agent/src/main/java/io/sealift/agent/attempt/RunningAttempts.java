@@ -2,34 +2,142 @@ package io.sealift.agent.attempt;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.copy.AgentId;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.FailureException;
 import io.sealift.copy.RegionId;
+import io.sealift.copy.SnapshotId;
+import io.sealift.copy.TaskId;
 import io.sealift.protocol.ReportMessage.AttemptsRunning;
 import io.sealift.telemetry.MetricNames;
+import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** The attempts that an agent is running. Safe for use by many threads. */
+/**
+ * The attempts that an agent is running, and those that hang. An attempt hangs if it no longer
+ * calls {@link AttemptContext#check}. Slow work and waits for a rate limit or a slot do call it.
+ *
+ * <p>Java cannot end a thread that waits for a dead disk. So such an attempt is only given up: the
+ * engine publishes its task again, and its slots are free. Safe for use by many threads.
+ */
 public final class RunningAttempts {
-  private final Set<AttemptContext> attempts = ConcurrentHashMap.newKeySet();
+  /** The time between two calls of {@link #watch}. */
+  public static final Duration WATCH_INTERVAL = Duration.ofSeconds(1);
 
-  public RunningAttempts(MeterRegistry meters) {
-    meters.gauge(MetricNames.ATTEMPTS_RUNNING, attempts, Set::size);
+  private static final Logger LOGGER = LoggerFactory.getLogger(RunningAttempts.class);
+
+  /** The first attempt may hang in the older version, and the second one does not read it. */
+  private static final int MOST_STUCK_AT_TASK = 2;
+
+  private static final class Attempt {
+    final AttemptContext context;
+    final Optional<SnapshotId> base;
+    final Runnable freeSlot;
+    final Thread thread = Thread.currentThread();
+
+    /** Confined to the watching thread. */
+    Duration silence = Duration.ZERO;
+
+    Attempt(AttemptContext context, Optional<SnapshotId> base, Runnable freeSlot) {
+      this.context = context;
+      this.base = base;
+      this.freeSlot = freeSlot;
+    }
   }
 
-  void started(AttemptContext attempt) {
-    attempts.add(attempt);
+  private final Map<AttemptContext, Attempt> attempts = new ConcurrentHashMap<>();
+
+  public RunningAttempts(MeterRegistry meters) {
+    meters.gauge(MetricNames.ATTEMPTS_RUNNING, this, all -> (double) all.running().count());
+    meters.gauge(MetricNames.ATTEMPTS_STUCK, this, all -> (double) all.stuck().count());
+  }
+
+  private Stream<Attempt> running() {
+    return attempts.values().stream().filter(attempt -> !attempt.context.isGivenUp());
+  }
+
+  private Stream<Attempt> stuck() {
+    return attempts.values().stream().filter(attempt -> attempt.context.isGivenUp());
+  }
+
+  /**
+   * Must be called on the attempt's thread.
+   *
+   * @param base the older version that the attempt reads
+   * @param freeSlot called if the attempt is given up
+   */
+  void started(AttemptContext attempt, Optional<SnapshotId> base, Runnable freeSlot) {
+    attempts.put(attempt, new Attempt(attempt, base, freeSlot));
   }
 
   void ended(AttemptContext attempt) {
     attempts.remove(attempt);
   }
 
-  /** Returns one message that names all attempts. Empty if there are none. */
+  /** Returns one message that names all attempts that do not hang. Empty if there are none. */
   public Optional<AttemptsRunning> message(AgentId agentId, RegionId region) {
     AttemptsRunning message =
         new AttemptsRunning(
-            agentId, region, attempts.stream().map(AttemptContext::progress).toList());
+            agentId, region, running().map(each -> each.context.progress()).toList());
     return Optional.of(message).filter(running -> !running.attempts().isEmpty());
+  }
+
+  /**
+   * Gives up the attempts that have hung for {@code limit}. Counts calls instead of reading a
+   * clock, because no attempt is at fault when the whole process was suspended.
+   */
+  public void watch(Duration limit) {
+    for (Attempt attempt : running().toList()) {
+      attempt.silence =
+          attempt.context.wasAlive() ? Duration.ZERO : attempt.silence.plus(WATCH_INTERVAL);
+      if (attempt.silence.compareTo(limit) >= 0) {
+        giveUp(attempt);
+      }
+    }
+  }
+
+  private static void giveUp(Attempt attempt) {
+    AttemptContext context = attempt.context;
+    Throwable place = new Throwable("the attempt's thread waits here");
+    place.setStackTrace(attempt.thread.getStackTrace());
+    LOGGER
+        .atError()
+        .addKeyValue("taskId", context.head().taskId())
+        .addKeyValue("jobId", context.head().jobId())
+        .addKeyValue("attempt", context.attempt())
+        .setCause(place)
+        .log("attempt hangs, giving it up");
+    context.giveUp(
+        "agent %s made no progress for %d s: a read or write does not return"
+            .formatted(context.agentId(), attempt.silence.toSeconds()));
+    attempt.freeSlot.run();
+  }
+
+  private long stuckAt(TaskId task) {
+    return stuck().filter(attempt -> attempt.context.head().taskId().equals(task)).count();
+  }
+
+  /** Whether an attempt at this task still hangs. */
+  public boolean hangsAt(TaskId task) {
+    return stuckAt(task) > 0;
+  }
+
+  /** Whether an attempt that reads this older version still hangs. */
+  boolean hangsIn(SnapshotId base) {
+    return stuck().anyMatch(attempt -> attempt.base.equals(Optional.of(base)));
+  }
+
+  /** Fails if one more attempt at the task would only cost another thread. */
+  void requireHope(AttemptContext next) throws FailureException {
+    if (stuckAt(next.head().taskId()) >= MOST_STUCK_AT_TASK) {
+      throw new FailureException(
+          FailureCode.STALLED,
+          "agent %s still hangs in earlier attempts: a read or write does not return"
+              .formatted(next.agentId()));
+    }
   }
 }

@@ -265,6 +265,7 @@ final class SegmentPull implements AutoCloseable {
     context.rateLimiter().acquire(target.remaining(), stop);
     timer.lap(StageTimer.Stage.LIMIT);
     for (int breaks = 0; ; breaks++) {
+      long tried = System.nanoTime();
       try {
         target.position(start);
         SegmentBody from = connected(offset);
@@ -274,13 +275,16 @@ final class SegmentPull implements AutoCloseable {
         received(from, target.position() - start);
         return;
       } catch (FailureException e) {
+        // All agents were asked, and none answers. Users see the reason when the attempt ends.
+        boolean isSilent =
+            body == null && System.nanoTime() - tried > SourceAgents.PATIENCE.toNanos();
         disconnect();
         @Nullable AgentName failed = serving;
         if (failed != null) {
           // Another agent may be healthy.
           tools.agents().failed(failed, e);
         }
-        if (breaks >= MAX_BREAKS || !SourceAgents.mayHelp(e.code())) {
+        if (breaks >= MAX_BREAKS || isSilent || !SourceAgents.mayHelp(e.code())) {
           throw e;
         }
         LOGGER

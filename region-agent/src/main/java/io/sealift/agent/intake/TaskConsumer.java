@@ -3,7 +3,9 @@ package io.sealift.agent.intake;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.agent.attempt.CopySlots;
 import io.sealift.agent.attempt.ReportFailedException;
+import io.sealift.agent.transfer.StopSignal;
 import io.sealift.copy.CopyJobId;
+import io.sealift.copy.TaskId;
 import io.sealift.copy.TraceParent;
 import io.sealift.kafka.KafkaHealth;
 import io.sealift.kafka.KafkaSettings;
@@ -17,9 +19,11 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +40,13 @@ public final class TaskConsumer implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(TaskConsumer.class);
   private static final Duration HAND_BACK_PATIENCE = Duration.ofSeconds(30);
   private static final int AHEAD = 1;
+
+  /** Each attempt that hangs keeps a thread and a few MiB. Further ones keep their slots, too. */
+  private static final int MOST_STUCK = 16;
+
+  /** A task that hung here is left to others this often. Kafka delivers a record five times. */
+  private static final int RELEASES = 3;
+
   private final Work work;
   private final int slots;
   private final TaskReader reader;
@@ -44,20 +55,27 @@ public final class TaskConsumer implements AutoCloseable {
   private final CopySlots places;
   private final ExecutorService workers;
   private final Thread fetcher;
+  private final Predicate<TaskId> hangsAt;
+  private final Semaphore stuck = new Semaphore(MOST_STUCK);
 
   /** The work on one task. */
   @FunctionalInterface
   public interface Work {
-    /** Returns when the result, good or bad, is durably reported. */
-    void run(TaskMessage task, TraceParent trace) throws ReportFailedException;
+    /**
+     * Returns when the result, good or bad, is durably reported.
+     *
+     * @param freeSlot lets another task start, because this one hangs
+     */
+    void run(TaskMessage task, TraceParent trace, Runnable freeSlot) throws ReportFailedException;
   }
 
   /**
    * How many tasks may run at once.
    *
    * @param isLimited whether a job has a rate limit now. Some of these tasks need no slot
+   * @param hangsAt whether an earlier attempt at a task hangs in this agent
    */
-  public record Capacity(int slots, Predicate<CopyJobId> isLimited) {}
+  public record Capacity(int slots, Predicate<CopyJobId> isLimited, Predicate<TaskId> hangsAt) {}
 
   /** Creates a consumer. The group must be configured before the consumer starts. */
   public TaskConsumer(
@@ -69,6 +87,7 @@ public final class TaskConsumer implements AutoCloseable {
       MeterRegistry meters) {
     this.work = work;
     this.slots = capacity.slots();
+    this.hangsAt = capacity.hangsAt();
     this.reader = new TaskReader(group.region(), meters);
     this.places =
         new CopySlots(
@@ -108,7 +127,11 @@ public final class TaskConsumer implements AutoCloseable {
         return false;
       }
       workers.shutdown();
-      return workers.awaitTermination(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+      // Attempts that hang may never end.
+      while (places.held() > 0 && deadline - System.nanoTime() > 0) {
+        boolean unused = workers.awaitTermination(StopSignal.CHECK_MILLIS, TimeUnit.MILLISECONDS);
+      }
+      return places.held() == 0;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;
@@ -132,21 +155,52 @@ public final class TaskConsumer implements AutoCloseable {
     }
 
     @Override
-    public boolean start(ConsumerRecord<String, byte[]> record) {
+    public AcknowledgeType start(ConsumerRecord<String, byte[]> record) {
       TraceParent trace = traces.next(TraceHeader.text(record.headers()));
-      Optional<TaskMessage> task = TraceScope.within(trace, () -> reader.read(record));
-      task.ifPresent(
-          taken -> {
-            places.take(taken.head().jobId());
-            workers.execute(() -> TraceScope.run(trace, () -> run(taken, trace)));
-          });
-      return task.isPresent();
+      Optional<TaskMessage> read = TraceScope.within(trace, () -> reader.read(record));
+      if (read.isEmpty()) {
+        return AcknowledgeType.REJECT;
+      }
+      TaskMessage task = read.get();
+      if (hangsAt.test(task.head().taskId())
+          && record.deliveryCount().filter(count -> count <= RELEASES).isPresent()) {
+        return AcknowledgeType.RELEASE;
+      }
+      Place place = new Place();
+      places.take(task.head().jobId(), place);
+      workers.execute(() -> TraceScope.run(trace, () -> run(task, trace, place)));
+      return AcknowledgeType.ACCEPT;
     }
   }
 
-  private void run(TaskMessage task, TraceParent trace) {
+  /** The place of one task. It becomes free early if the task hangs. */
+  private final class Place implements StopSignal {
+    private boolean hasEnded;
+    private volatile boolean isFree;
+
+    synchronized void free() {
+      isFree = isFree || (!hasEnded && stuck.tryAcquire());
+    }
+
+    synchronized void end() {
+      hasEnded = true;
+      if (isFree) {
+        stuck.release();
+      }
+    }
+
+    @Override
+    public boolean isGivenUp() {
+      return isFree;
+    }
+
+    @Override
+    public void check() {}
+  }
+
+  private void run(TaskMessage task, TraceParent trace, Place place) {
     try {
-      work.run(task, trace);
+      work.run(task, trace, place::free);
     } catch (ReportFailedException e) {
       LOGGER
           .atWarn()
@@ -154,7 +208,8 @@ public final class TaskConsumer implements AutoCloseable {
           .setCause(e)
           .log("result not reported; the engine publishes the task again");
     } finally {
-      places.end(task.head().jobId());
+      places.end(task.head().jobId(), place);
+      place.end();
     }
   }
 }

@@ -48,8 +48,11 @@ public final class TaskFetcher implements Runnable {
     /** Waits until a task would start at once. Returns false if that takes too long. */
     boolean awaitPlace(Duration patience) throws InterruptedException;
 
-    /** Starts the record's task. Returns false if the record contains no task for this agent. */
-    boolean start(ConsumerRecord<String, byte[]> record);
+    /**
+     * Starts the record's task, and accepts it. Rejects a record without a task for this region.
+     * Releases a task that another agent should run.
+     */
+    AcknowledgeType start(ConsumerRecord<String, byte[]> record);
   }
 
   /** Creates a fetcher that runs until {@code stopped} is 0. The group must be configured. */
@@ -109,7 +112,9 @@ public final class TaskFetcher implements Runnable {
       boolean mustCommit = false;
       while (stopped.getCount() > 0 && !brokers.isLost()) {
         if (workers.awaitPlace(mustCommit ? ACKNOWLEDGE : BUSY) && stopped.getCount() > 0) {
-          clock.poll(() -> consumer.poll(FETCH)).forEach(record -> handle(consumer, record));
+          for (ConsumerRecord<String, byte[]> record : clock.poll(() -> consumer.poll(FETCH))) {
+            handle(consumer, record);
+          }
           mustCommit = true;
         } else if (mustCommit) {
           // The next poll may come after the end of the lock.
@@ -134,13 +139,17 @@ public final class TaskFetcher implements Runnable {
   }
 
   private void handle(
-      KafkaShareConsumer<String, byte[]> consumer, ConsumerRecord<String, byte[]> record) {
+      KafkaShareConsumer<String, byte[]> consumer, ConsumerRecord<String, byte[]> record)
+      throws InterruptedException {
     health.resolved(PART);
-    AcknowledgeType outcome = AcknowledgeType.RELEASE;
-    if (stopped.getCount() > 0) {
-      outcome = workers.start(record) ? AcknowledgeType.ACCEPT : AcknowledgeType.REJECT;
-    }
+    AcknowledgeType outcome =
+        stopped.getCount() > 0 ? workers.start(record) : AcknowledgeType.RELEASE;
     consumer.acknowledge(record, outcome);
+    if (outcome == AcknowledgeType.RELEASE) {
+      // The next poll would get the same record again.
+      consumer.commitAsync();
+      pause(TROUBLE_MILLIS);
+    }
   }
 
   private static void logFailure(@Nullable Exception problem) {

@@ -248,6 +248,11 @@ public final class RegionStore {
    * so that a half-deleted snapshot does not count as committed.
    */
   public void delete(SnapshotId snapshot) throws StoreException {
+    delete(snapshot, () -> {});
+  }
+
+  /** Deletes a snapshot, and calls {@code progress} after each of its files. */
+  public void delete(SnapshotId snapshot, Runnable progress) throws StoreException {
     Path directory = directory(snapshot);
     try {
       Files.deleteIfExists(directory.resolve(MANIFEST));
@@ -261,6 +266,7 @@ public final class RegionStore {
       for (int round = 0; round < MAX_DELETE_ROUNDS && Files.exists(directory); round++) {
         for (Path entry : list(directory)) {
           Files.deleteIfExists(entry);
+          progress.run();
         }
         removeIfEmpty(directory);
       }

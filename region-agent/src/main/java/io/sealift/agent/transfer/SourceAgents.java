@@ -31,7 +31,7 @@ public record SourceAgents(AgentRegistry agents, InstantSource clock) {
   private static final long PAUSE_MILLIS = 250;
 
   /** No new round starts after this time, so that the slot is free for tasks that can succeed. */
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  public static final Duration PATIENCE = Duration.ofSeconds(10);
 
   private static final Duration LIVE = Duration.ofSeconds(AgentMessage.ADDRESS_SILENCE_SECONDS);
   private static final Duration SILENT_BUT_ASKED = Duration.ofMinutes(10);

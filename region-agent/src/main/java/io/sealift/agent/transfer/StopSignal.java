@@ -15,4 +15,9 @@ public interface StopSignal {
 
   /** Throws an exception if the work is no longer wanted. Its code gives the reason. */
   void check() throws FailureException;
+
+  /** Whether the work hangs and was given up. Other work may then use its slots. */
+  default boolean isGivenUp() {
+    return false;
+  }
 }

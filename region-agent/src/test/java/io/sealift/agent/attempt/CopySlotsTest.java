@@ -39,7 +39,7 @@ class CopySlotsTest {
                     most.accumulateAndGet(moving.incrementAndGet(), Math::max);
                     Thread.onSpinWait();
                     moving.decrementAndGet();
-                    slots.end(JOB);
+                    slots.end(JOB, StopSignal.NONE);
                   }
                   return null;
                 });
@@ -58,7 +58,7 @@ class CopySlotsTest {
     CopySlots slots = new CopySlots(1);
     slots.begin(JOB, StopSignal.NONE);
     assertThatThrownBy(() -> slots.begin(JOB, CANCELLED)).hasMessage("the target was cancelled");
-    slots.end(JOB);
+    slots.end(JOB, StopSignal.NONE);
 
     slots.begin(JOB, CANCELLED); // Is free, and so does not wait.
     assertThatThrownBy(() -> slots.begin(JOB, CANCELLED)).isInstanceOf(FailureException.class);

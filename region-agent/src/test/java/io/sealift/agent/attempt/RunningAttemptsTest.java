@@ -1,20 +1,27 @@
 package io.sealift.agent.attempt;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.sealift.agent.transfer.StopSignal;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.AttemptId;
 import io.sealift.copy.CopyJobId;
+import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.RegionId;
+import io.sealift.copy.SnapshotId;
 import io.sealift.copy.TaskId;
 import io.sealift.protocol.ReportMessage;
 import io.sealift.protocol.TaskHead;
 import io.sealift.telemetry.Traces;
 import io.sealift.ticket.TicketVerifier;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,6 +31,12 @@ class RunningAttemptsTest {
   private static final RegionId SOUTH = new RegionId("south");
   private static final AgentId AGENT = new AgentId("south-1");
 
+  private static final TaskId TASK = new TaskId("t-1");
+  private static final CopyJobId JOB = new CopyJobId("j-1");
+  private static final SnapshotId BASE = new SnapshotId("s-1");
+  private static final Duration LIMIT = Duration.ofSeconds(3);
+
+  private final AtomicInteger freed = new AtomicInteger();
   private final List<ReportMessage> sent = new ArrayList<>();
   private final RunningAttempts running = new RunningAttempts(new SimpleMeterRegistry());
 
@@ -44,7 +57,7 @@ class RunningAttemptsTest {
         new AttemptContext.Dependencies(
             AGENT, new TargetDirectives(SOUTH), new TicketVerifier(), reporter, () -> false),
         new Traces().begin(),
-        new TaskHead(new TaskId("t-" + number), 1, new CopyJobId("j-1"), SOUTH),
+        new TaskHead(TASK, 1, JOB, SOUTH),
         new AttemptId("a-" + number),
         StopPolicy.NEVER);
   }
@@ -54,7 +67,7 @@ class RunningAttemptsTest {
   void oneMessageNamesAnyNumberOfAttempts(int count) throws FailureException {
     for (int number = 0; number < count; number++) {
       AttemptContext attempt = attempt(number);
-      running.started(attempt);
+      running.started(attempt, Optional.empty(), () -> {});
       attempt.done(number);
       attempt.check();
     }
@@ -67,9 +80,75 @@ class RunningAttemptsTest {
   @Test
   void anAgentWithoutAttemptsSaysNothing() {
     AttemptContext attempt = attempt(1);
-    running.started(attempt);
+    running.started(attempt, Optional.empty(), () -> {});
     running.ended(attempt);
 
     assertThat(running.message(AGENT, SOUTH)).isEmpty();
+  }
+
+  private AttemptContext hanging(int number) {
+    AttemptContext attempt = attempt(number);
+    running.started(attempt, Optional.of(BASE), freed::incrementAndGet);
+    for (int second = 0; second < 10; second++) {
+      running.watch(LIMIT);
+    }
+    return attempt;
+  }
+
+  @Test
+  void anAttemptThatHangsIsReportedOnceAndStopsIfItContinues() {
+    AttemptContext attempt = hanging(1);
+
+    assertThat(sent)
+        .singleElement()
+        .isInstanceOfSatisfying(
+            ReportMessage.AttemptFailed.class,
+            failed -> assertThat(failed.code()).isEqualTo(FailureCode.STALLED));
+    assertThat(freed).hasValue(1);
+    assertThat(running.message(AGENT, SOUTH)).isEmpty();
+    assertThatThrownBy(attempt::check).isInstanceOf(FailureException.class);
+  }
+
+  /** Waits for a rate limit, a slot or qemu-img call {@code check}, and gain no byte. */
+  @Test
+  void anAttemptThatWaitsProperlyIsNeverGivenUp() throws FailureException {
+    AttemptContext attempt = attempt(1);
+    running.started(attempt, Optional.empty(), freed::incrementAndGet);
+
+    for (int round = 0; round < 100; round++) {
+      attempt.check();
+      running.watch(LIMIT);
+      running.watch(LIMIT);
+      running.watch(LIMIT);
+    }
+
+    assertThat(sent).isEmpty();
+  }
+
+  @Test
+  void anAttemptThatHangsHoldsNoCopySlot() throws FailureException {
+    CopySlots slots = new CopySlots(1);
+    AttemptContext attempt = hanging(1);
+    slots.take(JOB, attempt);
+
+    slots.begin(JOB, StopSignal.NONE);
+    slots.end(JOB, attempt);
+
+    assertThat(slots.free()).isZero();
+  }
+
+  @Test
+  void theTaskAndItsOlderVersionAreAvoidedUntilTheAttemptsReturn() throws FailureException {
+    AttemptContext first = hanging(1);
+    assertThat(running.hangsAt(TASK) && running.hangsIn(BASE)).isTrue();
+    running.requireHope(attempt(2));
+    AttemptContext second = hanging(2);
+    assertThatThrownBy(() -> running.requireHope(attempt(3))).hasMessageContaining("still hangs");
+
+    running.ended(first);
+    running.ended(second);
+
+    assertThat(running.hangsAt(TASK) || running.hangsIn(BASE)).isFalse();
+    running.requireHope(attempt(3));
   }
 }

@@ -23,6 +23,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -126,7 +127,7 @@ final class AgentIntake {
     }
 
     @Override
-    public boolean start(ConsumerRecord<String, byte[]> record) {
+    public AcknowledgeType start(ConsumerRecord<String, byte[]> record) {
       if (taken == 0) {
         firstTask.run();
       }
@@ -134,7 +135,7 @@ final class AgentIntake {
       if (taken == PLACES) {
         lastTask.run();
       }
-      return true;
+      return AcknowledgeType.ACCEPT;
     }
   }
 

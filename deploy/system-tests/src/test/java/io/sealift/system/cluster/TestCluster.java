@@ -67,6 +67,9 @@ public final class TestCluster implements AutoCloseable {
 
   private Duration archiveAfter = Duration.ofDays(30);
 
+  /** For agents that start from now on. */
+  Duration stallTimeout = RegionAgentSettings.Limits.DEFAULT.stallTimeout();
+
   private TestCluster(
       TestKafka kafka, Path directory, int runningPerRegion, CatalogPolicy catalog) {
     this.kafka = kafka;
@@ -225,7 +228,7 @@ public final class TestCluster implements AutoCloseable {
             advertisedHost,
             ports,
             new RegionAgentSettings.Limits(
-                2, Duration.ofSeconds(5), Duration.ofMinutes(10), stopGrace, 0),
+                2, Duration.ofSeconds(5), Duration.ofMinutes(10), stopGrace, 0, stallTimeout),
             Optional.of(
                 new RegionAgentSettings.ImportExport(
                     Files.createDirectories(exchange(region)), Optional.empty())),

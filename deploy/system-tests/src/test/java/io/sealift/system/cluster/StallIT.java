@@ -1,0 +1,59 @@
+package io.sealift.system.cluster;
+
+import static io.sealift.system.cluster.TestCluster.NORTH;
+import static io.sealift.system.cluster.TestCluster.SOUTH;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A named pipe stands for a file on a dead NFS server: opening it does not return. */
+class StallIT {
+  @TempDir Path work;
+
+  @Test
+  void aCopyThatHangsInItsOlderVersionSaysWhyAndEndsWithoutIt() throws Exception {
+    Path disk = new TestDisk(17, 4, 4).write(work.resolve("disk.raw"));
+    try (TestCluster cluster = TestCluster.startWithOlderVersions(work.resolve("cluster"))) {
+      ClusterClient client = cluster.client();
+      String source = client.importImage(NORTH, "web", disk);
+      String older = client.submit(ClusterClient.copy(source, NORTH, SOUTH));
+      client.awaitSucceeded(older);
+      cluster.stopAgent(SOUTH, 1);
+      cluster.stallTimeout = Duration.ofSeconds(5);
+      cluster.startAgent(SOUTH, 1, Duration.ZERO);
+      // Each of the agent's slots will hang.
+      SnapshotFiles files = cluster.files(SOUTH, client.snapshotOf(older, SOUTH));
+      List<Path> pipes =
+          files.segments().keySet().stream().map(files.directory()::resolve).toList();
+      for (Path pipe : pipes) {
+        Files.delete(pipe);
+        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+      }
+
+      String job = client.submit(ClusterClient.copy(source, NORTH, SOUTH));
+
+      client.awaitJob(
+          job, shown -> shown.at("/targets/0/waitingReason/code").asText().equals("STALLED"));
+      client.awaitSucceeded(job);
+      Path copied = client.exportImage(client.imageOf(job, SOUTH), SOUTH, work.resolve("copy.raw"));
+      assertThat(Files.mismatch(disk, copied)).isEqualTo(-1);
+      assertThat(stuck(cluster)).isPositive();
+      for (Path pipe : pipes) {
+        new RandomAccessFile(pipe.toFile(), "rw").close();
+        Files.delete(pipe);
+      }
+      Awaitility.await().atMost(ClusterClient.PATIENCE).until(() -> stuck(cluster) == 0);
+    }
+  }
+
+  private static double stuck(TestCluster cluster) throws Exception {
+    return cluster.metrics(SOUTH, 1).value("sealift_attempts_stuck");
+  }
+}
