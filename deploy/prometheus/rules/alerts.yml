@@ -234,6 +234,33 @@ groups:
             Only {{ $value | humanizePercentage }} of the store of region {{
             $labels.region }} is free
           runbook: docs/operations/alerts.md#sealiftstorefull
+      - alert: SealiftImageDamaged
+        expr: max by (region) (sealift_snapshots_damaged) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            Region {{ $labels.region }} has {{ $value }} damaged snapshots that are not repaired yet
+          runbook: docs/operations/alerts.md#sealiftimagedamaged
+      - alert: SealiftDamageFound
+        expr: sum by (region) (increase(sealift_damage_found_total[1h])) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            A check has found damage in the store of region {{ $labels.region }}
+          runbook: docs/operations/alerts.md#sealiftdamagefound
+      - alert: SealiftScrubLate
+        expr: max by (region) (sealift_scrub_late_seconds) > 86400
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            The scrub of region {{ $labels.region }} is {{ $value | humanizeDuration }} late
+          runbook: docs/operations/alerts.md#sealiftscrublate
       - alert: SealiftCertificateExpires
         expr: >-
           min by (job, instance, certificate) (sealift_certificate_remaining_seconds) <

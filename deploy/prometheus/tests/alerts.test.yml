@@ -596,6 +596,75 @@ tests:
     alert_rule_test:
       - eval_time: 5m
         alertname: SealiftStoreFull
+  - name: SealiftImageDamaged
+    interval: 1m
+    input_series:
+      - series: 'sealift_snapshots_damaged{region="west",instance="c:1"}'
+        values: '2x40'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: SealiftImageDamaged
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+              region: "west"
+            exp_annotations:
+              summary: "Region west has 2 damaged snapshots that are not repaired yet"
+              runbook: "docs/operations/alerts.md#sealiftimagedamaged"
+  - name: SealiftImageDamaged is quiet
+    interval: 1m
+    input_series:
+      - series: 'sealift_snapshots_damaged{region="west"}'
+        values: '0x40'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: SealiftImageDamaged
+  - name: SealiftDamageFound
+    interval: 1m
+    input_series:
+      - series: 'sealift_damage_found_total{region="west",instance="c:1"}'
+        values: '0 1x40'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: SealiftDamageFound
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              region: "west"
+            exp_annotations:
+              summary: "A check has found damage in the store of region west"
+              runbook: "docs/operations/alerts.md#sealiftdamagefound"
+  - name: SealiftDamageFound is quiet
+    interval: 1m
+    input_series:
+      - series: 'sealift_damage_found_total{region="west"}'
+        values: '0x40'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: SealiftDamageFound
+  - name: SealiftScrubLate
+    interval: 1m
+    input_series:
+      - series: 'sealift_scrub_late_seconds{region="west",instance="c:1"}'
+        values: '90000x40'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: SealiftScrubLate
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              region: "west"
+            exp_annotations:
+              summary: "The scrub of region west is 1d 1h 0m 0s late"
+              runbook: "docs/operations/alerts.md#sealiftscrublate"
+  - name: SealiftScrubLate is quiet
+    interval: 1m
+    input_series:
+      - series: 'sealift_scrub_late_seconds{region="west"}'
+        values: '0x40'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: SealiftScrubLate
   - name: SealiftCertificateExpires
     interval: 1m
     input_series:

@@ -13,7 +13,7 @@ public final class MetricNames {
       kind = COUNTER,
       tags =
           "path: sendfile, compressed, user-copy, sealed, resealed, verbatim, zero, uploaded,"
-              + " downloaded",
+              + " downloaded, verified",
       meaning =
           "Transferred bytes by path. sendfile and compressed count what an agent sent to others,"
               + " user-copy what it received. The other values count plain bytes by how they were"
@@ -119,6 +119,15 @@ public final class MetricNames {
           "Time until the next deletion of a key in the region. Absent if no deletion is"
               + " scheduled.")
   public static final String KEY_DELETION = "sealift.key.deletion";
+
+  @Metric(kind = GAUGE, tags = "region", meaning = "Snapshots that are damaged and not repaired yet.")
+  public static final String SNAPSHOTS_DAMAGED = "sealift.snapshots.damaged";
+
+  @Metric(kind = COUNTER, tags = "region", meaning = "Snapshots in which a check has found damage.")
+  public static final String DAMAGE_FOUND = "sealift.damage.found";
+
+  @Metric(kind = GAUGE, unit = "seconds", tags = "region", meaning = "How long a scrub is late. It is late if it has not ended when the next one is due.")
+  public static final String SCRUB_LATE = "sealift.scrub.late";
 
   @Metric(
       kind = GAUGE,

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.api;
 
+import io.sealift.coordinator.api.rest.RepairResource;
 import io.sealift.connection.ConnectionGuard;
 import io.sealift.coordinator.alibaba.ecs.EcsServices;
 import io.sealift.coordinator.alibaba.kms.KmsServices;
@@ -213,6 +214,8 @@ public final class ApiServer implements AutoCloseable {
     new RegionsResource(services.view(), regions, services.clock()).addTo(routes);
     new RebuildResource(commands).addTo(routes);
     new RestoreResource(services.view(), commands, regions.regions()).addTo(routes);
+    new RepairResource(commands).addTo(routes);
+new RebuildResource(commands).addTo(routes);
     new OperationsResource(services.view(), catalog, services.archive()).addTo(routes);
     new TokensResource(services.authenticator().tokens(), services.clock()).addTo(routes);
     new OpenApiResource().addTo(routes);

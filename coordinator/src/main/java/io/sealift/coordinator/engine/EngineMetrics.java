@@ -1,5 +1,6 @@
 package io.sealift.coordinator.engine;
 
+import io.sealift.protocol.JobEventMessage;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
@@ -33,7 +34,11 @@ final class EngineMetrics {
     fencedResults.increment(changes.fencedResults());
     redispatches.increment(changes.redispatchedTasks());
     changes.targetMoves().forEach(this::moved);
-    decisionLatency.record(latency);
+    for (JobEventMessage event : changes.events()) {
+ if (event.type().equals("io.sealift.snapshot.damaged")) {
+  meters.counter(MetricNames.DAMAGE_FOUND, "region", String.valueOf(event.data().get("region"))).increment();
+ }}
+ decisionLatency.record(latency);
   }
 
   /** Counts an input that could not be decided. */

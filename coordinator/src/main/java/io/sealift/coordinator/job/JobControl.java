@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job;
 
+import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.AccountResources;
@@ -103,10 +104,6 @@ record JobControl(
       throw RefusedException.conflict(
           "jobId", "a failed import cannot be retried; import the image again");
     }
-    if (job.kind() == CopyJob.Kind.REPAIR && !targets.isEmpty()) {
-      throw RefusedException.conflict(
-          "jobId", "a failed repair cannot be retried; repair the image again");
-    }
     for (TargetCopy target : targets) {
       Optional<ImageId> deleted =
           target.imageId().filter(id -> changes.state().image(id).isEmpty());
@@ -163,6 +160,9 @@ record JobControl(
             .toList();
     List<SnapshotId> snapshots =
         jobs.addSnapshots(job, sources, target.region(), target.keyReference());
+    if (job.kind() == CopyJob.Kind.REPAIR) {
+      changes.put(changes.state().snapshot(snapshots.get(0)).orElseThrow().basedOn(Optional.of(broken(job))));
+    }
     target
         .imageId()
         .flatMap(changes.state()::image)
@@ -172,4 +172,15 @@ record JobControl(
     lifecycle.evaluateJob(job.jobId());
     changes.direct(job.jobId());
   }
+
+
+  /** Returns the snapshot that a job tried to repair, if no other job has tried since then. */
+  private SnapshotId broken(CopyJob job) {
+    return changes.state().all(Repair.class, Repair.KIND).stream()
+        .filter(repair -> repair.jobId().equals(job.jobId()))
+        .map(Repair::snapshotId)
+        .findFirst()
+        .orElseThrow(() -> RefusedException.conflict("jobId", "job %s is outdated: a later repair has started, or none is needed".formatted(job.jobId())));
+  }
+
 }

@@ -61,10 +61,8 @@ record Scrubs(Changes changes, IdSource ids, Instant now) {
 
   /** Starts the region's next step if a pass runs or is due. */
   void advance(RegionId region) {
-    if (!state().work().tasksOf(new TargetId(SnapshotCheck.SCRUB, region)).isEmpty()) {
-      return;
-    }
     Scrub scrub = Scrub.of(state(), region);
+if (scrub.hasStep(state())) { return; }
     if (scrub.pass().isPresent()) {
       step(scrub, scrub.pass().get());
     } else if (scrub.dueAt(state()).filter(due -> isDue(scrub, due)).isPresent()) {

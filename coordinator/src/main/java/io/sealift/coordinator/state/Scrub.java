@@ -1,5 +1,6 @@
 package io.sealift.coordinator.state;
 
+import io.sealift.protocol.SnapshotCheck;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import java.time.Duration;
@@ -79,6 +80,11 @@ public record Scrub(
         .map(Snapshot::createdAt)
         .map(created -> last.map(Ended::startedAt).filter(created::isBefore).orElse(created))
         .map(since -> since.plusSeconds(everySeconds));
+  }
+
+  /** Whether a task of the scrub has not ended. */
+  public boolean hasStep(ClusterState state) {
+    return !state.work().tasksOf(new TargetId(SnapshotCheck.SCRUB, region)).isEmpty();
   }
 
   public Scrub at(Pass reached) {

@@ -29,7 +29,8 @@ public final class ClusterGauges {
 
   private final ClusterView view;
   private final RegionGauges regionGauges;
-  private final TargetGauges targetGauges;
+  private final HealthGauges healthGauges;
+private final TargetGauges targetGauges;
   private final MultiGauge targets;
   private final MultiGauge jobs;
   private final MultiGauge queueDepth;
@@ -44,7 +45,8 @@ public final class ClusterGauges {
       MeterRegistry registry) {
     this.view = view;
     this.regionGauges = new RegionGauges(agents, regions, registry);
-    this.targetGauges = new TargetGauges(progress, registry);
+    this.healthGauges = new HealthGauges(regions, registry);
+this.targetGauges = new TargetGauges(progress, registry);
     this.targets = MultiGauge.builder(MetricNames.TARGETS).register(registry);
     this.jobs = MultiGauge.builder(MetricNames.JOBS).register(registry);
     this.queueDepth = MultiGauge.builder(MetricNames.QUEUE_DEPTH).register(registry);
@@ -77,7 +79,8 @@ public final class ClusterGauges {
     queueDepth.register(depthRows, true);
     queueAge.register(ageRows, true);
     regionGauges.refresh(view.read(RegionGauges::keys), now);
-    targetGauges.refresh(view, now);
+    healthGauges.refresh(view, now);
+targetGauges.refresh(view, now);
   }
 
   private static Counts count(ClusterState state) {

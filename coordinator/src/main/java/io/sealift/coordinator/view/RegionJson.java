@@ -11,6 +11,7 @@ import io.sealift.copy.RegionId;
  * @param running number of targets that are being created in the region
  * @param waiting number of targets in the region's queue
  * @param bytesPerSecond plain bytes that are being copied to the region
+ * @param damagedSnapshots of the caller's account; for administrators, of all accounts
  */
 public record RegionJson(
     RegionId region,
@@ -20,4 +21,4 @@ public record RegionJson(
     boolean storeMissing,
     long running,
     long waiting,
-    long bytesPerSecond) {}
+    long bytesPerSecond, long damagedSnapshots, ScrubJson scrub) {}

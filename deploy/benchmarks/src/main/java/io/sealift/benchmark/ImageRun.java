@@ -1,5 +1,6 @@
 package io.sealift.benchmark;
 
+import io.sealift.benchmark.product.ScrubbedCopy;
 import io.sealift.benchmark.image.ImageKind;
 import io.sealift.benchmark.image.ImageMaker;
 import io.sealift.benchmark.image.TestImage;
@@ -35,7 +36,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /**
- * Measures copies of one image after the other, in one place. Each image has three groups of cases:
+ * Measures copies of one image after the other, in one place. Each image has these groups of cases:
  * agents and other programs, the machine's limits, and whole jobs of the cluster with one program
  * to compare with. The cluster is stopped during the first two groups, because even an idle cluster
  * polls for tasks.
@@ -83,6 +84,7 @@ final class ImageRun {
       }
       cluster.resume();
       wholeJobs(kind, image, source, copies).ifPresent(done);
+if (kind == ImageKind.RANDOM) { besideScrub(image, source).ifPresent(done); }
     }
     Files.deleteIfExists(image.file());
   }
@@ -104,6 +106,16 @@ final class ImageRun {
       }
       List<Outcome> missing = addPeers(cases, List.of(Peer.OPENSSL), image, copies);
       return group(kind, image, "whole jobs", cases, missing);
+    } finally {
+      Files.deleteIfExists(small.file());
+    }
+  }
+
+  private Optional<Group> besideScrub(TestImage image, SourceImage source) throws IOException, InterruptedException {
+    TestImage small = new ImageMaker(work).small();
+    try (SourceImage smallSource = SourceImage.importInto(cluster, small)) {
+      ApiCopy copy = new ApiCopy(source, smallSource, CopyMode.RESEALED);
+      return group(ImageKind.RANDOM, image, "beside a scrub", List.of(new ScrubbedCopy(source, copy, false), new ScrubbedCopy(source, copy, true)), List.of());
     } finally {
       Files.deleteIfExists(small.file());
     }

@@ -1,5 +1,6 @@
 package io.sealift.benchmark;
 
+import io.sealift.benchmark.product.ScrubbedCopy;
 import io.sealift.benchmark.limit.LoopbackLimit;
 import io.sealift.benchmark.measure.Requirement;
 import io.sealift.benchmark.peer.Peer;
@@ -34,7 +35,8 @@ final class Requirements {
             Optional.empty()),
         new Requirement.Speed(UserTransfers.IMPORT, Peer.OPENSSL.label(), 1.5, Optional.empty()),
         new Requirement.Speed(UserTransfers.EXPORT, Peer.OPENSSL.label(), 1.5, Optional.empty()),
-        new Requirement.Limit(UserTransfers.IMPORT, false, 0.8),
+        new Requirement.Speed(ScrubbedCopy.nameOf(true), ScrubbedCopy.nameOf(false), 0.8, Optional.empty()),
+new Requirement.Limit(UserTransfers.IMPORT, false, 0.8),
         new Requirement.Limit(UserTransfers.EXPORT, false, 0.8));
   }
 

@@ -1,5 +1,6 @@
 package io.sealift.cli;
 
+import io.sealift.cli.command.RegionSet;
 import io.sealift.cli.command.AcceptStoreCommand;
 import io.sealift.cli.command.CommandFailures;
 import io.sealift.cli.command.ConfirmRestoreCommand;
@@ -159,8 +160,9 @@ final class CommandTree {
 
   private CommandGroup region() {
     CommandGroup region =
-        listGroup("region", "Show the regions.", Listing.REGIONS, "List the regions.");
-    region.add("accept-store", () -> new AcceptStoreCommand(environment));
+        listGroup("region", "Show and change the regions.", Listing.REGIONS, "List the regions.");
+    region.add("set", () -> new RegionSet(environment));
+region.add("accept-store", () -> new AcceptStoreCommand(environment));
     return region;
   }
 

@@ -1,5 +1,6 @@
 package io.sealift.cli;
 
+import io.sealift.cli.command.ImageRepair;
 import io.sealift.cli.command.CopyCommand;
 import io.sealift.cli.command.DeleteCommand;
 import io.sealift.cli.command.JobAction;
@@ -38,7 +39,8 @@ final class ObjectCommands {
     image.add("copy", () -> copy(Kind.IMAGE, "Copy an image to one or several regions."));
     image.add("export", () -> new ImageExport(environment));
     image.add("verify", () -> new ImageVerify(environment));
-    image.add("delete", this::deleteImage);
+    image.add("repair", () -> new ImageRepair(environment));
+image.add("delete", this::deleteImage);
     return image;
   }
 

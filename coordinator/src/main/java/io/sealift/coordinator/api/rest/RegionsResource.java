@@ -1,5 +1,6 @@
 package io.sealift.coordinator.api.rest;
 
+import io.sealift.copy.AccountId;
 import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Response;
@@ -37,15 +38,14 @@ public final class RegionsResource {
 
   private Response listRegions(Call call) {
     Instant now = clock.instant();
-    Predicate<TargetCopy> counted = counted(call.identity());
+    Predicate<AccountId> counted = counted(call.identity());
     return Response.ok(new RegionsJson(view.read(state -> regions.regions(state, counted, now))));
   }
 
   // Only administrators see how much other accounts copy.
-  private static Predicate<TargetCopy> counted(Identity identity) {
+  private static Predicate<AccountId> counted(Identity identity) {
     return identity.role() == Role.ADMINISTRATOR
-        ? target -> true
-        : target -> target.account().equals(identity.account());
+        ? account -> true : identity.account()::equals;
   }
 
   private Response listAgents(Call call) {

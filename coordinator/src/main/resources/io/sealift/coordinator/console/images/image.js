@@ -40,14 +40,16 @@ export function Image({ view, session, mayChange: mayChangeOwn }) {
     setSaid(before && { text: before });
     try {
       await what();
-      setSaid({ text: after });
+      setSaid(after && { text: after });
       found.again();
     } catch (e) {
       setSaid(null);
       setFailure(e);
+      found.again();
     }
   };
   const verify = () => act('image.verifying', 'image.verified', async () => settled(await api.post(path + '/verify', {})));
+  const repair = () => act('', '', async () => go(address('jobs', (await api.post(path + '/repair', {})).jobIds[0])));
   const write = (where) => act('image.exporting', 'image.exported', async () => settled(await api.post(path + '/export', where)));
   const share = (accounts) => act('', 'sharing.changed', () => api.post(path + '/share', accounts));
   const tag = async (tags) => {
@@ -58,11 +60,12 @@ export function Image({ view, session, mayChange: mayChangeOwn }) {
   return html`<${Heading} title=${nameOf(image)} back=${back} facts=${html`<${Status} image=${image} /><span>${t('in', { region: image.region })}</span><${Id} id=${image.imageId} />`}>
       <div class="row controls">
         ${mayChange && html`<${Menu} label=${t('actions.of', { name: nameOf(image) })} items=${[
-          isAvailable && { text: t('image.verify'), onPress: verify },
+          (isAvailable || image.status === 'DAMAGED') && { text: t('image.verify'), onPress: verify },
           { text: t('image.tags'), onPress: () => setDialog('tags') },
           !isMade(image) && { text: t('image.delete'), danger: true, onPress: () => setDialog('delete') },
         ]} />`}
         ${mayChange && isMade(image) && html`<button type="button" class="danger" onClick=${() => setDialog('cancel')}>${t('cancel.copy')}</button>`}
+        ${mayChange && ['DAMAGED', 'LOST'].includes(image.status) && html`<button type="button" class="primary" onClick=${repair}>${t('image.repair')}</button>`}
         ${mayChangeOwn && isAvailable && html`<button type="button" class="primary" onClick=${() => setDialog('copy')}>${t('copy.image')}</button>`}</div><//>
     <${Said} said=${said} />
     ${failure && html`<${Alert}>${failureText(failure)}<//>`}

@@ -7,7 +7,8 @@ import { Progress, State } from '../parts/basics.js';
 /** "web → 5 regions". A copy of a snapshot has no name. */
 export function titleOf(job) {
   const to = job.targets.length === 1 ? job.targets[0].region : t('regions.count', { n: job.targets.length });
-  return `${job.name || t('kind.' + job.kind)} → ${to}`;
+  const name = job.name && job.kind === 'REPAIR' ? `${t('kind.REPAIR')}: ${job.name}` : job.name;
+  return `${name || t('kind.' + job.kind)} → ${to}`;
 }
 
 const GIVEN_UP = ['CREATE_FAILED', 'CANCELLED'];

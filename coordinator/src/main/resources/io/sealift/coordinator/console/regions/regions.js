@@ -9,6 +9,7 @@ import { Alert, Bar, Empty, failureText, Heading, Loading, State, When } from '.
 import { RegionChoice } from '../parts/filters.js';
 import { usePolled } from '../parts/polled.js';
 import { Table } from '../parts/table.js';
+import { Scrubs } from './scrub.js';
 
 const PAUSE = 3000;
 /** A store with less free space than this part counts as almost full. The alert uses the same limit. */
@@ -19,7 +20,7 @@ async function load() {
   return { regions: regions.sort((one, other) => (one.region < other.region ? -1 : 1)), agents };
 }
 
-export function Regions({ view, narrow }) {
+export function Regions({ view, narrow, session }) {
   const found = usePolled(load, 'regions', () => PAUSE);
   const chosen = view.query.region || '';
   const isShown = ({ region }) => !chosen || region === chosen;
@@ -32,15 +33,17 @@ export function Regions({ view, narrow }) {
     ${shown && shown.length === 0 && html`<${Empty} title=${t('regions.none', { region: chosen || t('region.all') })}><p>${t('regions.none.next')}</p><//>`}
     ${shown && shown.length > 0 && html`<div class="section"><${RegionTable} regions=${shown} /></div>`}
     ${agents && agents.length > 0 && html`<section class="section"><h2>${t('regions.agents')}</h2>
-      <${Table} caption=${t('regions.agents')} columns=${AGENTS()} rows=${agents} rowKey=${(agent) => agent.agentId} /></section>`}`;
+      <${Table} caption=${t('regions.agents')} columns=${AGENTS()} rows=${agents} rowKey=${(agent) => agent.agentId} /></section>`}
+    ${shown && shown.length > 0 && html`<${Scrubs} regions=${shown} mayChange=${session.role === 'ADMINISTRATOR'} onChanged=${found.again} />`}`;
 }
 
 export const isScarce = ({ storeFreeBytes, storeTotalBytes }) => storeFreeBytes < storeTotalBytes * SCARCE;
 
-/** Why copies to and from a region do not work. Empty if they do. */
+/** What is wrong with a region. Empty if nothing is. */
 export function troubleOf(region) {
   if (region.storeMissing) return t('regions.nostore');
-  return region.agents === 0 ? t('regions.noagent') : '';
+  if (region.agents === 0) return t('regions.noagent');
+  return region.damagedSnapshots > 0 ? t('regions.damaged', { n: region.damagedSnapshots }) : '';
 }
 
 /** Regions, one line each. With `isShort`, the page explains their problems elsewhere. */

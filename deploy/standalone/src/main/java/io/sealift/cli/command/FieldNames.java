@@ -31,8 +31,7 @@ final class FieldNames {
           "--tag",
           "keyId",
           "--key",
-          "baseId",
-          "--base");
+          "baseId", "--base", "scrubBytesPerSecond", "--scrub-rate");
 
   /** These name no option, and the reason says enough. */
   private static final Set<String> DROPPED = Set.of("account", "authorization");

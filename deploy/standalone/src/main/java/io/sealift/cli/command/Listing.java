@@ -65,7 +65,7 @@ public record Listing(String field, List<Filter> filters, List<Column> columns) 
               new Filter("region", "REGION", "Only from or to this region."),
               LIMIT),
           List.of(
-              field("IMAGE", "name"),
+              new Column("IMAGE", Listing::subject),
               new Column("STATE", job -> Wording.constant(job.path("state").asText())),
               new Column("TO", Listing::targets),
               CREATED,
@@ -129,7 +129,8 @@ public record Listing(String field, List<Filter> filters, List<Column> columns) 
                   "STORAGE", region -> region.path("storeMissing").asBoolean() ? "missing" : "ok"),
               new Column("FREE", region -> Amounts.bytes(region.path("storeFreeBytes").asLong())),
               new Column(
-                  "TOTAL", region -> Amounts.bytes(region.path("storeTotalBytes").asLong()))));
+                  "TOTAL", region -> Amounts.bytes(region.path("storeTotalBytes").asLong())),
+new Column("SCRUB", region -> scrub(region.path("scrub")))));
 
   /** Agents. */
   public static final Listing AGENTS =
@@ -149,6 +150,19 @@ public record Listing(String field, List<Filter> filters, List<Column> columns) 
 
   private static Column constant(String head, String name) {
     return new Column(head, node -> Wording.constant(node.path(name).asText("-")));
+  }
+
+  private static String scrub(JsonNode scrub) {
+    if (scrub.path("running").asBoolean()) {
+      return "running";
+    }
+    long every = scrub.path("everySeconds").asLong();
+    return every == 0 ? "off" : "every " + Amounts.duration(every);
+  }
+
+  /** The image of a job. A repair says so, because nobody may have asked for it. */
+  private static String subject(JsonNode job) {
+    return job.path("name").asText("-") + (job.path("kind").asText().equals("REPAIR") ? " (repair)" : "");
   }
 
   private static String age(JsonNode node) {

@@ -22,6 +22,7 @@ record AccountAttacks(Scene scene) {
       POST /v1/images/{image}/share {"addAccounts":["{bob}"]}
       POST /v1/images/{image}/download
       POST /v1/images/{image}/verify
+      POST /v1/images/{image}/repair {}
       POST /v1/images/{image}/export {"bucket":"bucket"}
       POST /v1/images {"requestToken":"{token}","region":"{region}","name":"taken","snapshotIds":["{snapshot}"]}
       POST /v1/jobs {"requestToken":"{token}","region":"{region}","imageId":"{image}","targets":[{"region":"{other}"}]}
@@ -67,6 +68,8 @@ record AccountAttacks(Scene scene) {
       POST /v1/regions/{region}/rebuild {"dryRun":true}
       GET /v1/restore
       POST /v1/restore/confirm
+      POST /v1/regions/{region}/rebuild {"accountId":"{bob}","dryRun":true}
+      POST /v1/regions/{region} {"scrubEverySeconds":0}
       POST /v1/regions/{region}/accept-store
       """
           .lines()

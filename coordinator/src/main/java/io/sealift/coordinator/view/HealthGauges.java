@@ -1,0 +1,44 @@
+package io.sealift.coordinator.view;
+
+import io.micrometer.core.instrument.MultiGauge;
+import java.time.Duration;
+import io.sealift.coordinator.state.ClusterState;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.sealift.telemetry.MetricNames;
+import io.sealift.copy.RegionId;
+import java.time.Instant;
+import java.util.function.ToLongFunction;
+import io.sealift.coordinator.state.Scrub;
+import java.util.List;
+import java.util.Set;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.MultiGauge.Row;
+
+/** Gauges of damage and of the regions' scrubs. Used by one thread at a time. */
+final class HealthGauges {
+  private final Set<RegionId> regions;
+  private final MultiGauge damaged;
+  private final MultiGauge late;
+
+  HealthGauges(Set<RegionId> regions, MeterRegistry registry) {
+    this.regions = regions;
+    this.damaged = MultiGauge.builder(MetricNames.SNAPSHOTS_DAMAGED).register(registry);
+    this.late = MultiGauge.builder(MetricNames.SCRUB_LATE).baseUnit("seconds").register(registry);
+    // The engine counts. Without a zero before it, monitoring would miss the first increase.
+    regions.forEach(region -> registry.counter(MetricNames.DAMAGE_FOUND, "region", region.value()));
+  }
+
+  void refresh(ClusterView view, Instant now) {
+    damaged.register(view.read(state -> rows(region -> state.health().damaged(region).size())), true);
+    late.register(view.read(state -> rows(region -> secondsLate(state, region, now))), true);
+  }
+
+  private List<Row<?>> rows(ToLongFunction<RegionId> value) {
+    return regions.stream().<Row<?>>map(region -> Row.of(Tags.of("region", region.value()), value.applyAsLong(region))).toList();
+  }
+
+  private static long secondsLate(ClusterState state, RegionId region, Instant now) {
+    Scrub scrub = Scrub.of(state, region);
+    return scrub.dueAt(state).map(due -> Math.max(0, Duration.between(due, now).toSeconds() - scrub.everySeconds())).orElse(0L);
+  }
+}

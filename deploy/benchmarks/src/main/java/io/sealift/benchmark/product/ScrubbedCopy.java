@@ -1,0 +1,50 @@
+package io.sealift.benchmark.product;
+
+import java.io.IOException;
+
+import io.sealift.protocol.StrictJson;
+import java.util.Map;
+import io.sealift.benchmark.measure.Case;
+import java.util.concurrent.TimeoutException;
+import io.sealift.benchmark.measure.Sample;
+/**
+ * Measures a whole copy job with or without a scrub of its source region. The scrub starts before
+ * the copy, so it has its full default rate.
+ */
+public record ScrubbedCopy(SourceImage source, ApiCopy copy, boolean scrubs) implements Case {
+  /** Returns the name in the table. */
+  public static String nameOf(boolean scrubs) {
+    return "Sealift resealed, scrub " + (scrubs ? "running" : "off");
+  }
+
+  @Override
+  public String name() {
+    return nameOf(scrubs);
+  }
+
+  @Override
+  public int warmUps() {
+    return copy.warmUps() / 2;
+  }
+
+  @Override
+  public void warmUp() throws IOException, InterruptedException, TimeoutException {
+    copy.warmUp();
+  }
+
+  @Override
+  public Sample run() throws IOException, InterruptedException, TimeoutException {
+    scrub(scrubs);
+    try {
+      return copy.run();
+    } finally {
+      scrub(false);
+    }
+  }
+
+  private void scrub(boolean runs) throws IOException, InterruptedException, TimeoutException {
+    BenchCluster cluster = source.cluster();
+    cluster.client().post("/v1/regions/" + BenchCluster.SOURCE, StrictJson.mapper().createObjectNode().put("scrubEverySeconds", runs ? 1 : 0));
+    cluster.await("the scrub", () -> runs == cluster.client().get("/v1/regions", Map.of()).findValues("scrub").stream().anyMatch(scrub -> scrub.path("running").asBoolean()));
+  }
+}

@@ -1,0 +1,55 @@
+package io.sealift.cli.command;
+
+import io.sealift.protocol.StrictJson;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.cli.terminal.CommandFailure;
+import java.util.Map;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.cli.terminal.ExitCode;
+import com.fasterxml.jackson.databind.JsonNode;
+import org.jspecify.annotations.Nullable;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.sealift.cli.client.RestClient;
+import picocli.CommandLine.Command;
+import java.io.IOException;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code image repair}: replaces the damaged or lost disks of an image by copies of healthy ones. */
+@Command(name = "repair", description = {"Repair a damaged or lost image from a healthy copy, and show the progress.", "The image keeps its id, name, tags, shares and key."})
+public final class ImageRepair extends FollowingCommand {
+  @Mixin private ObjectArgument image = new ObjectArgument();
+
+  @Option(names = "--from", paramLabel = "REGION", description = "Region of the healthy copy; any region by default.")
+  private @Nullable String from;
+
+  /** Creates a command that finds its cluster in this environment. */
+  public ImageRepair(Map<String, String> environment) {
+    super(environment);
+  }
+
+  @Override
+  protected ExitCode run(RestClient client, Printout printout) throws IOException, InterruptedException, CommandFailure {
+    JsonNode found = image.find(client, ObjectFinder.Kind.IMAGE);
+    String imageId = found.path("imageId").asText();
+    ObjectNode body = StrictJson.mapper().createObjectNode();
+    if (from != null) {
+      body.put("from", from);
+    }
+    JsonNode accepted = client.post("/v1/images/%s/repair".formatted(imageId), body);
+    ObjectNode result = StrictJson.mapper().createObjectNode().put("imageId", imageId);
+    ArrayNode jobs = result.putArray("jobs");
+    ExitCode code = ExitCode.DONE;
+    for (JsonNode jobId : accepted.path("jobIds")) {
+      JsonNode ended = follow(client, jobId.asText());
+      jobs.add(ended);
+      ExitCode own = printEnd(ended, jobId.asText(), printout);
+      code = own == ExitCode.DONE ? code : own;
+    }
+    printout.result(result.put("repaired", code == ExitCode.DONE));
+    if (code == ExitCode.DONE) {
+      printout.line("OK: %s is repaired".formatted(imageId));
+    }
+    return code;
+  }
+}
