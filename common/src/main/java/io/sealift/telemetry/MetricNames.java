@@ -120,13 +120,21 @@ public final class MetricNames {
               + " scheduled.")
   public static final String KEY_DELETION = "sealift.key.deletion";
 
-  @Metric(kind = GAUGE, tags = "region", meaning = "Snapshots that are damaged and not repaired yet.")
+  @Metric(
+      kind = GAUGE,
+      tags = "region",
+      meaning = "Snapshots that are damaged and not repaired yet.")
   public static final String SNAPSHOTS_DAMAGED = "sealift.snapshots.damaged";
 
   @Metric(kind = COUNTER, tags = "region", meaning = "Snapshots in which a check has found damage.")
   public static final String DAMAGE_FOUND = "sealift.damage.found";
 
-  @Metric(kind = GAUGE, unit = "seconds", tags = "region", meaning = "How long a scrub is late. It is late if it has not ended when the next one is due.")
+  @Metric(
+      kind = GAUGE,
+      unit = "seconds",
+      tags = "region",
+      meaning =
+          "How long a scrub is late. It is late if it has not ended when the next one is due.")
   public static final String SCRUB_LATE = "sealift.scrub.late";
 
   @Metric(

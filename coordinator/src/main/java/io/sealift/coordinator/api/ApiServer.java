@@ -1,6 +1,5 @@
 package io.sealift.coordinator.api;
 
-import io.sealift.coordinator.api.rest.RepairResource;
 import io.sealift.connection.ConnectionGuard;
 import io.sealift.coordinator.alibaba.ecs.EcsServices;
 import io.sealift.coordinator.alibaba.kms.KmsServices;
@@ -31,6 +30,7 @@ import io.sealift.coordinator.api.rest.OpenApiResource;
 import io.sealift.coordinator.api.rest.OperationsResource;
 import io.sealift.coordinator.api.rest.RebuildResource;
 import io.sealift.coordinator.api.rest.RegionsResource;
+import io.sealift.coordinator.api.rest.RepairResource;
 import io.sealift.coordinator.api.rest.ResourceGroupsResource;
 import io.sealift.coordinator.api.rest.RestoreResource;
 import io.sealift.coordinator.api.rest.SessionsResource;
@@ -215,7 +215,6 @@ public final class ApiServer implements AutoCloseable {
     new RebuildResource(commands).addTo(routes);
     new RestoreResource(services.view(), commands, regions.regions()).addTo(routes);
     new RepairResource(commands).addTo(routes);
-new RebuildResource(commands).addTo(routes);
     new OperationsResource(services.view(), catalog, services.archive()).addTo(routes);
     new TokensResource(services.authenticator().tokens(), services.clock()).addTo(routes);
     new OpenApiResource().addTo(routes);

@@ -1,12 +1,12 @@
 package io.sealift.coordinator.engine;
 
-import io.sealift.protocol.JobEventMessage;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.sealift.coordinator.job.Changes;
 import io.sealift.coordinator.job.Changes.TargetMove;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.protocol.JobEventMessage;
 import io.sealift.telemetry.MetricNames;
 import java.time.Duration;
 
@@ -35,10 +35,13 @@ final class EngineMetrics {
     redispatches.increment(changes.redispatchedTasks());
     changes.targetMoves().forEach(this::moved);
     for (JobEventMessage event : changes.events()) {
- if (event.type().equals("io.sealift.snapshot.damaged")) {
-  meters.counter(MetricNames.DAMAGE_FOUND, "region", String.valueOf(event.data().get("region"))).increment();
- }}
- decisionLatency.record(latency);
+      if (event.type().equals("io.sealift.snapshot.damaged")) {
+        meters
+            .counter(MetricNames.DAMAGE_FOUND, "region", String.valueOf(event.data().get("region")))
+            .increment();
+      }
+    }
+    decisionLatency.record(latency);
   }
 
   /** Counts an input that could not be decided. */

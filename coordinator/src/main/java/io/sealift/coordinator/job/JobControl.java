@@ -1,12 +1,12 @@
 package io.sealift.coordinator.job;
 
-import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageIndex.Stage;
+import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
@@ -161,7 +161,12 @@ record JobControl(
     List<SnapshotId> snapshots =
         jobs.addSnapshots(job, sources, target.region(), target.keyReference());
     if (job.kind() == CopyJob.Kind.REPAIR) {
-      changes.put(changes.state().snapshot(snapshots.get(0)).orElseThrow().basedOn(Optional.of(broken(job))));
+      changes.put(
+          changes
+              .state()
+              .snapshot(snapshots.get(0))
+              .orElseThrow()
+              .basedOn(Optional.of(broken(job))));
     }
     target
         .imageId()
@@ -173,14 +178,17 @@ record JobControl(
     changes.direct(job.jobId());
   }
 
-
   /** Returns the snapshot that a job tried to repair, if no other job has tried since then. */
   private SnapshotId broken(CopyJob job) {
     return changes.state().all(Repair.class, Repair.KIND).stream()
         .filter(repair -> repair.jobId().equals(job.jobId()))
         .map(Repair::snapshotId)
         .findFirst()
-        .orElseThrow(() -> RefusedException.conflict("jobId", "job %s is outdated: a later repair has started, or none is needed".formatted(job.jobId())));
+        .orElseThrow(
+            () ->
+                RefusedException.conflict(
+                    "jobId",
+                    "job %s is outdated: a later repair has started, or none is needed"
+                        .formatted(job.jobId())));
   }
-
 }

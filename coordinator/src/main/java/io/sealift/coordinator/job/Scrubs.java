@@ -62,7 +62,9 @@ record Scrubs(Changes changes, IdSource ids, Instant now) {
   /** Starts the region's next step if a pass runs or is due. */
   void advance(RegionId region) {
     Scrub scrub = Scrub.of(state(), region);
-if (scrub.hasStep(state())) { return; }
+    if (scrub.hasStep(state())) {
+      return;
+    }
     if (scrub.pass().isPresent()) {
       step(scrub, scrub.pass().get());
     } else if (scrub.dueAt(state()).filter(due -> isDue(scrub, due)).isPresent()) {

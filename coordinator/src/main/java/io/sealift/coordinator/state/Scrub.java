@@ -1,8 +1,8 @@
 package io.sealift.coordinator.state;
 
-import io.sealift.protocol.SnapshotCheck;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.SnapshotCheck;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

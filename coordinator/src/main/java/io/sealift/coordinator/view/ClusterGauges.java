@@ -30,7 +30,7 @@ public final class ClusterGauges {
   private final ClusterView view;
   private final RegionGauges regionGauges;
   private final HealthGauges healthGauges;
-private final TargetGauges targetGauges;
+  private final TargetGauges targetGauges;
   private final MultiGauge targets;
   private final MultiGauge jobs;
   private final MultiGauge queueDepth;
@@ -46,7 +46,7 @@ private final TargetGauges targetGauges;
     this.view = view;
     this.regionGauges = new RegionGauges(agents, regions, registry);
     this.healthGauges = new HealthGauges(regions, registry);
-this.targetGauges = new TargetGauges(progress, registry);
+    this.targetGauges = new TargetGauges(progress, registry);
     this.targets = MultiGauge.builder(MetricNames.TARGETS).register(registry);
     this.jobs = MultiGauge.builder(MetricNames.JOBS).register(registry);
     this.queueDepth = MultiGauge.builder(MetricNames.QUEUE_DEPTH).register(registry);
@@ -80,7 +80,7 @@ this.targetGauges = new TargetGauges(progress, registry);
     queueAge.register(ageRows, true);
     regionGauges.refresh(view.read(RegionGauges::keys), now);
     healthGauges.refresh(view, now);
-targetGauges.refresh(view, now);
+    targetGauges.refresh(view, now);
   }
 
   private static Counts count(ClusterState state) {

@@ -31,7 +31,8 @@ public final class FailureAdvice {
           "Ask the source's owner to share it again, or an administrator to enable the account,"
               + " then retry this target.";
       case SOURCE_CORRUPT ->
-          "The source is repaired if a region has a healthy copy. Then retry this target, or else" + " import the image again.";
+          "The source is repaired if a region has a healthy copy. Then retry this target, or else"
+              + " import the image again.";
       case TRANSFER_CORRUPT -> "Check the network between the regions, then retry this target.";
       case TICKET_REFUSED ->
           "Check that the agents of both regions reach Kafka, then retry this target.";

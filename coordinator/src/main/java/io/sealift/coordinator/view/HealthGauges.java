@@ -1,18 +1,18 @@
 package io.sealift.coordinator.view;
 
-import io.micrometer.core.instrument.MultiGauge;
-import java.time.Duration;
-import io.sealift.coordinator.state.ClusterState;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.sealift.telemetry.MetricNames;
-import io.sealift.copy.RegionId;
-import java.time.Instant;
-import java.util.function.ToLongFunction;
+import io.micrometer.core.instrument.MultiGauge;
+import io.micrometer.core.instrument.MultiGauge.Row;
+import io.micrometer.core.instrument.Tags;
+import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Scrub;
+import io.sealift.copy.RegionId;
+import io.sealift.telemetry.MetricNames;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
-import io.micrometer.core.instrument.Tags;
-import io.micrometer.core.instrument.MultiGauge.Row;
+import java.util.function.ToLongFunction;
 
 /** Gauges of damage and of the regions' scrubs. Used by one thread at a time. */
 final class HealthGauges {
@@ -29,16 +29,22 @@ final class HealthGauges {
   }
 
   void refresh(ClusterView view, Instant now) {
-    damaged.register(view.read(state -> rows(region -> state.health().damaged(region).size())), true);
+    damaged.register(
+        view.read(state -> rows(region -> state.health().damaged(region).size())), true);
     late.register(view.read(state -> rows(region -> secondsLate(state, region, now))), true);
   }
 
   private List<Row<?>> rows(ToLongFunction<RegionId> value) {
-    return regions.stream().<Row<?>>map(region -> Row.of(Tags.of("region", region.value()), value.applyAsLong(region))).toList();
+    return regions.stream()
+        .<Row<?>>map(region -> Row.of(Tags.of("region", region.value()), value.applyAsLong(region)))
+        .toList();
   }
 
   private static long secondsLate(ClusterState state, RegionId region, Instant now) {
     Scrub scrub = Scrub.of(state, region);
-    return scrub.dueAt(state).map(due -> Math.max(0, Duration.between(due, now).toSeconds() - scrub.everySeconds())).orElse(0L);
+    return scrub
+        .dueAt(state)
+        .map(due -> Math.max(0, Duration.between(due, now).toSeconds() - scrub.everySeconds()))
+        .orElse(0L);
   }
 }

@@ -21,4 +21,6 @@ public record RegionJson(
     boolean storeMissing,
     long running,
     long waiting,
-    long bytesPerSecond, long damagedSnapshots, ScrubJson scrub) {}
+    long bytesPerSecond,
+    long damagedSnapshots,
+    ScrubJson scrub) {}

@@ -1,13 +1,13 @@
 package io.sealift.coordinator.view;
 
-import io.sealift.coordinator.state.Snapshot;
-import io.sealift.copy.AccountId;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.RegionStore;
+import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import java.time.Instant;
@@ -24,14 +24,27 @@ import java.util.function.Predicate;
  * @param regions the regions of the configuration. They stay while their agents restart.
  */
 public record RegionReader(Set<RegionId> regions, LiveAgents agents, ProgressAggregator progress) {
-  /** Returns all regions, sorted by id. Only targets and damage of the {@code counted} accounts count. */
+  /**
+   * Returns all regions, sorted by id. Only targets and damage of the {@code counted} accounts
+   * count.
+   */
   public List<RegionJson> regions(ClusterState state, Predicate<AccountId> counted, Instant now) {
-    Collection<TargetCopy> targets = state.work().openTargets().stream().filter(target -> counted.test(target.account())).toList();
-    return regions.stream().sorted().map(region -> json(state, region, targets, counted, now)).toList();
+    Collection<TargetCopy> targets =
+        state.work().openTargets().stream()
+            .filter(target -> counted.test(target.account()))
+            .toList();
+    return regions.stream()
+        .sorted()
+        .map(region -> json(state, region, targets, counted, now))
+        .toList();
   }
 
   private RegionJson json(
-      ClusterState state, RegionId region, Collection<TargetCopy> targets, Predicate<AccountId> counted, Instant now) {
+      ClusterState state,
+      RegionId region,
+      Collection<TargetCopy> targets,
+      Predicate<AccountId> counted,
+      Instant now) {
     List<TargetCopy> here =
         targets.stream().filter(target -> target.region().equals(region)).toList();
     List<TargetState> states = here.stream().map(TargetCopy::state).toList();
@@ -48,7 +61,13 @@ public record RegionReader(Set<RegionId> regions, LiveAgents agents, ProgressAgg
         here.stream()
             .flatMap(target -> progress.of(state, target, now).bytesPerSecond().stream())
             .mapToLong(Long::longValue)
-            .sum(), state.health().damaged(region).stream().flatMap(id -> state.snapshot(id).stream()).map(Snapshot::account).filter(counted).count(), ScrubJson.of(state, region));
+            .sum(),
+        state.health().damaged(region).stream()
+            .flatMap(id -> state.snapshot(id).stream())
+            .map(Snapshot::account)
+            .filter(counted)
+            .count(),
+        ScrubJson.of(state, region));
   }
 
   /** Returns all agents that have not signed off, sorted by id. */

@@ -2,10 +2,11 @@ package io.sealift.coordinator.view;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.coordinator.state.ClusterState;
-import java.time.Instant;
-import io.sealift.copy.RegionId;
 import io.sealift.coordinator.state.Scrub;
+import io.sealift.copy.RegionId;
+import java.time.Instant;
 import java.util.Optional;
+
 /**
  * The check of a region's snapshots for damage.
  *
@@ -16,10 +17,22 @@ import java.util.Optional;
  * @param uncheckedSnapshots how many snapshots that check left out, for example for a disabled key
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
-public record ScrubJson(long everySeconds, long bytesPerSecond, boolean running, Optional<Instant> nextAt, Optional<Instant> lastEndedAt, long uncheckedSnapshots) {
+public record ScrubJson(
+    long everySeconds,
+    long bytesPerSecond,
+    boolean running,
+    Optional<Instant> nextAt,
+    Optional<Instant> lastEndedAt,
+    long uncheckedSnapshots) {
   static ScrubJson of(ClusterState state, RegionId region) {
     Scrub scrub = Scrub.of(state, region);
     boolean running = scrub.pass().isPresent() || scrub.hasStep(state);
-    return new ScrubJson(scrub.everySeconds(), scrub.bytesPerSecond(), running, scrub.dueAt(state).filter(due -> !running), scrub.last().map(Scrub.Ended::endedAt), scrub.last().map(Scrub.Ended::unchecked).orElse(0L));
+    return new ScrubJson(
+        scrub.everySeconds(),
+        scrub.bytesPerSecond(),
+        running,
+        scrub.dueAt(state).filter(due -> !running),
+        scrub.last().map(Scrub.Ended::endedAt),
+        scrub.last().map(Scrub.Ended::unchecked).orElse(0L));
   }
 }

@@ -92,7 +92,8 @@ final class RolesTest {
                 || path.equals("/v1/audit")
                 || path.startsWith("/v1/restore")
                 || path.endsWith("/rebuild")
-                || name.equals("POST /v1/regions/:region") || path.endsWith("/accept-store");
+                || name.equals("POST /v1/regions/:region")
+                || path.endsWith("/accept-store");
         boolean looks = method.equals("GET") || FOR_VIEWERS_TOO.contains(name);
         boolean viewer = looks && !administers;
         assertThat(isLetIn(ApiFixture.VIEWER_KEY, method, path)).as(name).isEqualTo(viewer);

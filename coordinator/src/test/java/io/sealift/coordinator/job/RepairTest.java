@@ -1,36 +1,37 @@
 package io.sealift.coordinator.job;
 
-import io.sealift.coordinator.state.Repair;
-import java.util.Map;
-import java.util.List;
-import io.sealift.coordinator.command.CatalogCommand;
-import io.sealift.coordinator.state.Entity;
-import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.state.Garbage;
-import io.sealift.copy.CopyJobId;
-import io.sealift.copy.FailureCode;
-import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.Snapshot;
-import io.sealift.copy.SnapshotId;
-import io.sealift.coordinator.state.CopyJob;
-import io.sealift.coordinator.state.SnapshotProfile;
-import org.junit.jupiter.api.Test;
-import io.sealift.protocol.JobEventMessage;
-import io.sealift.coordinator.state.TargetCopy;
-import io.sealift.copy.RegionId;
-import io.sealift.copy.KeyId;
-import java.util.Optional;
-import java.time.Duration;
-import io.sealift.coordinator.command.HealthCommand;
-import io.sealift.protocol.TaskMessage;
-import io.sealift.coordinator.state.Image;
-import static org.assertj.core.api.Assertions.assertThat;
 import static io.sealift.coordinator.job.TestCluster.ACME;
 import static io.sealift.coordinator.job.TestCluster.BOLD;
 import static io.sealift.coordinator.job.TestCluster.NORTH;
 import static io.sealift.coordinator.job.TestCluster.SOUTH;
 import static io.sealift.coordinator.job.TestCluster.WEST;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.coordinator.command.CatalogCommand;
+import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.command.HealthCommand;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.Garbage;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Repair;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.SnapshotProfile;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.copy.CopyJobId;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.KeyId;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.JobEventMessage;
+import io.sealift.protocol.TaskMessage;
 import io.sealift.protocol.TaskMessage.PrepareTarget;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
 
 /** When a repair starts, where it reads from, and what it leaves behind. */
 class RepairTest {
@@ -66,7 +67,8 @@ class RepairTest {
     world.agents();
     cluster.work();
     Image repaired = world.now(image);
-    assertThat(repaired).isEqualTo(image.withSnapshots(Image.Status.AVAILABLE, repaired.snapshots()));
+    assertThat(repaired)
+        .isEqualTo(image.withSnapshots(Image.Status.AVAILABLE, repaired.snapshots()));
     assertThat(cluster.state.snapshot(disk)).isEmpty();
     assertThat(cluster.state.all(Repair.class, Repair.KIND)).isEmpty();
   }
@@ -87,27 +89,37 @@ class RepairTest {
     assertThat(cluster.state.find(Garbage.key(disk))).isEmpty();
     cluster.perform(cluster.take(TaskMessage.CommitTarget.class));
 
-    assertThat(cluster.last.events()).extracting(JobEventMessage::type).contains("io.sealift.snapshot.repaired");
+    assertThat(cluster.last.events())
+        .extracting(JobEventMessage::type)
+        .contains("io.sealift.snapshot.repaired");
     assertThat(cluster.state.find(Garbage.key(disk))).isPresent();
     assertRepaired();
     assertThat(world.now(twin).snapshots()).isEqualTo(world.now(image).snapshots());
     Snapshot made = cluster.state.snapshot(world.now(image).snapshots().get(0)).orElseThrow();
     assertThat(SnapshotProfile.of(cluster.state, made.snapshotId()).tags()).containsKey("a");
-    assertThat(made).usingRecursiveComparison().comparingOnlyFields("name", "keyReference", "origin", "source", "createdAt").isEqualTo(old);
+    assertThat(made)
+        .usingRecursiveComparison()
+        .comparingOnlyFields("name", "keyReference", "origin", "source", "createdAt")
+        .isEqualTo(old);
   }
 
   @Test
   void withoutAHealthyCopyNothingIsDeletedUntilOneBecomesUsable() {
     KeyId key = cluster.key(ACME, SOUTH);
     world.agents();
-    cluster.accepted(ACME, new Command.SubmitCopy(TestCluster.copy("t", image, TestCluster.to(SOUTH, Optional.of(true), Optional.of(key.value())))));
+    cluster.accepted(
+        ACME,
+        new Command.SubmitCopy(
+            TestCluster.copy(
+                "t", image, TestCluster.to(SOUTH, Optional.of(true), Optional.of(key.value())))));
     cluster.work();
     changeKey(key, TaskMessage.KeyAction.DISABLE);
     world.damage(image);
 
     assertNoRepairWithin(Duration.ofDays(2));
     assertThat(cluster.tasks).isEmpty();
-    assertThat(cluster.refusal(ACME, repair(Optional.empty()))).contains("no region has a healthy copy");
+    assertThat(cluster.refusal(ACME, repair(Optional.empty())))
+        .contains("no region has a healthy copy");
 
     changeKey(key, TaskMessage.KeyAction.ENABLE);
     assertRepaired();
@@ -123,7 +135,7 @@ class RepairTest {
     Image middle = world.copy(image, SOUTH);
     world.copy(middle, WEST);
     delete(middle);
-    put(new Account(ACME, Account.Role.USER, List.of(), cluster.now));
+    put(new Account(ACME, Account.Role.OPERATOR, List.of(), cluster.now));
 
     world.damage(image);
 
@@ -131,15 +143,28 @@ class RepairTest {
   }
 
   private void delete(Image unwanted) {
-    cluster.done(ACME, new CatalogCommand.DeleteImage(Optional.empty(), unwanted.imageId().value(), CatalogCommand.Retention.DELETE));
+    cluster.done(
+        ACME,
+        new CatalogCommand.DeleteImage(
+            Optional.empty(), unwanted.imageId().value(), CatalogCommand.Retention.DELETE));
   }
 
   @Test
   void theCopyOfAnotherAccountIsNoSource() {
-    put(new Account(BOLD, Account.Role.USER, List.of(new Account.StoredAccessKey("k", "sealed", true)), cluster.now));
-    cluster.done(ACME, new CatalogCommand.ShareImage(NORTH.value(), image.imageId().value(), List.of(BOLD.value()), List.of()));
+    put(
+        new Account(
+            BOLD,
+            Account.Role.OPERATOR,
+            List.of(new Account.StoredAccessKey("k", "sealed", true)),
+            cluster.now));
+    cluster.done(
+        ACME,
+        new CatalogCommand.ShareImage(
+            NORTH.value(), image.imageId().value(), List.of(BOLD.value()), List.of()));
     world.agents();
-    CopyJobId job = cluster.accepted(BOLD, new Command.SubmitCopy(TestCluster.copy("t", image, TestCluster.to(NORTH))));
+    CopyJobId job =
+        cluster.accepted(
+            BOLD, new Command.SubmitCopy(TestCluster.copy("t", image, TestCluster.to(NORTH))));
     cluster.work();
     assertThat(cluster.job(job).state()).isEqualTo(CopyJob.State.SUCCEEDED);
 
@@ -209,7 +234,8 @@ class RepairTest {
   void aUserJoinsTheRunningRepairOrChoosesAnotherRegion() {
     world.copy(image, SOUTH);
     world.copy(image, WEST);
-    assertThat(cluster.refusal(ACME, repair(Optional.empty()))).contains("neither damaged nor lost");
+    assertThat(cluster.refusal(ACME, repair(Optional.empty())))
+        .contains("neither damaged nor lost");
     world.damage(image);
     PrepareTarget running = started();
     assertThat(cluster.accepted(ACME, repair(Optional.empty()))).isEqualTo(running.head().jobId());
@@ -224,7 +250,8 @@ class RepairTest {
   @Test
   void aLostImageIsRepairedOnlyOnRequest() {
     world.copy(image, SOUTH);
-    new SnapshotHealth(new Changes(cluster.state, cluster.now), cluster::next, cluster.now).lost(cluster.state.snapshot(disk).orElseThrow());
+    new SnapshotHealth(new Changes(cluster.state, cluster.now), cluster::next, cluster.now)
+        .lost(cluster.state.snapshot(disk).orElseThrow());
     assertNoRepairWithin(Duration.ofMinutes(1));
 
     cluster.accepted(ACME, repair(Optional.empty()));

@@ -1,36 +1,37 @@
 package io.sealift.coordinator.job;
 
-import io.sealift.coordinator.state.Scrub;
-import java.util.List;
-import io.sealift.protocol.TaskHead;
-import io.sealift.coordinator.state.CopyTask;
-import io.sealift.copy.AccountId;
-import io.sealift.coordinator.state.Entity;
-import java.util.ArrayList;
-import io.sealift.coordinator.command.Command;
-import io.sealift.protocol.ReportMessage;
-import io.sealift.copy.FailureCode;
-import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.Restore;
-import io.sealift.coordinator.state.Snapshot;
-import java.util.stream.IntStream;
-import io.sealift.copy.SnapshotId;
-import org.junit.jupiter.api.Test;
-import io.sealift.protocol.JobEventMessage;
-import io.sealift.copy.AgentId;
-import io.sealift.protocol.CommittedSnapshot;
-import io.sealift.coordinator.state.Operation;
-import java.util.Optional;
-import java.time.Duration;
-import io.sealift.coordinator.command.HealthCommand;
-import io.sealift.protocol.TaskMessage;
-import io.sealift.coordinator.state.Image;
-import io.sealift.protocol.SnapshotCheck;
-import static org.assertj.core.api.Assertions.assertThat;
 import static io.sealift.coordinator.job.TestCluster.ACME;
 import static io.sealift.coordinator.job.TestCluster.NORTH;
 import static io.sealift.coordinator.job.TestCluster.SOUTH;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.command.HealthCommand;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Scrub;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.AgentId;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.CommittedSnapshot;
+import io.sealift.protocol.JobEventMessage;
+import io.sealift.protocol.ReportMessage;
+import io.sealift.protocol.SnapshotCheck;
+import io.sealift.protocol.TaskHead;
+import io.sealift.protocol.TaskMessage;
 import io.sealift.protocol.TaskMessage.VerifySnapshots;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 
 /** When the scrub runs, what it checks, and what follows from a check. */
 class ScrubTest {
@@ -49,7 +50,8 @@ class ScrubTest {
   }
 
   private static Command set(long everySeconds, long bytesPerSecond) {
-    return new HealthCommand.SetScrub(NORTH.value(), Optional.of(everySeconds), Optional.of(bytesPerSecond));
+    return new HealthCommand.SetScrub(
+        NORTH.value(), Optional.of(everySeconds), Optional.of(bytesPerSecond));
   }
 
   private Scrub scrub() {
@@ -69,7 +71,8 @@ class ScrubTest {
 
   @Test
   void aRegionWritesNothingForThirtyDaysAndThenChecksEachSnapshotOnce() {
-    List<SnapshotId> all = IntStream.range(0, 70).mapToObj(i -> cluster.image(0).snapshots().get(0)).toList();
+    List<SnapshotId> all =
+        IntStream.range(0, 70).mapToObj(i -> cluster.image(0).snapshots().get(0)).toList();
     world.pass(MONTH.minusSeconds(1));
     assertThat(cluster.tasks).isEmpty();
     assertThat(cluster.state.find(scrub().key())).isEmpty();
@@ -83,8 +86,12 @@ class ScrubTest {
 
   @Test
   void aLargeSnapshotIsCheckedInStepsThatSurviveARestore() {
-    Snapshot small = cluster.state.snapshot(cluster.image(0, 1, 3).snapshots().get(0)).orElseThrow();
-    put(small.committed(new CommittedSnapshot(small.snapshotId(), "ab".repeat(32), "d0", 192 << 20, 193 << 20), 0));
+    Snapshot small =
+        cluster.state.snapshot(cluster.image(0, 1, 3).snapshots().get(0)).orElseThrow();
+    put(
+        small.committed(
+            new CommittedSnapshot(small.snapshotId(), "ab".repeat(32), "d0", 192 << 20, 193 << 20),
+            0));
     cluster.done(ROOT, set(60, 1 << 20));
     world.pass(Duration.ofMinutes(1));
     cluster.perform(cluster.take(VerifySnapshots.class));
@@ -98,7 +105,9 @@ class ScrubTest {
     cluster.state.apply(Restore.KEY, null);
     world.agents();
 
-    assertThat(finishPass()).extracting(check -> check.firstSegment() + "-" + check.endSegment()).containsExactly("1-3", "3-4");
+    assertThat(finishPass())
+        .extracting(check -> check.firstSegment() + "-" + check.endSegment())
+        .containsExactly("1-3", "3-4");
   }
 
   @Test
@@ -130,7 +139,9 @@ class ScrubTest {
     world.pass(MONTH);
 
     world.answer(cluster.take(VerifySnapshots.class), true);
-    assertThat(cluster.last.events()).extracting(JobEventMessage::type).containsExactly("io.sealift.snapshot.damaged");
+    assertThat(cluster.last.events())
+        .extracting(JobEventMessage::type)
+        .containsExactly("io.sealift.snapshot.damaged");
     world.damage(image);
     assertThat(cluster.last.events()).isEmpty();
     assertThat(world.now(image).status()).isEqualTo(Image.Status.DAMAGED);
@@ -175,7 +186,8 @@ class ScrubTest {
     assertThat(world.now(image)).isEqualTo(image);
     VerifySnapshots check = cluster.take(VerifySnapshots.class);
     assertThat(check.head().region()).isEqualTo(NORTH);
-    assertThat(check.snapshots()).containsExactly(new SnapshotCheck(image.snapshots().get(0), "ab".repeat(32), 2, 3));
+    assertThat(check.snapshots())
+        .containsExactly(new SnapshotCheck(image.snapshots().get(0), "ab".repeat(32), 2, 3));
   }
 
   @Test

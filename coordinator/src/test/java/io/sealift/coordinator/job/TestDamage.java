@@ -1,17 +1,18 @@
 package io.sealift.coordinator.job;
 
-import io.sealift.protocol.ReportMessage;
-import io.sealift.copy.CopyJobId;
-import java.util.List;
-import io.sealift.protocol.SnapshotProblem;
-import io.sealift.copy.RegionId;
-import java.util.Optional;
-import java.time.Duration;
-import io.sealift.protocol.TaskMessage;
-import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.command.Command;
-import io.sealift.copy.AgentId;
 import static io.sealift.coordinator.job.TestCluster.ACME;
+
+import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.state.Image;
+import io.sealift.copy.AgentId;
+import io.sealift.copy.CopyJobId;
+import io.sealift.copy.RegionId;
+import io.sealift.protocol.ReportMessage;
+import io.sealift.protocol.SnapshotProblem;
+import io.sealift.protocol.TaskMessage;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 
 /** Plays the agents that check snapshots, and find damage. */
 record TestDamage(TestCluster cluster) {
@@ -23,7 +24,9 @@ record TestDamage(TestCluster cluster) {
   /** Copies an image, with another key. */
   Image copy(Image image, RegionId region) {
     agents();
-    var request = TestCluster.copy(cluster.next(), image, TestCluster.to(region, Optional.of(true), Optional.empty()));
+    var request =
+        TestCluster.copy(
+            cluster.next(), image, TestCluster.to(region, Optional.of(true), Optional.empty()));
     CopyJobId job = cluster.accepted(ACME, new Command.SubmitCopy(request));
     cluster.work();
     return cluster.image(cluster.target(job, region));
@@ -37,8 +40,12 @@ record TestDamage(TestCluster cluster) {
 
   /** Reports a problem of the task's first snapshot. */
   void answer(TaskMessage.VerifySnapshots task, boolean isDamage) {
-    var problem = new SnapshotProblem(task.snapshots().get(0).snapshotId(), isDamage, "block 1 does not open");
-    cluster.report(new ReportMessage.SnapshotsVerified(task.head(), cluster.attempt(), new AgentId("agent"), 1, 1, List.of(problem)));
+    var problem =
+        new SnapshotProblem(
+            task.snapshots().get(0).snapshotId(), isDamage, "block 1 does not open");
+    cluster.report(
+        new ReportMessage.SnapshotsVerified(
+            task.head(), cluster.attempt(), new AgentId("agent"), 1, 1, List.of(problem)));
   }
 
   Image now(Image image) {

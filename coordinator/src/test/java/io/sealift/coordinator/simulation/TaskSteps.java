@@ -41,6 +41,8 @@ final class TaskSteps {
       return commit(commit);
     } else if (task instanceof TaskMessage.DeleteSnapshots delete) {
       return delete(delete);
+    } else if (task instanceof TaskMessage.VerifySnapshots verify) {
+      return new CheckSteps(cluster, agent).of(verify);
     } else if (task instanceof TaskMessage.ChangeKey change) {
       return List.of(
           attempt ->

@@ -1,6 +1,5 @@
 package io.sealift.benchmark;
 
-import io.sealift.benchmark.product.ScrubbedCopy;
 import io.sealift.benchmark.image.ImageKind;
 import io.sealift.benchmark.image.ImageMaker;
 import io.sealift.benchmark.image.TestImage;
@@ -20,6 +19,7 @@ import io.sealift.benchmark.product.AgentCopy;
 import io.sealift.benchmark.product.AgentPair;
 import io.sealift.benchmark.product.ApiCopy;
 import io.sealift.benchmark.product.BenchCluster;
+import io.sealift.benchmark.product.ScrubbedCopy;
 import io.sealift.benchmark.product.SourceImage;
 import io.sealift.benchmark.product.TaskTopic;
 import io.sealift.benchmark.product.UserTransfers;
@@ -84,7 +84,9 @@ final class ImageRun {
       }
       cluster.resume();
       wholeJobs(kind, image, source, copies).ifPresent(done);
-if (kind == ImageKind.RANDOM) { besideScrub(image, source).ifPresent(done); }
+      if (kind == ImageKind.RANDOM) {
+        besideScrub(image, source).ifPresent(done);
+      }
     }
     Files.deleteIfExists(image.file());
   }
@@ -111,11 +113,17 @@ if (kind == ImageKind.RANDOM) { besideScrub(image, source).ifPresent(done); }
     }
   }
 
-  private Optional<Group> besideScrub(TestImage image, SourceImage source) throws IOException, InterruptedException {
+  private Optional<Group> besideScrub(TestImage image, SourceImage source)
+      throws IOException, InterruptedException {
     TestImage small = new ImageMaker(work).small();
     try (SourceImage smallSource = SourceImage.importInto(cluster, small)) {
       ApiCopy copy = new ApiCopy(source, smallSource, CopyMode.RESEALED);
-      return group(ImageKind.RANDOM, image, "beside a scrub", List.of(new ScrubbedCopy(source, copy, false), new ScrubbedCopy(source, copy, true)), List.of());
+      return group(
+          ImageKind.RANDOM,
+          image,
+          "beside a scrub",
+          List.of(new ScrubbedCopy(source, copy, false), new ScrubbedCopy(source, copy, true)),
+          List.of());
     } finally {
       Files.deleteIfExists(small.file());
     }

@@ -1,11 +1,11 @@
 package io.sealift.benchmark;
 
-import io.sealift.benchmark.product.ScrubbedCopy;
 import io.sealift.benchmark.limit.LoopbackLimit;
 import io.sealift.benchmark.measure.Requirement;
 import io.sealift.benchmark.peer.Peer;
 import io.sealift.benchmark.product.AgentCopy;
 import io.sealift.benchmark.product.ApiCopy;
+import io.sealift.benchmark.product.ScrubbedCopy;
 import io.sealift.benchmark.product.UserTransfers;
 import io.sealift.benchmark.version.DebianVersion;
 import io.sealift.protocol.CopyMode;
@@ -35,8 +35,9 @@ final class Requirements {
             Optional.empty()),
         new Requirement.Speed(UserTransfers.IMPORT, Peer.OPENSSL.label(), 1.5, Optional.empty()),
         new Requirement.Speed(UserTransfers.EXPORT, Peer.OPENSSL.label(), 1.5, Optional.empty()),
-        new Requirement.Speed(ScrubbedCopy.nameOf(true), ScrubbedCopy.nameOf(false), 0.8, Optional.empty()),
-new Requirement.Limit(UserTransfers.IMPORT, false, 0.8),
+        new Requirement.Speed(
+            ScrubbedCopy.nameOf(true), ScrubbedCopy.nameOf(false), 0.8, Optional.empty()),
+        new Requirement.Limit(UserTransfers.IMPORT, false, 0.8),
         new Requirement.Limit(UserTransfers.EXPORT, false, 0.8));
   }
 

@@ -1,11 +1,11 @@
 package io.sealift.cli;
 
-import io.sealift.cli.command.RegionSet;
 import io.sealift.cli.command.AcceptStoreCommand;
 import io.sealift.cli.command.CommandFailures;
 import io.sealift.cli.command.ConfirmRestoreCommand;
 import io.sealift.cli.command.Listing;
 import io.sealift.cli.command.RebuildCommand;
+import io.sealift.cli.command.RegionSet;
 import io.sealift.cli.command.RequestSign;
 import io.sealift.cli.command.account.AccessKeyAction;
 import io.sealift.cli.command.account.AccessKeyCreate;
@@ -162,7 +162,7 @@ final class CommandTree {
     CommandGroup region =
         listGroup("region", "Show and change the regions.", Listing.REGIONS, "List the regions.");
     region.add("set", () -> new RegionSet(environment));
-region.add("accept-store", () -> new AcceptStoreCommand(environment));
+    region.add("accept-store", () -> new AcceptStoreCommand(environment));
     return region;
   }
 

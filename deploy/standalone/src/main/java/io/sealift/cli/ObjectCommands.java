@@ -1,8 +1,8 @@
 package io.sealift.cli;
 
-import io.sealift.cli.command.ImageRepair;
 import io.sealift.cli.command.CopyCommand;
 import io.sealift.cli.command.DeleteCommand;
+import io.sealift.cli.command.ImageRepair;
 import io.sealift.cli.command.JobAction;
 import io.sealift.cli.command.JobLimit;
 import io.sealift.cli.command.JobShow;
@@ -40,7 +40,7 @@ final class ObjectCommands {
     image.add("export", () -> new ImageExport(environment));
     image.add("verify", () -> new ImageVerify(environment));
     image.add("repair", () -> new ImageRepair(environment));
-image.add("delete", this::deleteImage);
+    image.add("delete", this::deleteImage);
     return image;
   }
 

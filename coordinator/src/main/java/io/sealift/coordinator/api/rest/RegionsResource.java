@@ -1,16 +1,15 @@
 package io.sealift.coordinator.api.rest;
 
-import io.sealift.copy.AccountId;
 import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.state.Account.Role;
-import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.view.AgentJson;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.coordinator.view.RegionJson;
 import io.sealift.coordinator.view.RegionReader;
+import io.sealift.copy.AccountId;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -44,8 +43,7 @@ public final class RegionsResource {
 
   // Only administrators see how much other accounts copy.
   private static Predicate<AccountId> counted(Identity identity) {
-    return identity.role() == Role.ADMINISTRATOR
-        ? account -> true : identity.account()::equals;
+    return identity.role() == Role.ADMINISTRATOR ? account -> true : identity.account()::equals;
   }
 
   private Response listAgents(Call call) {

@@ -1,12 +1,12 @@
 package io.sealift.benchmark.product;
 
-import java.io.IOException;
-
-import io.sealift.protocol.StrictJson;
-import java.util.Map;
 import io.sealift.benchmark.measure.Case;
-import java.util.concurrent.TimeoutException;
 import io.sealift.benchmark.measure.Sample;
+import io.sealift.protocol.StrictJson;
+import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.TimeoutException;
+
 /**
  * Measures a whole copy job with or without a scrub of its source region. The scrub starts before
  * the copy, so it has its full default rate.
@@ -44,7 +44,16 @@ public record ScrubbedCopy(SourceImage source, ApiCopy copy, boolean scrubs) imp
 
   private void scrub(boolean runs) throws IOException, InterruptedException, TimeoutException {
     BenchCluster cluster = source.cluster();
-    cluster.client().post("/v1/regions/" + BenchCluster.SOURCE, StrictJson.mapper().createObjectNode().put("scrubEverySeconds", runs ? 1 : 0));
-    cluster.await("the scrub", () -> runs == cluster.client().get("/v1/regions", Map.of()).findValues("scrub").stream().anyMatch(scrub -> scrub.path("running").asBoolean()));
+    cluster
+        .client()
+        .post(
+            "/v1/regions/" + BenchCluster.SOURCE,
+            StrictJson.mapper().createObjectNode().put("scrubEverySeconds", runs ? 1 : 0));
+    cluster.await(
+        "the scrub",
+        () ->
+            runs
+                == cluster.client().get("/v1/regions", Map.of()).findValues("scrub").stream()
+                    .anyMatch(scrub -> scrub.path("running").asBoolean()));
   }
 }

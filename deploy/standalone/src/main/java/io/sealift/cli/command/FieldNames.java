@@ -31,7 +31,10 @@ final class FieldNames {
           "--tag",
           "keyId",
           "--key",
-          "baseId", "--base", "scrubBytesPerSecond", "--scrub-rate");
+          "baseId",
+          "--base",
+          "scrubBytesPerSecond",
+          "--scrub-rate");
 
   /** These name no option, and the reason says enough. */
   private static final Set<String> DROPPED = Set.of("account", "authorization");

@@ -1,26 +1,36 @@
 package io.sealift.cli.command;
 
-import io.sealift.protocol.StrictJson;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.cli.terminal.CommandFailure;
-import java.util.Map;
-import io.sealift.cli.terminal.Printout;
-import io.sealift.cli.terminal.ExitCode;
 import com.fasterxml.jackson.databind.JsonNode;
-import org.jspecify.annotations.Nullable;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.client.RestClient;
-import picocli.CommandLine.Command;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.protocol.StrictJson;
 import java.io.IOException;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code image repair}: replaces the damaged or lost disks of an image by copies of healthy ones. */
-@Command(name = "repair", description = {"Repair a damaged or lost image from a healthy copy, and show the progress.", "The image keeps its id, name, tags, shares and key."})
+/**
+ * {@code image repair}: replaces the damaged or lost disks of an image by copies of healthy ones.
+ */
+@Command(
+    name = "repair",
+    description = {
+      "Repair a damaged or lost image from a healthy copy, and show the progress.",
+      "The image keeps its id, name, tags, shares and key."
+    })
 public final class ImageRepair extends FollowingCommand {
   @Mixin private ObjectArgument image = new ObjectArgument();
 
-  @Option(names = "--from", paramLabel = "REGION", description = "Region of the healthy copy; any region by default.")
+  @Option(
+      names = "--from",
+      paramLabel = "REGION",
+      description = "Region of the healthy copy; any region by default.")
   private @Nullable String from;
 
   /** Creates a command that finds its cluster in this environment. */
@@ -29,7 +39,8 @@ public final class ImageRepair extends FollowingCommand {
   }
 
   @Override
-  protected ExitCode run(RestClient client, Printout printout) throws IOException, InterruptedException, CommandFailure {
+  protected ExitCode run(RestClient client, Printout printout)
+      throws IOException, InterruptedException, CommandFailure {
     JsonNode found = image.find(client, ObjectFinder.Kind.IMAGE);
     String imageId = found.path("imageId").asText();
     ObjectNode body = StrictJson.mapper().createObjectNode();

@@ -128,9 +128,8 @@ public record Listing(String field, List<Filter> filters, List<Column> columns) 
               new Column(
                   "STORAGE", region -> region.path("storeMissing").asBoolean() ? "missing" : "ok"),
               new Column("FREE", region -> Amounts.bytes(region.path("storeFreeBytes").asLong())),
-              new Column(
-                  "TOTAL", region -> Amounts.bytes(region.path("storeTotalBytes").asLong())),
-new Column("SCRUB", region -> scrub(region.path("scrub")))));
+              new Column("TOTAL", region -> Amounts.bytes(region.path("storeTotalBytes").asLong())),
+              new Column("SCRUB", region -> scrub(region.path("scrub")))));
 
   /** Agents. */
   public static final Listing AGENTS =
@@ -162,7 +161,8 @@ new Column("SCRUB", region -> scrub(region.path("scrub")))));
 
   /** The image of a job. A repair says so, because nobody may have asked for it. */
   private static String subject(JsonNode job) {
-    return job.path("name").asText("-") + (job.path("kind").asText().equals("REPAIR") ? " (repair)" : "");
+    return job.path("name").asText("-")
+        + (job.path("kind").asText().equals("REPAIR") ? " (repair)" : "");
   }
 
   private static String age(JsonNode node) {

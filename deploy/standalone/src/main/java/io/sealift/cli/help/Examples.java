@@ -22,8 +22,8 @@ final class Examples {
           Map.entry("image export", List.of("image export web --region south --output web.raw")),
           Map.entry("image list", List.of("image list --region south")),
           Map.entry("image repair", List.of("image repair web --region south --from north")),
-Map.entry("region set", List.of("region set north --scrub-every 7d --scrub-rate 200M")),
-Map.entry("job", List.of("job list", "job watch JOB", "job cancel JOB")),
+          Map.entry("region set", List.of("region set north --scrub-every 7d --scrub-rate 200M")),
+          Map.entry("job", List.of("job list", "job watch JOB", "job cancel JOB")),
           Map.entry("job limit", List.of("job limit JOB --max-rate 50M")),
           Map.entry(
               "login",

@@ -4,20 +4,25 @@ import static io.sealift.system.cluster.TestCluster.NORTH;
 import static io.sealift.system.cluster.TestCluster.SOUTH;
 import static io.sealift.system.cluster.TestCluster.WEST;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.cli.command.RegionSet;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A byte of a source's sealed file is wrong, or a whole file is missing. */
+/** Files of an image are altered or missing: its copies and exports fail, and it is repaired. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CorruptSourceIT {
   private static final TestDisk DISK = new TestDisk(17, 4, 4);
@@ -41,10 +46,22 @@ class CorruptSourceIT {
     cluster.close();
   }
 
+  private JsonNode image(String imageId) {
+    return client.get("/v1/images/" + imageId);
+  }
+
+  private void awaitStatus(String imageId, String status) {
+    await()
+        .atMost(ClusterClient.PATIENCE)
+        .until(() -> image(imageId).path("status").asText().equals(status));
+  }
+
+  private SnapshotFiles files(String imageId) {
+    return cluster.files(NORTH, image(imageId).path("disks").path(0).path("snapshotId").asText());
+  }
+
   private Path segment(String imageId) throws Exception {
-    String snapshot =
-        client.get("/v1/images/" + imageId).path("disks").path(0).path("snapshotId").asText();
-    SnapshotFiles files = cluster.files(NORTH, snapshot);
+    SnapshotFiles files = files(imageId);
     String name =
         files.segments().keySet().stream()
             .filter(file -> file.startsWith("%08d-".formatted(BAD_SEGMENT)))
@@ -119,10 +136,11 @@ class CorruptSourceIT {
         .contains("block %d of segment %d".formatted(DISK.blocksPerSegment() - 1, BAD_SEGMENT))
         .contains("SOURCE_CORRUPT");
     assertThat(output).doesNotExist();
+    awaitStatus(bad, "DAMAGED");
   }
 
   @Test
-  void aMissingSegmentEndsACopyAndAnExportAtOnceAndIsNamed() throws Exception {
+  void aMissingSegmentEndsACopyAtOnceAndMakesTheImageDamaged() throws Exception {
     String bad = client.importImage(NORTH, "cut", Files.copy(disk, work.resolve("cut.raw")));
     Files.delete(segment(bad));
     Path output = work.resolve("cut.out");
@@ -130,11 +148,79 @@ class CorruptSourceIT {
 
     String copy = client.submit(ClusterClient.copy(bad, NORTH, SOUTH));
     JsonNode failure = ClusterClient.target(client.awaitEnd(copy), SOUTH).path("failure");
+    awaitStatus(bad, "DAMAGED");
     ClusterClient.Run export = assertTimeout(AT_ONCE, () -> client.export(bad, NORTH, output));
 
     assertThat(failure.path("code").asText()).as("%s", failure).isEqualTo("SOURCE_CORRUPT");
     assertThat(failure.path("message").asText()).contains(missing).contains("is missing");
-    assertThat(export.exitCode()).as("%s", export).isEqualTo(1);
-    assertThat(export.err()).contains(missing).contains("SOURCE_CORRUPT");
+    assertThat(export.exitCode()).as("%s", export).isNotZero();
+    assertThat(export.err()).containsIgnoringCase("damaged");
+  }
+
+  /** Imports a disk, and copies it to another region under this key. */
+  private String withCopy(String name, String key) throws Exception {
+    String id =
+        client.importImage(
+            NORTH, name, Files.copy(disk, work.resolve(name + ".raw")), "--tag", "a=b");
+    client.awaitSucceeded(
+        client.submit(ClusterClient.withEncrypted(ClusterClient.copy(id, NORTH), SOUTH, key)));
+    return id;
+  }
+
+  private void scrubEvery(String time) {
+    ClusterClient.run(new RegionSet(client.environment()), NORTH, "--scrub-every", time);
+  }
+
+  @Test
+  void fourKindsOfDamageAreRepairedWithoutAUserFromARegionWithAnotherKey() throws Exception {
+    String key = client.createKey(SOUTH);
+    Map<String, SnapshotFiles> damaged = new LinkedHashMap<>();
+    for (String name : List.of("flipped", "shortened", "missing", "manifest")) {
+      String id = withCopy(name, key);
+      damaged.put(id, files(id));
+    }
+    List<String> ids = List.copyOf(damaged.keySet());
+    List<JsonNode> before = ids.stream().map(this::withoutDisks).toList();
+    harm(ids.get(0));
+    try (RandomAccessFile file = new RandomAccessFile(segment(ids.get(1)).toFile(), "rw")) {
+      file.setLength(file.length() - 1);
+    }
+    Files.delete(segment(ids.get(2)));
+    Path manifest = files(ids.get(3)).directory().resolve("manifest.json");
+    Files.writeString(manifest, Files.readString(manifest).replace("\"key-", "\"key-0"));
+
+    scrubEvery("1s");
+    try {
+      await()
+          .atMost(ClusterClient.PATIENCE)
+          .until(() -> damaged.values().stream().noneMatch(SnapshotFiles::exist));
+    } finally {
+      scrubEvery("off");
+    }
+
+    assertThat(ids.stream().map(this::withoutDisks)).isEqualTo(before);
+    for (String id : ids) {
+      assertThat(Files.mismatch(disk, client.exportImage(id, NORTH, work.resolve(id))))
+          .isEqualTo(-1);
+    }
+    assertThat(repairOf("flipped").path("targets").path(0).path("bytesTransferred").asLong())
+        .isBetween((long) TestDisk.BLOCK_BYTES, 1L << 20);
+  }
+
+  private JsonNode withoutDisks(String imageId) {
+    return ((ObjectNode) image(imageId)).without("disks");
+  }
+
+  private JsonNode repairOf(String name) {
+    return client
+        .get("/v1/jobs")
+        .path("jobs")
+        .valueStream()
+        .filter(
+            job ->
+                job.path("kind").asText().equals("REPAIR")
+                    && job.path("name").asText().equals(name))
+        .findFirst()
+        .orElseThrow();
   }
 }

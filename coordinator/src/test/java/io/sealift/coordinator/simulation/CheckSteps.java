@@ -1,0 +1,51 @@
+package io.sealift.coordinator.simulation;
+
+import io.sealift.protocol.ReportMessage;
+import io.sealift.protocol.SnapshotCheck;
+import io.sealift.protocol.SnapshotProblem;
+import io.sealift.protocol.TaskMessage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** What an attempt at a check of snapshots does, cut where an agent may die. */
+record CheckSteps(Cluster cluster, SimulatedAgent agent) {
+  List<SimulatedAgent.Step> of(TaskMessage.VerifySnapshots task) {
+    List<SnapshotProblem> problems = new ArrayList<>();
+    List<SimulatedAgent.Step> steps = new ArrayList<>();
+    for (SnapshotCheck check : task.snapshots()) {
+      steps.add(
+          attempt -> {
+            if (!isIntact(check)) {
+              problems.add(new SnapshotProblem(check.snapshotId(), true, "it was altered"));
+            }
+          });
+    }
+    steps.add(
+        attempt ->
+            cluster.report(
+                new ReportMessage.SnapshotsVerified(
+                    task.head(), attempt, agent.id, 1, 1, problems)));
+    return steps;
+  }
+
+  private boolean isIntact(SnapshotCheck check) {
+    SimulatedStore.@Nullable Directory directory =
+        agent.region.store.directories.get(check.snapshotId());
+    return directory != null
+        && directory
+            .manifest
+            .filter(manifest -> manifest.digest().equals(check.manifestDigest()))
+            .filter(
+                manifest ->
+                    manifest.segments().stream()
+                        .filter(name -> check.covers(name.segment()))
+                        .allMatch(
+                            name ->
+                                Optional.ofNullable(directory.files.get(name))
+                                    .filter(SimulatedStore.Content::complete)
+                                    .isPresent()))
+            .isPresent();
+  }
+}
