@@ -96,7 +96,7 @@ public record Snapshot(
   }
 
   /**
-   * Returns the finished snapshot of a repair, with the name and the history of the one that it
+   * Returns the finished snapshot of a repair, with the name, job and source of the one that it
    * replaces.
    */
   public Snapshot inPlaceOf(Snapshot old) {
@@ -114,7 +114,7 @@ public record Snapshot(
         base,
         transferredBytes,
         committed,
-        old.createdAt,
+        createdAt,
         origin,
         damage);
   }

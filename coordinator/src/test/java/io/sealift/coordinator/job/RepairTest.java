@@ -99,7 +99,7 @@ class RepairTest {
     assertThat(SnapshotProfile.of(cluster.state, made.snapshotId()).tags()).containsKey("a");
     assertThat(made)
         .usingRecursiveComparison()
-        .comparingOnlyFields("name", "keyReference", "origin", "source", "createdAt")
+        .comparingOnlyFields("name", "keyReference", "origin", "source")
         .isEqualTo(old);
   }
 

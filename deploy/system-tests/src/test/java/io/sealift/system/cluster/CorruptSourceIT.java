@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.cli.command.ImageRepair;
+import io.sealift.cli.command.RebuildCommand;
 import io.sealift.cli.command.RegionSet;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -37,7 +39,7 @@ class CorruptSourceIT {
   CorruptSourceIT(@TempDir Path work) throws Exception {
     this.work = work;
     this.disk = DISK.write(work.resolve("disk.raw"));
-    this.cluster = TestCluster.start(work.resolve("cluster"));
+    this.cluster = TestCluster.startWithOlderVersions(work.resolve("cluster"));
     this.client = cluster.client();
   }
 
@@ -205,6 +207,26 @@ class CorruptSourceIT {
     }
     assertThat(repairOf("flipped").path("targets").path(0).path("bytesTransferred").asLong())
         .isBetween((long) TestDisk.BLOCK_BYTES, 1L << 20);
+  }
+
+  @Test
+  void aUserRepairsALostImageFromTheRegionOfTheirChoice() throws Exception {
+    String id = withCopy("gone", "");
+    JsonNode before = withoutDisks(id);
+    Files.move(files(id).directory(), work.resolve("gone"));
+    ClusterClient.Run.of(new RebuildCommand(client.environment()), "--region", NORTH);
+    awaitStatus(id, "LOST");
+
+    ClusterClient.Run refused =
+        ClusterClient.Run.of(new ImageRepair(client.environment()), id, "--from", WEST);
+    String told =
+        ClusterClient.run(
+            new ImageRepair(client.environment()), "gone", "--region", NORTH, "--from", SOUTH);
+
+    assertThat(refused.err()).contains("region west has no healthy copy");
+    assertThat(told).contains("is repaired");
+    assertThat(withoutDisks(id)).isEqualTo(before);
+    assertThat(Files.mismatch(disk, client.exportImage(id, NORTH, work.resolve(id)))).isEqualTo(-1);
   }
 
   private JsonNode withoutDisks(String imageId) {
