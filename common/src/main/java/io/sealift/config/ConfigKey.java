@@ -65,7 +65,7 @@ public record ConfigKey<T>(
     return variable(fileName());
   }
 
-  static String variable(String name) {
+  public static String variable(String name) {
     return "SEALIFT_" + name.toUpperCase(Locale.ROOT).replace('.', '_').replace('-', '_');
   }
 }

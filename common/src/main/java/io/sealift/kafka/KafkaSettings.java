@@ -253,6 +253,11 @@ public final class KafkaSettings {
             .toUpperCase(Locale.ROOT));
   }
 
+  /** Returns the same settings for other brokers. */
+  public KafkaSettings at(String servers) {
+    return new KafkaSettings(servers, extra);
+  }
+
   public String bootstrapServers() {
     return bootstrapServers;
   }

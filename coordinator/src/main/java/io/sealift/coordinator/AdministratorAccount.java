@@ -13,10 +13,40 @@ import java.util.Optional;
 
 /**
  * The administrator's account. The first start of the cluster creates it, with the access key from
- * the coordinators' key file.
+ * the coordinator's key file.
+ *
+ * <p>An existing account gets only a key that this process has created. An older file may hold a
+ * key that was deleted, disabled or suspended since. Thread-safe.
  */
-record AdministratorAccount(AccessKey key, SecretSealer sealer, Clock clock)
-    implements EffectMessages.Administrator {
+final class AdministratorAccount implements EffectMessages.Administrator {
+  private final AccessKey key;
+  private final SecretSealer sealer;
+  private final Clock clock;
+  private volatile boolean isNew;
+
+  /**
+   * Takes the key of the file.
+   *
+   * @param isNew whether this process has created the file
+   */
+  AdministratorAccount(AccessKey key, boolean isNew, SecretSealer sealer, Clock clock) {
+    this.key = key;
+    this.isNew = isNew;
+    this.sealer = sealer;
+    this.clock = clock;
+  }
+
+  AccessKey key() {
+    return key;
+  }
+
+  /** Takes each account in the journal. */
+  void seen(Account account) {
+    if (account.accessKeys().stream().anyMatch(this::isOwn)) {
+      isNew = false;
+    }
+  }
+
   @Override
   public AccountId accountId() {
     return Account.FIRST_ADMINISTRATOR;
@@ -24,23 +54,28 @@ record AdministratorAccount(AccessKey key, SecretSealer sealer, Clock clock)
 
   @Override
   public Account account(Optional<Account> existing) {
-    List<StoredAccessKey> keys = new ArrayList<>();
-    existing.ifPresent(account -> keys.addAll(account.accessKeys()));
-    Optional<StoredAccessKey> stored =
-        keys.stream().filter(candidate -> candidate.id().equals(key.id())).findFirst();
-    Optional<String> secret =
-        stored.flatMap(found -> sealer.unseal(key.id(), found.sealedSecret()));
-    boolean sealedAsNow =
-        stored.filter(found -> sealer.isUnderNewestKey(key.id(), found.sealedSecret())).isPresent();
-    if (sealedAsNow && secret.isPresent() && secret.get().equals(key.secret())) {
-      return existing.orElseThrow();
+    if (existing.isEmpty()) {
+      return new Account(
+          accountId(), Account.Role.ADMINISTRATOR, List.of(sealed(true)), clock.instant());
     }
-    keys.removeIf(candidate -> candidate.id().equals(key.id()));
-    keys.add(new StoredAccessKey(key.id(), sealer.seal(key.id(), key.secret()), true));
-    return new Account(
-        accountId(),
-        Account.Role.ADMINISTRATOR,
-        keys,
-        existing.map(Account::createdAt).orElseGet(clock::instant));
+    Account account = existing.get();
+    List<StoredAccessKey> keys = new ArrayList<>(account.accessKeys());
+    keys.replaceAll(stored -> needsSealing(stored) ? sealed(stored.enabled()) : stored);
+    if (isNew && keys.stream().noneMatch(this::isOwn)) {
+      keys.add(sealed(true));
+    }
+    return keys.equals(account.accessKeys()) ? account : account.withKeys(keys);
+  }
+
+  private boolean isOwn(StoredAccessKey stored) {
+    return stored.id().equals(key.id());
+  }
+
+  private boolean needsSealing(StoredAccessKey stored) {
+    return isOwn(stored) && !sealer.isUnderNewestKey(key.id(), stored.sealedSecret());
+  }
+
+  private StoredAccessKey sealed(boolean enabled) {
+    return new StoredAccessKey(key.id(), sealer.seal(key.id(), key.secret()), enabled);
   }
 }

@@ -6,6 +6,7 @@ import io.sealift.audit.AuditTrail;
 import io.sealift.coordinator.account.AccessKeyFile;
 import io.sealift.coordinator.account.AccessKeyMint;
 import io.sealift.coordinator.account.Authenticator;
+import io.sealift.coordinator.account.CoordinatorFiles;
 import io.sealift.coordinator.account.NonceCache;
 import io.sealift.coordinator.account.NonceLog;
 import io.sealift.coordinator.account.RecordAuthenticator;
@@ -91,10 +92,8 @@ public final class Coordinator implements AutoCloseable {
   private static final Duration JOURNAL_PATIENCE = Duration.ofMinutes(5);
   private static final Duration ACCOUNT_PATIENCE = Duration.ofMinutes(1);
   private static final long ENGINE_CHECK_MILLIS = 100;
-  private static final String ADMINISTRATOR_KEY_FILE = "administrator.env";
+
   private static final String ID_FILE = "coordinator.id";
-  private static final String JOURNAL_MARK_FILE = "journal.generation";
-  private static final String SECRET_KEY_FILE = "secrets.key";
 
   private final Deque<AutoCloseable> closers = new ArrayDeque<>();
   private final Clock clock = Clock.systemUTC();
@@ -106,7 +105,7 @@ public final class Coordinator implements AutoCloseable {
   private final ProgressAggregator progress = new ProgressAggregator();
   private final CoordinatorSettings settings;
   private final String coordinatorId;
-  private final AccessKey administratorKey;
+  private final AdministratorAccount administrator;
   private final SecretSealer sealer;
   private final JournalMark mark;
   private final Telemetry telemetry;
@@ -122,9 +121,13 @@ public final class Coordinator implements AutoCloseable {
         settings.coordinatorId().isPresent()
             ? settings.coordinatorId().get()
             : ownId(settings.dataDirectory().resolve(ID_FILE));
-    this.sealer = SecretSealer.open(settings.dataDirectory().resolve(SECRET_KEY_FILE));
-    this.mark = JournalMark.open(settings.dataDirectory().resolve(JOURNAL_MARK_FILE));
-    this.administratorKey = AccessKeyFile.openOrCreate(administratorKeyFile(), ids);
+    CoordinatorFiles files = new CoordinatorFiles(settings.dataDirectory());
+    this.sealer = SecretSealer.open(files.secrets());
+    this.mark = JournalMark.open(files.journalMark());
+    boolean isNew = !Files.exists(files.administrator());
+    this.administrator =
+        new AdministratorAccount(
+            AccessKeyFile.openOrCreate(files.administrator(), ids), isNew, sealer, clock);
     AuditTrail trail =
         AuditTrail.open(settings.audit(), coordinatorId, telemetry.registry(), ids, clock);
     this.audits = opened(new CoordinatorAudit(trail, KeyNames.of(view, CiphertextBlob::keyOf)));
@@ -261,7 +264,8 @@ public final class Coordinator implements AutoCloseable {
   }
 
   private void seen(Entity entity, KafkaCommandSender sender) {
-    if (entity instanceof Account) {
+    if (entity instanceof Account account) {
+      administrator.seen(account);
       accounts.countDown();
     }
     if (entity instanceof EngineClaim claim) {
@@ -302,7 +306,7 @@ public final class Coordinator implements AutoCloseable {
           ("coordinator.data-directory: %s cannot decrypt the secrets of the cluster at Kafka %s;"
                   + " copy the file from a coordinator of that cluster")
               .formatted(
-                  settings.dataDirectory().resolve(SECRET_KEY_FILE),
+                  new CoordinatorFiles(settings.dataDirectory()).secrets(),
                   settings.kafka().bootstrapServers()));
     }
   }
@@ -327,7 +331,7 @@ public final class Coordinator implements AutoCloseable {
         new JobEngine.Member(coordinatorId, settings.sessionTimeout()),
         () -> new JobDecider(policy(), ids),
         new RecordAuthenticator(sealer, Topics.COPY_REQUESTS),
-        new EffectMessages(tickets, new AdministratorAccount(administratorKey, sealer, clock)),
+        new EffectMessages(tickets, administrator),
         new JobEngine.EngineEnvironment(
             clock, telemetry.registry(), followed, mark, health, audits));
   }
@@ -373,16 +377,12 @@ public final class Coordinator implements AutoCloseable {
     return server.start();
   }
 
-  private Path administratorKeyFile() {
-    return settings.dataDirectory().resolve(ADMINISTRATOR_KEY_FILE);
-  }
-
   public int port() {
     return port;
   }
 
   public AccessKey administratorKey() {
-    return administratorKey;
+    return administrator.key();
   }
 
   @Override

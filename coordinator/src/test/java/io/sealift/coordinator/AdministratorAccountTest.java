@@ -8,6 +8,7 @@ import io.sealift.signature.AccessKey;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,7 +19,7 @@ class AdministratorAccountTest {
   @TempDir Path directory;
 
   private static Account account(SecretSealer sealer, Optional<Account> existing) {
-    return new AdministratorAccount(KEY, sealer, Clock.systemUTC()).account(existing);
+    return new AdministratorAccount(KEY, false, sealer, Clock.systemUTC()).account(existing);
   }
 
   private static String sealedSecret(Account account) {
@@ -46,5 +47,37 @@ class AdministratorAccountTest {
     assertThat(second.accessKeys()).hasSize(1);
     assertThat(newest.unseal(KEY.id(), sealedSecret(first))).isEmpty();
     assertThat(newest.unseal(KEY.id(), sealedSecret(second))).contains(KEY.secret());
+  }
+
+  @Test
+  void aDisabledKeyStaysDisabledUnderANewSealingKey() throws Exception {
+    Account first = account(SecretSealer.open(directory.resolve("old.key")), Optional.empty());
+    Account disabled = first.withKeys(List.of(first.accessKeys().get(0).enabled(false)));
+
+    Account after = account(SecretSealer.open(directory.resolve("new.key")), Optional.of(disabled));
+
+    assertThat(after.accessKeys()).singleElement().matches(key -> !key.enabled());
+  }
+
+  @Test
+  void anOldFileDoesNotBringBackADeletedKey() throws Exception {
+    SecretSealer sealer = SecretSealer.open(directory.resolve("secrets.key"));
+    Account without = account(sealer, Optional.empty()).withKeys(List.of());
+
+    assertThat(account(sealer, Optional.of(without))).isSameAs(without);
+  }
+
+  @Test
+  void theKeyOfANewFileIsAddedOnlyOnce() throws Exception {
+    SecretSealer sealer = SecretSealer.open(directory.resolve("secrets.key"));
+    Account without = account(sealer, Optional.empty()).withKeys(List.of());
+    AdministratorAccount administrator =
+        new AdministratorAccount(KEY, true, sealer, Clock.systemUTC());
+
+    Account with = administrator.account(Optional.of(without));
+    administrator.seen(with);
+
+    assertThat(with.accessKeys()).hasSize(1);
+    assertThat(administrator.account(Optional.of(without))).isSameAs(without);
   }
 }

@@ -10,8 +10,6 @@ import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.DigestInputStream;
 import java.util.Arrays;
 import java.util.function.Consumer;
@@ -36,15 +34,13 @@ final class BackupReader {
    * @throws IOException if the file cannot be read, is not a backup, or is incomplete or altered;
    *     the message names the file
    */
-  static long read(Path file, Consumer<ProducerRecord<String, byte @Nullable []>> sink)
+  static long read(
+      String name, InputStream stream, Consumer<ProducerRecord<String, byte @Nullable []>> sink)
       throws IOException {
-    if (Files.isDirectory(file)) {
-      throw new IOException("%s: is a directory, not a journal backup".formatted(file));
-    }
-    try (InputStream stream = Files.newInputStream(file)) {
-      return new BackupReader(stream).read(file.toString(), sink);
+    try {
+      return new BackupReader(stream).read(name, sink);
     } catch (EOFException e) {
-      throw new IOException("%s: is incomplete or damaged, use another backup".formatted(file), e);
+      throw new IOException("%s: is incomplete or damaged, use another backup".formatted(name), e);
     }
   }
 

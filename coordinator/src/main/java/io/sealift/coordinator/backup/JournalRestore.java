@@ -1,89 +1,149 @@
 package io.sealift.coordinator.backup;
 
-import io.sealift.kafka.KafkaSettings;
-import io.sealift.kafka.LoneConsumer;
+import io.sealift.coordinator.engine.JournalCodec;
+import io.sealift.coordinator.job.RestoreMark;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.EngineClaim;
+import io.sealift.coordinator.state.Entity;
+import io.sealift.copy.Generation;
 import io.sealift.kafka.Topics;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.io.InputStream;
 import java.time.Duration;
-import java.util.List;
+import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Future;
-import org.apache.kafka.clients.consumer.ConsumerConfig;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a backup to an empty journal, in one transaction. Otherwise, after a failure, half of a
- * journal would look like a complete one. The restore uses the engine's transactional id, so it
- * cannot run at the same time as a coordinator that decides.
+ * Writes a backup to an empty journal, with the {@link RestoreMark}, in one transaction. Otherwise,
+ * after a failure, half of a journal would look like a complete one. The restore uses the engine's
+ * transactional id, so no coordinator can decide meanwhile. Confined to one thread.
  */
-public record JournalRestore(KafkaSettings settings) {
-  private static final TopicPartition JOURNAL = new TopicPartition(Topics.JOURNAL, 0);
-
+public final class JournalRestore {
   // The default limit of Kafka brokers.
   private static final int PATIENCE_MILLIS = (int) Duration.ofMinutes(15).toMillis();
 
+  private final String name;
+  private final Source source;
+  private final RestoreMark mark = new RestoreMark();
+  private final JournalSummary summary;
+
+  /** Opens the bytes that {@link JournalTopic#backUp} wrote. It is called several times. */
+  @FunctionalInterface
+  public interface Source {
+    InputStream open() throws IOException;
+  }
+
   /**
-   * Writes the whole state of the file, or nothing.
+   * Reads the whole backup. This needs no Kafka.
    *
-   * @throws IOException if the file is incomplete or unusable for this version, the journal is not
-   *     empty, or Kafka refuses
+   * @param name names the backup in messages
+   * @throws IOException if the backup is incomplete, or this version cannot use it
    */
-  public long read(Path file) throws IOException {
-    requireUsable(file);
-    // Checks before the restore takes the role of a running coordinator, and again after that, when
-    // no other process can write.
-    requireEmpty();
+  public JournalRestore(String name, Source source) throws IOException {
+    this.name = name;
+    this.source = source;
+    this.summary = read(mark::read, record -> {});
+    // Only after the digest: a damaged record would look like one of another version.
+    Optional<String> unreadable = summary.unreadable();
+    if (unreadable.isPresent()) {
+      throw new IOException(
+          "%s: cannot read %s: restore the file with the version of Sealift that wrote the journal"
+              .formatted(name, unreadable.get()));
+    }
+  }
+
+  public JournalSummary summary() {
+    return summary;
+  }
+
+  /**
+   * Writes the whole state of the backup, or nothing.
+   *
+   * @param seen the newest generation that the coordinator of this machine has seen
+   * @param administratorKey the only access key that works after the restore
+   * @throws IOException if the journal is not empty, or Kafka refuses
+   */
+  public void writeTo(
+      JournalTopic journal, Generation seen, Account.StoredAccessKey administratorKey, Instant now)
+      throws IOException {
     Map<String, Object> properties =
-        settings.transactionalProducer(Topics.JOURNAL_TRANSACTIONAL_ID);
+        journal.settings().transactionalProducer(Topics.JOURNAL_TRANSACTIONAL_ID);
     properties.put(ProducerConfig.TRANSACTION_TIMEOUT_CONFIG, PATIENCE_MILLIS);
     try (KafkaProducer<String, byte @Nullable []> producer = new KafkaProducer<>(properties)) {
+      // This also ends the transaction of an interrupted restore.
       producer.initTransactions();
-      requireEmpty();
-      producer.beginTransaction();
-      // If the file was altered in the meantime, this fails and the transaction is never committed.
-      long result =
-          BackupReader.read(
-              file,
-              record -> {
-                // If a send fails, the commit fails with the reason.
-                Future<RecordMetadata> unused = producer.send(record);
-              });
-      producer.commitTransaction();
-      return result;
-    } catch (KafkaException e) {
-      throw new IOException("cannot restore the journal: " + e.getMessage(), e);
-    }
-  }
-
-  /**
-   * Reads the file as a restore does, but needs no Kafka.
-   *
-   * @throws IOException if the file is incomplete or unusable for this version
-   */
-  public static void requireUsable(Path file) throws IOException {
-
-    BackupFormat format = new BackupFormat(file);
-    BackupReader.read(file, format::inspect);
-    // Only after the digest: a damaged record would look like one of another version.
-    format.requireUsable();
-  }
-
-  private void requireEmpty() throws IOException {
-    Map<String, Object> reading = settings.consumer();
-    // Records of unfinished transactions count too, because they occupy the first offsets.
-    reading.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_uncommitted");
-    try (LoneConsumer consumer = new LoneConsumer(reading)) {
-      if (consumer.endOffsets(List.of(JOURNAL)).getOrDefault(JOURNAL, 0L) > 0) {
+      if (!journal.summary().generation().equals(Generation.NONE)) {
         throw new IOException(
-            "the journal is not empty: stop all coordinators, then recreate it with sealift init"
-                + " kafka --delete-journal");
+            "another process has written to the journal: stop all coordinators, and run this"
+                + " command again");
       }
+      producer.beginTransaction();
+      copy(
+          seen,
+          administratorKey,
+          now,
+          record -> {
+            // If a send fails, the commit fails with the reason.
+            Future<RecordMetadata> unused = producer.send(record);
+          });
+      producer.commitTransaction();
+    } catch (KafkaException e) {
+      throw journal.failure("restore", e);
     }
+  }
+
+  void copy(
+      Generation seen,
+      Account.StoredAccessKey administratorKey,
+      Instant now,
+      Consumer<ProducerRecord<String, byte @Nullable []>> journal)
+      throws IOException {
+    read((key, entity) -> {}, journal);
+    // Coordinators on other machines refuse a journal below the generation that they have seen. It
+    // is unknown here, but the engine changes its owner less than once a second.
+    long highest = Math.max(summary.generation().number(), seen.number());
+    Generation generation = new Generation(Math.max(highest, now.getEpochSecond())).next();
+    Map<String, Optional<Entity>> records = new LinkedHashMap<>();
+    records.put(EngineClaim.KEY, Optional.of(new EngineClaim(generation, "restore", now)));
+    records.putAll(mark.records(administratorKey, now));
+    records.forEach(
+        (key, entity) -> {
+          ProducerRecord<String, byte @Nullable []> record =
+              new ProducerRecord<>(
+                  Topics.JOURNAL, 0, key, entity.map(JournalCodec::encode).orElse(null));
+          record.headers().add(JournalCodec.GENERATION_HEADER, JournalCodec.encode(generation));
+          journal.accept(record);
+        });
+  }
+
+  /** Passes on the valid records only. The others could look valid after a compaction. */
+  private JournalSummary read(
+      BiConsumer<String, Optional<Entity>> entities,
+      Consumer<ProducerRecord<String, byte @Nullable []>> records)
+      throws IOException {
+    JournalSummary read = new JournalSummary();
+    try (InputStream input = source.open()) {
+      BackupReader.read(
+          name,
+          input,
+          record ->
+              read.read(
+                  record.key(),
+                  record.value(),
+                  record.headers(),
+                  entities.andThen((key, entity) -> records.accept(record))));
+    }
+    return read;
   }
 }

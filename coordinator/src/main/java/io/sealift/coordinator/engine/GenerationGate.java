@@ -10,11 +10,11 @@ import java.util.Optional;
  * may still append records after a newer one has claimed the engine. All readers ignore these
  * records by the same rule. Not thread-safe.
  */
-final class GenerationGate {
+public final class GenerationGate {
   private Generation current = Generation.NONE;
 
   /** Whether a record is valid. A valid {@link EngineClaim} starts a new generation. */
-  boolean accepts(Generation writer, Optional<Entity> entity) {
+  public boolean accepts(Generation writer, Optional<Entity> entity) {
     if (writer.compareTo(current) < 0) {
       return false;
     }
@@ -24,7 +24,7 @@ final class GenerationGate {
     return true;
   }
 
-  Generation current() {
+  public Generation current() {
     return current;
   }
 }

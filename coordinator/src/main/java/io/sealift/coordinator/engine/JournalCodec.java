@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * coordinator that only shows entities may be one release older than the owner.
  */
 public final class JournalCodec {
-  static final String GENERATION_HEADER = "generation";
+  public static final String GENERATION_HEADER = "generation";
   private static final JsonMessageCodec<Entity> ENTITIES =
       JsonMessageCodec.withoutDuplicateCheck(Entity.class);
   private static final JsonMessageCodec<Entity> SHOWN = JsonMessageCodec.lenient(Entity.class);
@@ -51,11 +51,11 @@ public final class JournalCodec {
     }
   }
 
-  static byte[] encode(Generation generation) {
+  public static byte[] encode(Generation generation) {
     return Long.toString(generation.number()).getBytes(StandardCharsets.US_ASCII);
   }
 
-  static Generation generation(Headers headers) throws MessageFormatException {
+  public static Generation generation(Headers headers) throws MessageFormatException {
     @Nullable Header header = headers.lastHeader(GENERATION_HEADER);
     if (header == null) {
       throw new MessageFormatException("generation: header is absent");

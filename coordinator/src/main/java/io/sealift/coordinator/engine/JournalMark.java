@@ -42,6 +42,10 @@ public final class JournalMark {
     return new JournalMark(file, new Generation(Long.parseLong(text)));
   }
 
+  public synchronized Generation newest() {
+    return newest;
+  }
+
   public synchronized void saw(Generation generation) {
     if (generation.compareTo(newest) <= 0) {
       return;
@@ -69,8 +73,8 @@ public final class JournalMark {
         ? Optional.empty()
         : Optional.of(
             ("the journal has lost records: it ends at generation %d, and %s has seen generation"
-                    + " %d. Restore the topic from a newer backup; to continue without the lost"
-                    + " records, delete that file on every coordinator")
+                    + " %d. Run sealift restore. Without a backup, delete that file on every"
+                    + " coordinator, and run sealift rebuild")
                 .formatted(found.number(), file, newest.number()));
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.kafka.Topics;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,7 +16,6 @@ import java.util.List;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The golden file pins the format. It is never edited. */
 class BackupFileTest {
@@ -25,8 +25,6 @@ class BackupFileTest {
           record("job/j-1", "{\"type\":\"job\"}", "7"),
           record("job/j-\u00fc", null, "7"),
           record("engine", "", "8"));
-
-  @TempDir Path work;
 
   private static ProducerRecord<String, byte @Nullable []> record(
       String key, @Nullable String value, String generation) {
@@ -47,7 +45,7 @@ class BackupFileTest {
   }
 
   private long read(byte[] content) throws IOException {
-    return BackupReader.read(Files.write(work.resolve("backup"), content), record -> {});
+    return BackupReader.read("backup", new ByteArrayInputStream(content), record -> {});
   }
 
   @Test
@@ -55,7 +53,10 @@ class BackupFileTest {
     List<ProducerRecord<String, byte @Nullable []>> found = new ArrayList<>();
 
     assertThat(written()).isEqualTo(Files.readAllBytes(GOLDEN));
-    assertThat(BackupReader.read(GOLDEN, found::add)).isEqualTo(RECORDS.size());
+    assertThat(
+            BackupReader.read(
+                "golden", new ByteArrayInputStream(Files.readAllBytes(GOLDEN)), found::add))
+        .isEqualTo(RECORDS.size());
     assertThat(found)
         .usingRecursiveFieldByFieldElementComparatorOnFields("key", "value")
         .isEqualTo(RECORDS);

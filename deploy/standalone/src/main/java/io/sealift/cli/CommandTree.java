@@ -1,5 +1,7 @@
 package io.sealift.cli;
 
+import io.sealift.cli.backup.BackupCommand;
+import io.sealift.cli.backup.RestoreCommand;
 import io.sealift.cli.command.AcceptStoreCommand;
 import io.sealift.cli.command.CommandFailures;
 import io.sealift.cli.command.ConfirmRestoreCommand;
@@ -23,7 +25,6 @@ import io.sealift.cli.help.HelpCommand;
 import io.sealift.cli.help.VersionCommand;
 import io.sealift.cli.init.InitCertificates;
 import io.sealift.cli.init.InitKafka;
-import io.sealift.cli.journal.JournalCommand;
 import io.sealift.cli.role.CoordinatorCommand;
 import io.sealift.cli.role.DemoCommand;
 import io.sealift.cli.role.KafkaCommand;
@@ -58,7 +59,8 @@ final class CommandTree {
               "kafka",
               "coordinator",
               "region-agent",
-              "journal",
+              "backup",
+              "restore",
               "confirm-restore",
               "rebuild",
               "request"),
@@ -126,7 +128,8 @@ final class CommandTree {
     program.add("coordinator", () -> new CoordinatorCommand(environment));
     program.add("region-agent", () -> new RegionAgentCommand(environment));
     program.add("kafka", () -> new KafkaCommand(environment));
-    program.add("journal", CommandTree::journal);
+    program.add("backup", () -> new BackupCommand(environment, input));
+    program.add("restore", () -> new RestoreCommand(environment, input));
     program.add("confirm-restore", () -> new ConfirmRestoreCommand(environment));
     program.add("rebuild", () -> new RebuildCommand(environment));
     program.add("request", this::request);
@@ -171,23 +174,6 @@ final class CommandTree {
     init.add("certificates", () -> new InitCertificates(InstantSource.system()));
     init.add("kafka", () -> new InitKafka());
     return init;
-  }
-
-  private static CommandGroup journal() {
-    CommandGroup journal = new CommandGroup("journal", "Back up and restore the cluster state.");
-    journal.add(
-        "backup",
-        () ->
-            ObjectCommands.described(
-                new JournalCommand(JournalCommand.Direction.BACKUP),
-                "Write the cluster state to a file. The cluster keeps running."));
-    journal.add(
-        "restore",
-        () ->
-            ObjectCommands.described(
-                new JournalCommand(JournalCommand.Direction.RESTORE),
-                "Restore a backup into an empty journal. Stop all coordinators first."));
-    return journal;
   }
 
   private CommandGroup request() {

@@ -3,6 +3,7 @@ package io.sealift.standalone;
 import io.sealift.copy.RegionId;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
+import io.sealift.kafka.KafkaSettings;
 import io.sealift.signature.AccessKey;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -26,20 +28,31 @@ import java.util.stream.Stream;
  * kafka.properties}. The directory is locked while it is open. The kernel releases the lock when
  * the process ends, however that happens.
  */
-final class ClusterDirectory implements AutoCloseable {
+public final class ClusterDirectory implements AutoCloseable {
   private static final String LOCK = "lock";
-  private static final String REGIONS = "regions";
 
   private final Path root;
+  private final ClusterFiles files;
   private final FileChannel channel;
 
   private ClusterDirectory(Path root, FileChannel channel) {
     this.root = root;
+    this.files = new ClusterFiles(root);
     this.channel = channel;
   }
 
   /** Creates the directory if it does not exist, and locks it. */
   static ClusterDirectory open(Path directory) throws IOException {
+    return tryOpen(directory)
+        .orElseThrow(
+            () ->
+                new IOException(
+                    "cannot use %s: another process runs a cluster there"
+                        .formatted(directory.toAbsolutePath().normalize())));
+  }
+
+  /** Creates the directory if it does not exist, and locks it. Empty if a cluster runs there. */
+  public static Optional<ClusterDirectory> tryOpen(Path directory) throws IOException {
     Path root = directory.toAbsolutePath().normalize();
     try {
       if (Files.isDirectory(root) && Directories.isOpenToOthers(root) && holdsOtherFiles(root)) {
@@ -56,9 +69,9 @@ final class ClusterDirectory implements AutoCloseable {
     FileLock lock = tryLock(channel);
     if (lock == null) {
       channel.close();
-      throw new IOException("cannot use %s: another process runs a cluster there".formatted(root));
+      return Optional.empty();
     }
-    return new ClusterDirectory(root, channel);
+    return Optional.of(new ClusterDirectory(root, channel));
   }
 
   /**
@@ -70,7 +83,7 @@ final class ClusterDirectory implements AutoCloseable {
       return false;
     }
     try (Stream<Path> files = Files.list(root)) {
-      return files.anyMatch(file -> !file.equals(root.resolve(REGIONS)));
+      return files.anyMatch(file -> !file.equals(new ClusterFiles(root).regions()));
     }
   }
 
@@ -89,14 +102,8 @@ final class ClusterDirectory implements AutoCloseable {
    */
   void settle(List<RegionId> regions) throws IOException {
     Set<String> given = regions.stream().map(RegionId::value).collect(Collectors.toSet());
-    Path all = created(root.resolve(REGIONS));
-    Set<String> missing = new TreeSet<>();
-    try (Stream<Path> present = Files.list(all)) {
-      present
-          .map(path -> path.getFileName().toString())
-          .filter(name -> !given.contains(name))
-          .forEach(missing::add);
-    }
+    Set<String> missing = new TreeSet<>(files.regionNames());
+    missing.removeAll(given);
     if (!missing.isEmpty()) {
       throw new IOException(
           "regions: %s contains regions that are not in the list: %s"
@@ -109,12 +116,37 @@ final class ClusterDirectory implements AutoCloseable {
     }
   }
 
-  Path kafka() throws IOException {
-    return created(root.resolve("kafka"));
+  /** The cluster's own broker, and the settings of its clients. */
+  public record Broker(EmbeddedKafka kafka, KafkaSettings settings) implements AutoCloseable {
+    @Override
+    public void close() {
+      kafka.close();
+    }
+  }
+
+  /** Starts the cluster's own broker. Creates its files if they do not exist. */
+  public Broker startKafka() throws IOException {
+    Path home = created(files.kafka());
+    PasswordSecurity security = PasswordSecurity.of(home.resolve("password"));
+    EmbeddedKafka kafka = new EmbeddedKafka(home, 0, security);
+    try {
+      writeKafkaProperties(kafka.bootstrapServers(), security.clientProperties());
+    } catch (IOException e) {
+      kafka.close();
+      throw e;
+    }
+    return new Broker(
+        kafka, new KafkaSettings(kafka.bootstrapServers(), security.clientProperties()));
+  }
+
+  /** Notes the address of an external Kafka, for backups. */
+  KafkaSettings useKafka(String servers) throws IOException {
+    writeKafkaProperties(servers, Map.of());
+    return KafkaSettings.of(servers);
   }
 
   Path coordinator() throws IOException {
-    return created(root.resolve("coordinator"));
+    return created(files.coordinator());
   }
 
   private static Path created(Path directory) throws IOException {
@@ -126,21 +158,21 @@ final class ClusterDirectory implements AutoCloseable {
    * Makes everything durable that a restart needs. Kafka syncs its records, but not its other
    * files.
    */
-  void sync() throws IOException {
-    Directories.syncAll(root.resolve("kafka"));
+  public void sync() throws IOException {
+    Directories.syncAll(files.kafka());
   }
 
   Path store(RegionId region) {
-    return root.resolve(REGIONS).resolve(region.value()).resolve("store");
+    return files.store(region);
   }
 
   Path keyRing(RegionId region) {
-    return root.resolve(REGIONS).resolve(region.value()).resolve("keyring");
+    return files.keyRing(region);
   }
 
   /** The folder for image files to import and export. */
   Path exchange(RegionId region) {
-    return root.resolve(REGIONS).resolve(region.value()).resolve("exchange");
+    return files.exchange(region);
   }
 
   /**
@@ -163,7 +195,7 @@ final class ClusterDirectory implements AutoCloseable {
     StringBuilder lines = new StringBuilder("bootstrap.servers=" + servers + "\n");
     new TreeMap<>(properties)
         .forEach((name, value) -> lines.append(name).append('=').append(value).append('\n'));
-    AtomicFile.writePrivate(root.resolve("kafka.properties"), lines.toString());
+    AtomicFile.writePrivate(files.kafkaProperties(), lines.toString());
   }
 
   @Override

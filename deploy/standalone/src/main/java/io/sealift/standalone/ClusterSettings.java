@@ -16,7 +16,6 @@ import java.util.Optional;
  * @param kafkaServers an external Kafka; without it, the embedded broker runs
  * @param agentsPerRegion number of agents in each region
  * @param diskReserve space that copies and imports leave free on the directory's disk
- * @param backup a backup of the journal to restore at the start. The journal must be empty
  */
 public record ClusterSettings(
     Path directory,
@@ -24,8 +23,7 @@ public record ClusterSettings(
     int port,
     Optional<String> kafkaServers,
     int agentsPerRegion,
-    ByteSize diskReserve,
-    Optional<Path> backup) {
+    ByteSize diskReserve) {
   /** The default of {@link #diskReserve}. */
   public static final ByteSize DEFAULT_RESERVE =
       new ByteSize(RegionAgentSettings.Limits.DEFAULT_STORE_RESERVE);
@@ -52,13 +50,6 @@ public record ClusterSettings(
 
   /** A cluster with one agent per region, the embedded broker, and any port. */
   public static ClusterSettings of(Path directory, List<RegionId> regions) {
-    return new ClusterSettings(
-        directory, regions, 0, Optional.empty(), 1, DEFAULT_RESERVE, Optional.empty());
-  }
-
-  /** Returns the settings of a start that restores this backup. */
-  public ClusterSettings restoring(Path file) {
-    return new ClusterSettings(
-        directory, regions, port, kafkaServers, agentsPerRegion, diskReserve, Optional.of(file));
+    return new ClusterSettings(directory, regions, 0, Optional.empty(), 1, DEFAULT_RESERVE);
   }
 }

@@ -7,10 +7,8 @@ import io.sealift.agent.store.StoreException;
 import io.sealift.audit.AuditSettings;
 import io.sealift.coordinator.Coordinator;
 import io.sealift.coordinator.CoordinatorSettings;
-import io.sealift.coordinator.backup.JournalRestore;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.KafkaSettings;
-import io.sealift.kafka.TopicProvisioner;
 import io.sealift.signature.AccessKey;
 import io.sealift.telemetry.Telemetry;
 import java.io.IOException;
@@ -55,11 +53,8 @@ public final class StandaloneCluster implements AutoCloseable {
       directory.settle(settings.regions());
       kafka =
           settings.kafkaServers().isPresent()
-              ? KafkaSettings.of(settings.kafkaServers().get())
-              : startKafka();
-      if (settings.backup().isPresent()) {
-        restore(settings.backup().get(), settings.regions());
-      }
+              ? directory.useKafka(settings.kafkaServers().get())
+              : opened(directory.startKafka()).settings();
       coordinator = opened(startCoordinator(settings, directory));
       startAgents(settings, directory);
       directory.writeClientEnvironment(endpoint(), coordinator.administratorKey());
@@ -103,20 +98,6 @@ public final class StandaloneCluster implements AutoCloseable {
 
   public AccessKey administratorKey() {
     return coordinator.administratorKey();
-  }
-
-  private KafkaSettings startKafka() throws IOException {
-    Path home = directory.kafka();
-    PasswordSecurity security = PasswordSecurity.of(home.resolve("password"));
-    String servers = opened(new EmbeddedKafka(home, 0, security)).bootstrapServers();
-    directory.writeKafkaProperties(servers, security.clientProperties());
-    return new KafkaSettings(servers, security.clientProperties());
-  }
-
-  private void restore(Path backup, List<RegionId> regions)
-      throws IOException, InterruptedException {
-    new TopicProvisioner(kafka.admin()).provision(Set.copyOf(regions), (short) 1);
-    new JournalRestore(kafka).read(backup);
   }
 
   private Coordinator startCoordinator(ClusterSettings settings, ClusterDirectory directory)

@@ -3,7 +3,6 @@ package io.sealift.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.ServerSocket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -50,20 +49,6 @@ class UpCommandTest {
                   .formatted(kafka));
       assertThat(directory).doesNotExist();
     }
-  }
-
-  @Test
-  void aFileThatIsNoBackupIsNamedBeforeAnythingIsWritten() throws Exception {
-    Path directory = home.resolve("cluster");
-    Path file = Files.writeString(home.resolve("notes"), "some notes");
-
-    CliRun run =
-        CliRun.of(Map.of(), "up", "--dir", directory.toString(), "--restore", file.toString());
-
-    assertThat(run.exitCode()).isEqualTo(1);
-    assertThat(run.err().lines())
-        .containsExactly("sealift: %s: is not a journal backup".formatted(file));
-    assertThat(directory).doesNotExist();
   }
 
   /** As of {@code --dir "$UNSET"}: the working directory would become a cluster. */

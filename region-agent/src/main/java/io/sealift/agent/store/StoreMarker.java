@@ -71,6 +71,16 @@ public final class StoreMarker {
     return Files.exists(file) ? Optional.of(read(file).storeId()) : Optional.empty();
   }
 
+  /**
+   * Returns the cluster of the store in this directory. Empty if there is no accepted store.
+   *
+   * @throws IOException if the marker is damaged
+   */
+  public static Optional<ClusterId> cluster(Path root) throws IOException {
+    Path file = root.resolve(NAME);
+    return Files.exists(file) ? read(file).clusterId() : Optional.empty();
+  }
+
   private static Content read(Path file) throws IOException {
     if (Files.size(file) <= MAX_BYTES) {
       try {

@@ -86,8 +86,7 @@ public final class BenchCluster implements AutoCloseable {
                 0,
                 kafkaServers,
                 1,
-                ClusterSettings.DEFAULT_RESERVE,
-                Optional.empty()));
+                ClusterSettings.DEFAULT_RESERVE));
     boolean complete = false;
     try {
       cluster.awaitAgents();

@@ -111,6 +111,22 @@ public final class ClusterFinder {
         .map(Path::of);
   }
 
+  /**
+   * Finds {@code .sealift} of a cluster in the working directory or the nearest parent.
+   *
+   * @throws CommandFailure if it belongs to another user
+   */
+  public Optional<Path> nearestDirectory() throws CommandFailure {
+    for (@Nullable Path at = workingDirectory; at != null; at = at.getParent()) {
+      Path directory = at.resolve(DEFAULT_DIRECTORY);
+      if (Files.exists(directory.resolve(ClientSettings.FILE))) {
+        requireOwn(directory);
+        return Optional.of(directory);
+      }
+    }
+    return Optional.empty();
+  }
+
   private Variables implied() throws CommandFailure {
     Optional<Path> named = namedDirectory(environment);
     if (named.isPresent()) {
@@ -119,12 +135,9 @@ public final class ClusterFinder {
     if (!environment.getOrDefault(ClientSettings.ENDPOINT, "").isBlank()) {
       return new Variables(new HashMap<>(), ClientSettings.ENDPOINT);
     }
-    for (@Nullable Path at = workingDirectory; at != null; at = at.getParent()) {
-      Path directory = at.resolve(DEFAULT_DIRECTORY);
-      if (Files.exists(directory.resolve(ClientSettings.FILE))) {
-        requireOwn(directory);
-        return ofDirectory(directory);
-      }
+    Optional<Path> nearest = nearestDirectory();
+    if (nearest.isPresent()) {
+      return ofDirectory(nearest.get());
     }
     SavedContexts contexts = SavedContexts.of(environment);
     return contexts.current().isPresent()

@@ -91,7 +91,8 @@ public final class CommandFailures
     return problem instanceof InterruptedException ? ExitCode.INTERRUPTED : ExitCode.FAILED;
   }
 
-  private static String message(Exception problem) {
+  /** Returns the text for people. */
+  public static String message(Exception problem) {
     if (problem instanceof NoSuchFileException missing) {
       return "no such file: " + missing.getFile();
     }

@@ -42,12 +42,6 @@ public final class InitKafka implements Callable<Integer> {
           "Regions that no longer exist: delete their topics with all records, and their rules.")
   private List<String> removed = List.of();
 
-  @Option(
-      names = "--delete-journal",
-      description =
-          "Delete the cluster state and create an empty journal, before you restore a backup.")
-  private boolean deleteJournal;
-
   @Mixin private Printout printout = new Printout();
 
   @Override
@@ -61,16 +55,12 @@ public final class InitKafka implements Callable<Integer> {
     }
     ClusterProvisioner provisioner = new ClusterProvisioner(options.kafka());
     ClusterProvisioner.Removed deletion = provisioner.remove(deletedRegions, kept);
-    List<String> deleted = new ArrayList<>(deletion.topics());
-    if (deleteJournal) {
-      deleted.addAll(provisioner.deleteJournal());
-    }
     ClusterProvisioner.Outcome outcome = provisioner.provision(kept, (short) replicas);
     ObjectNode result = StrictJson.mapper().createObjectNode();
     List<String> lines = new ArrayList<>();
     report("topics", "created topic ", outcome.topics(), result, lines);
     report("rules", "created rule: ", outcome.rules(), result, lines);
-    report("deletedTopics", "deleted topic ", deleted, result, lines);
+    report("deletedTopics", "deleted topic ", deletion.topics(), result, lines);
     report("deletedRules", "deleted rule: ", deletion.rules(), result, lines);
     if (lines.isEmpty()) {
       lines.add("nothing to do: all topics and access rules exist");

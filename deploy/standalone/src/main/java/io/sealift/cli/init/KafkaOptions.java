@@ -8,6 +8,7 @@ import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,34 @@ public final class KafkaOptions {
             + " with client properties (security.protocol, ssl.*)."
       })
   private @Nullable Path config;
+
+  /**
+   * Returns the settings of a role, with the address and the rights that the options name.
+   *
+   * @param rights the rights if the options name none; empty for those of the role
+   */
+  public KafkaSettings over(KafkaSettings role, Optional<Path> rights)
+      throws IOException, CommandFailure {
+    KafkaOptions all = new KafkaOptions();
+    all.config = config == null ? rights.orElse(null) : config;
+    all.servers =
+        servers == null
+            ? all.properties().getOrDefault("bootstrap.servers", role.bootstrapServers())
+            : servers;
+    return all.config == null ? role.at(all.servers) : all.kafka();
+  }
+
+  /** Whether the user has used one of the options. */
+  public boolean isGiven() {
+    return servers != null || config != null;
+  }
+
+  /** Returns the options that name this file of client properties. */
+  public static KafkaOptions of(Path file) {
+    KafkaOptions options = new KafkaOptions();
+    options.config = file;
+    return options;
+  }
 
   /**
    * The settings of all clients.

@@ -3,16 +3,18 @@ package io.sealift.cli.role;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.cli.client.ClientSettings;
 import io.sealift.cli.client.RestClient;
+import io.sealift.cli.client.RestFailure;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.config.ByteSize;
+import io.sealift.coordinator.account.CoordinatorFiles;
 import io.sealift.copy.RegionId;
+import io.sealift.standalone.ClusterFiles;
 import io.sealift.standalone.ClusterSettings;
 import io.sealift.standalone.StandaloneCluster;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,12 +23,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
 
 /** Starts a cluster in this process for a command, and waits until every region has its agents. */
 final class ClusterStart {
   private static final Duration AGENTS_PATIENCE = Duration.ofSeconds(60);
   private static final long INTERVAL_MILLIS = 100;
+  private static final int UNAUTHORIZED = 401;
 
   private static final List<String> DEFAULT_REGIONS = List.of("north", "south", "west");
 
@@ -50,22 +52,15 @@ final class ClusterStart {
       ids.add(region(region.strip()));
     }
     try {
-      return new ClusterSettings(directory, ids, port, kafka, agents, reserve, Optional.empty());
+      return new ClusterSettings(directory, ids, port, kafka, agents, reserve);
     } catch (IllegalArgumentException e) {
       throw new CommandFailure(ExitCode.USAGE, "--" + e.getMessage(), e);
     }
   }
 
   private static List<String> existingRegions(Path directory) throws IOException {
-    Path parent = directory.resolve("regions");
-    if (!Files.isDirectory(parent)) {
-      return DEFAULT_REGIONS;
-    }
-    try (Stream<Path> regions = Files.list(parent)) {
-      List<String> names =
-          regions.map(region -> String.valueOf(region.getFileName())).sorted().toList();
-      return names.isEmpty() ? DEFAULT_REGIONS : names;
-    }
+    List<String> names = new ClusterFiles(directory).regionNames();
+    return names.isEmpty() ? DEFAULT_REGIONS : names;
   }
 
   private static RegionId region(String name) throws CommandFailure {
@@ -99,6 +94,19 @@ final class ClusterStart {
     boolean complete = false;
     try {
       awaitAgents(cluster, settings);
+      cluster.sync();
+      complete = true;
+    } catch (RestFailure e) {
+      if (e.status() != UNAUTHORIZED) {
+        throw e;
+      }
+      // Another access key may have replaced this one on purpose.
+      err.println(
+          "sealift: the access key in %s is deleted or disabled; for a new one, delete the file and start again"
+              .formatted(
+                  new CoordinatorFiles(new ClusterFiles(settings.directory()).coordinator())
+                      .administrator()));
+      err.flush();
       cluster.sync();
       complete = true;
     } finally {

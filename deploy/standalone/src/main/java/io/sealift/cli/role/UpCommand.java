@@ -8,13 +8,11 @@ import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.config.ByteSize;
-import io.sealift.coordinator.backup.JournalRestore;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.protocol.StrictJson;
 import io.sealift.standalone.ClusterSettings;
 import io.sealift.standalone.StandaloneCluster;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -83,12 +81,6 @@ public final class UpCommand implements Callable<Integer> {
       description = "Disk space that copies and imports leave free; by default 256MiB.")
   private long diskReserve;
 
-  @Option(
-      names = "--restore",
-      paramLabel = "FILE",
-      description = "Start with the state in this file of 'journal backup'.")
-  private @Nullable Path backup;
-
   @Mixin private Printout printout = new Printout();
 
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -118,10 +110,6 @@ public final class UpCommand implements Callable<Integer> {
                 + " or run the roles separately with TLS");
       }
     }
-    if (backup != null) {
-      requireRestorable(backup, root);
-      settings = settings.restoring(backup);
-    }
     if (ClientCommand.isTerminal(environment)) {
       spec.commandLine().getErr().println("Starting Sealift. This takes up to a minute.");
       spec.commandLine().getErr().flush();
@@ -138,16 +126,5 @@ public final class UpCommand implements Callable<Integer> {
         .forEach(printout::line);
     Foreground.run(cluster, spec.commandLine().getErr());
     return ExitCode.DONE.value();
-  }
-
-  private void requireRestorable(Path file, Path root) throws IOException, CommandFailure {
-    JournalRestore.requireUsable(file);
-    Path broker = root.resolve("kafka");
-    if (kafka == null && Files.exists(broker)) {
-      throw new CommandFailure(
-          ExitCode.FAILED,
-          "--restore: %s is left from an earlier start: stop the cluster if it runs, and move this directory away"
-              .formatted(broker));
-    }
   }
 }

@@ -147,7 +147,7 @@ class KafkaJobJournalIT extends JobJournalContract {
 
       assertThatThrownBy(() -> owner.append(SOMETHING, Outbox.EMPTY))
           .isInstanceOf(UnusableJournalException.class)
-          .hasMessageContaining("Restore the topic from a backup");
+          .hasMessageContaining("Stop all coordinators, and run sealift restore");
     }
     try (JobJournal next = open()) {
       assertThatThrownBy(() -> next.claim("coordinator-2"))

@@ -66,7 +66,7 @@ class LostJournalIT {
         Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(mark));
         new TopicChanges(kafka, REGIONS).makeAnew(Topics.JOURNAL);
 
-        awaitReadiness(coordinator, "Restore the topic from a backup");
+        awaitReadiness(coordinator, "Stop all coordinators, and run sealift restore");
       }
 
       assertThatThrownBy(() -> start(kafka, telemetry))

@@ -57,25 +57,9 @@ class UpIT {
       terminal.json("image", "export", imageId, "--region", "a", "--output", exported.toString());
       DiskImages.assertSame(exported, disk);
 
-      String backup = backUp(cluster);
       cluster.process().signal("INT");
       assertThat(cluster.process().awaitExit()).isZero();
-
-      assertThat(terminal.run("up", "--restore", backup).err())
-          .contains("is left from an earlier start");
-      Files.move(directory.resolve("kafka"), parent.resolve("lost"));
-      cluster.startAgain("--restore", backup);
-      assertThat(cluster.get("/v1/images")).isEqualTo(images);
-      assertThat(cluster.get("/v1/jobs")).isEqualTo(jobs);
-      assertThat(terminal.run("image", "verify", imageId).exitCode()).isZero();
     }
-  }
-
-  private String backUp(RunningCluster cluster) throws IOException {
-    Path settings = cluster.directory().resolve("kafka.properties");
-    String file = parent.resolve("journal.backup").toString();
-    cluster.terminal().json("journal", "backup", file, "--admin-config", settings.toString());
-    return file;
   }
 
   @Test

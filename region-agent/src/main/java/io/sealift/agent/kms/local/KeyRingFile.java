@@ -49,7 +49,12 @@ final class KeyRingFile {
     if (Files.size(file) > MAX_LENGTH) {
       throw new IOException("key ring is too long");
     }
-    byte[] plain = open(Files.readAllBytes(file));
+    return parse(Files.readAllBytes(file));
+  }
+
+  /** Opens the content of a key ring's file. */
+  KeyRing parse(byte[] sealed) throws IOException, GeneralSecurityException {
+    byte[] plain = open(sealed);
     try {
       return JSON.readValue(plain, KeyRing.class);
     } finally {

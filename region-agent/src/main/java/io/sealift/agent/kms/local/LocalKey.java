@@ -94,6 +94,11 @@ record LocalKey(
         : in(KeyState.PENDING_DELETION, Optional.of(at));
   }
 
+  /** Returns this key in the state of the other one, unless the other one is enabled. */
+  LocalKey noMoreUsableThan(LocalKey other) {
+    return other.state == KeyState.ENABLED ? this : in(other.state, other.deletionAt);
+  }
+
   LocalKey notPendingDeletion() {
     return state == KeyState.PENDING_DELETION ? in(KeyState.ENABLED, Optional.empty()) : this;
   }

@@ -51,11 +51,16 @@ final class PasswordSeal {
 
   /** Creates a seal with a new salt. */
   static PasswordSeal draw(String password, SecureRandom random) {
+    return draw(password, ITERATIONS, random);
+  }
+
+  /** The same for a password that a person chose, which needs more iterations. */
+  static PasswordSeal draw(String password, int iterations, SecureRandom random) {
     byte[] salt = new byte[SALT_LENGTH];
     random.nextBytes(salt);
     byte[] head =
-        ByteBuffer.allocate(HEAD_LENGTH).putInt(VERSION).putInt(ITERATIONS).put(salt).array();
-    return new PasswordSeal(password, head, ITERATIONS);
+        ByteBuffer.allocate(HEAD_LENGTH).putInt(VERSION).putInt(iterations).put(salt).array();
+    return new PasswordSeal(password, head, iterations);
   }
 
   /**

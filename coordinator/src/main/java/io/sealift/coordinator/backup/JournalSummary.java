@@ -1,0 +1,100 @@
+package io.sealift.coordinator.backup;
+
+import io.sealift.coordinator.engine.GenerationGate;
+import io.sealift.coordinator.engine.JournalCodec;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.copy.Generation;
+import io.sealift.protocol.MessageFormatException;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import org.apache.kafka.common.header.Headers;
+import org.jspecify.annotations.Nullable;
+
+/** What the records of a journal or of its backup say about it. Confined to one thread. */
+public final class JournalSummary {
+  private final GenerationGate gate = new GenerationGate();
+  private final Map<String, String> unreadable = new TreeMap<>();
+
+  /** The keys with a record that ends a replay, even if a later record replaces it. */
+  private final Set<String> fatal = new HashSet<>();
+
+  private @Nullable Instant createdAt;
+  private boolean unconfirmed;
+
+  JournalSummary() {}
+
+  /** Takes each record in order, and passes it on if coordinators would accept it. */
+  void read(
+      String key,
+      byte @Nullable [] value,
+      Headers headers,
+      BiConsumer<String, Optional<Entity>> valid) {
+    Optional<Entity> entity = decode(key, value);
+    try {
+      if (!gate.accepts(JournalCodec.generation(headers), entity)) {
+        return;
+      }
+    } catch (MessageFormatException e) {
+      unreadable.put(key, String.valueOf(e.getMessage()));
+      fatal.add(key);
+      return;
+    }
+    if (entity.orElse(null) instanceof Account account
+        && account.accountId().equals(Account.FIRST_ADMINISTRATOR)) {
+      createdAt = account.createdAt();
+    } else if (key.equals(Restore.KEY)) {
+      unconfirmed = entity.orElse(null) instanceof Restore restore && !restore.confirmed();
+    }
+    valid.accept(key, entity);
+  }
+
+  private Optional<Entity> decode(String key, byte @Nullable [] value) {
+    if (!fatal.contains(key)) {
+      unreadable.remove(key);
+    }
+    try {
+      return JournalCodec.decode(value);
+    } catch (MessageFormatException e) {
+      unreadable.put(key, String.valueOf(e.getMessage()));
+    }
+    // A coordinator reads on after unknown fields and types, as of a newer release.
+    try {
+      return JournalCodec.decodeToShow(value);
+    } catch (MessageFormatException e) {
+      fatal.add(key);
+      return Optional.empty();
+    }
+  }
+
+  /** Names a record that keeps coordinators of this version from using the journal. */
+  Optional<String> unreadable() {
+    return unreadable.entrySet().stream()
+        .findFirst()
+        .map(first -> "record %s (%s)".formatted(first.getKey(), first.getValue()));
+  }
+
+  /** The last generation; {@link Generation#NONE} for an empty journal. */
+  public Generation generation() {
+    return gate.current();
+  }
+
+  /**
+   * When the cluster state began. A restore keeps this time, and a start without a journal does
+   * not.
+   */
+  public Optional<Instant> createdAt() {
+    return Optional.ofNullable(createdAt);
+  }
+
+  /** Whether a restore waits for its confirmation. */
+  public boolean isUnconfirmed() {
+    return unconfirmed;
+  }
+}

@@ -1,0 +1,222 @@
+package io.sealift.coordinator.backup;
+
+import io.sealift.coordinator.state.EngineClaim;
+import io.sealift.copy.Generation;
+import io.sealift.copy.RegionId;
+import io.sealift.kafka.AdminAnswers;
+import io.sealift.kafka.ClusterProvisioner;
+import io.sealift.kafka.FetchMonitor;
+import io.sealift.kafka.KafkaSettings;
+import io.sealift.kafka.LoneConsumer;
+import io.sealift.kafka.Topics;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.SecurityDisabledException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.header.Headers;
+import org.jspecify.annotations.Nullable;
+
+/** The journal in Kafka, as a backup and a restore see it. Thread-safe. */
+public record JournalTopic(KafkaSettings settings) {
+  private static final TopicPartition JOURNAL = new TopicPartition(Topics.JOURNAL, 0);
+  private static final Duration POLL = Duration.ofMillis(200);
+  private static final long PATIENCE_NANOS = Duration.ofMinutes(1).toNanos();
+  private static final int ADMIN_MILLIS = 30_000;
+
+  // Half of the journal's min.compaction.lag.ms.
+  private static final long FRESH_NANOS = Duration.ofSeconds(30).toNanos();
+
+  // Kafka forgets a stopped coordinator after its session timeout.
+  private static final long STOP_NANOS = Duration.ofSeconds(20).toNanos();
+
+  /**
+   * The offsets of the committed records.
+   *
+   * @param topicId changes when the topic is created again
+   * @param first 0, unless records were lost
+   */
+  public record Extent(String topicId, long first, long end) {}
+
+  private interface Sink {
+    void take(String key, byte @Nullable [] value, Headers headers) throws IOException;
+  }
+
+  /**
+   * Returns empty if the topic does not exist.
+   *
+   * @throws IOException if Kafka refuses or does not answer
+   */
+  public Optional<Extent> extent() throws IOException, InterruptedException {
+    try (Admin admin = admin();
+        LoneConsumer consumer = new LoneConsumer(settings.consumer())) {
+      Uuid id =
+          AdminAnswers.value(admin.describeTopics(List.of(Topics.JOURNAL)).allTopicNames())
+              .values()
+              .iterator()
+              .next()
+              .topicId();
+      long first = consumer.beginningOffsets(List.of(JOURNAL)).getOrDefault(JOURNAL, 0L);
+      return Optional.of(new Extent(id.toString(), first, end(consumer)));
+    } catch (UnknownTopicOrPartitionException e) {
+      return Optional.empty();
+    } catch (KafkaException e) {
+      throw failure("read", e);
+    }
+  }
+
+  /**
+   * Writes every record that was committed up to one moment, while the cluster works.
+   *
+   * @param mark the newest generation that a coordinator has seen
+   * @return the number of records
+   * @throws IOException also if the journal is empty or has lost records; the output is useless
+   *     then
+   */
+  public long backUp(OutputStream output, Generation mark) throws IOException {
+    BackupWriter writer = new BackupWriter(output);
+    JournalSummary claims = new JournalSummary();
+    read(
+        (key, value, headers) -> {
+          writer.write(key, value, headers);
+          if (key.equals(EngineClaim.KEY)) {
+            claims.read(key, value, headers, (valid, entity) -> {});
+          }
+        });
+    if (claims.generation().equals(Generation.NONE) || claims.generation().compareTo(mark) < 0) {
+      throw new IOException("the journal is empty or has lost records: run sealift restore");
+    }
+    return writer.end();
+  }
+
+  /** Reads the whole journal. The topic must exist and begin at offset 0. */
+  public JournalSummary summary() throws IOException {
+    JournalSummary summary = new JournalSummary();
+    read((key, value, headers) -> summary.read(key, value, headers, (valid, entity) -> {}));
+    return summary;
+  }
+
+  /**
+   * Whether a coordinator owns the engine or stands by. Waits up to 20 s for stopped ones to leave.
+   */
+  public boolean hasCoordinators() throws IOException, InterruptedException {
+    long start = System.nanoTime();
+    try (Admin admin = admin()) {
+      while (AdminAnswers.value(admin.describeConsumerGroups(List.of(Topics.ENGINE_GROUP)).all())
+          .values()
+          .stream()
+          .anyMatch(group -> !group.members().isEmpty())) {
+        if (System.nanoTime() - start > STOP_NANOS) {
+          return true;
+        }
+        Thread.sleep(POLL.toMillis());
+      }
+      return false;
+    } catch (GroupIdNotFoundException e) {
+      return false;
+    } catch (KafkaException e) {
+      throw failure("restore", e);
+    }
+  }
+
+  /**
+   * Deletes the journal and creates an empty one. Also creates all missing topics and access rules,
+   * as a new Kafka needs them. This needs the rights of a super user.
+   */
+  public void recreate(Collection<RegionId> regions, short replicas)
+      throws IOException, InterruptedException {
+    ClusterProvisioner provisioner = new ClusterProvisioner(settings);
+    try {
+      List<String> unused = provisioner.deleteJournal();
+      provisioner.provision(regions, replicas);
+    } catch (IOException e) {
+      if (e.getCause() instanceof AuthorizationException refused) {
+        throw failure("create", refused);
+      }
+      // Brokers without an authorizer need no rules.
+      if (!(e.getCause() instanceof SecurityDisabledException)) {
+        throw e;
+      }
+    }
+  }
+
+  private Admin admin() {
+    Map<String, Object> properties = settings.admin();
+    properties.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, ADMIN_MILLIS);
+    properties.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, ADMIN_MILLIS);
+    return Admin.create(properties);
+  }
+
+  IOException failure(String verb, KafkaException cause) {
+    String reason =
+        cause instanceof TimeoutException
+            ? "Kafka at %s does not answer; start it, and run this command again"
+                .formatted(settings.bootstrapServers())
+            : cause instanceof AuthorizationException
+                ? "Kafka refuses; name the certificate of a super user with --admin-config"
+                : cause.getMessage();
+    return new IOException("cannot %s the journal: %s".formatted(verb, reason), cause);
+  }
+
+  private void read(Sink sink) throws IOException {
+    try (LoneConsumer consumer = new LoneConsumer(settings.consumer())) {
+      copy(consumer, sink);
+    } catch (KafkaException e) {
+      throw failure("read", e);
+    }
+  }
+
+  private static void copy(KafkaConsumer<String, byte[]> consumer, Sink sink) throws IOException {
+    consumer.assign(List.of(JOURNAL));
+    consumer.seek(JOURNAL, 0);
+    // Compaction may remove a record one minute after a newer record with the same key was written.
+    // If reading takes that long, the newer record may come after the end. So the loop reads on to
+    // the new end until one pass is fast enough.
+    long askedAt = System.nanoTime();
+    copyUntil(end(consumer), consumer, sink);
+    while (System.nanoTime() - askedAt > FRESH_NANOS) {
+      askedAt = System.nanoTime();
+      copyUntil(end(consumer), consumer, sink);
+    }
+  }
+
+  /** Returns the end of the committed records, which is never inside a transaction. */
+  private static long end(KafkaConsumer<String, byte[]> consumer) {
+    return consumer.endOffsets(List.of(JOURNAL)).getOrDefault(JOURNAL, 0L);
+  }
+
+  private static void copyUntil(long end, KafkaConsumer<String, byte[]> consumer, Sink sink)
+      throws IOException {
+    FetchMonitor fetches = new FetchMonitor();
+    long movedAt = System.nanoTime();
+    long position = consumer.position(JOURNAL);
+    while (position < end) {
+      for (ConsumerRecord<String, byte[]> record : fetches.poll(consumer, POLL)) {
+        if (record.offset() < end) {
+          sink.take(record.key(), record.value(), record.headers());
+        }
+      }
+      if (consumer.position(JOURNAL) > position) {
+        movedAt = System.nanoTime();
+        position = consumer.position(JOURNAL);
+      } else if (System.nanoTime() - movedAt > PATIENCE_NANOS) {
+        throw new IOException("cannot read the journal: Kafka does not answer");
+      }
+    }
+    consumer.seek(JOURNAL, end);
+  }
+}

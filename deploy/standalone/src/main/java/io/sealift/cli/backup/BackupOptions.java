@@ -1,0 +1,143 @@
+package io.sealift.cli.backup;
+
+import io.sealift.agent.kms.local.Passphrase;
+import io.sealift.cli.client.ClusterFinder;
+import io.sealift.cli.init.KafkaOptions;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.standalone.ClusterFiles;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * The arguments of {@code backup} and {@code restore}: the backups, their passphrase, and this
+ * machine.
+ */
+final class BackupOptions {
+  private static final Path INSTALLED = Path.of("/etc/sealift");
+  private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
+  private static final int MIN_PASSPHRASE = 12;
+  private static final int MAX_PASSPHRASE_BYTES = 4096;
+
+  @Parameters(
+      paramLabel = "BACKUPS",
+      description = "Directory of the backups. All machines of a cluster can share it.")
+  private Path backups = Path.of("");
+
+  @Option(
+      names = "--passphrase-file",
+      paramLabel = "FILE",
+      description =
+          "Its first line is the passphrase, at least 12 characters; - for standard input.")
+  private @Nullable Path passphraseFile;
+
+  @Option(
+      names = "--dir",
+      paramLabel = "DIR",
+      description =
+          "Directory of 'sealift up'; by default SEALIFT_DIR or .sealift, else the roles in"
+              + " /etc/sealift.")
+  private @Nullable Path directory;
+
+  @Option(
+      names = "--config",
+      paramLabel = "FILE",
+      description = "Settings of a coordinator or an agent outside /etc/sealift; can be repeated.")
+  private List<Path> configs = List.of();
+
+  @Option(
+      names = "--machine",
+      paramLabel = "NAME",
+      description = "Name of the backups of /etc/sealift; by default the host name.")
+  private @Nullable String machine;
+
+  @Mixin private KafkaOptions kafka = new KafkaOptions();
+
+  Path backups() {
+    return backups;
+  }
+
+  Passphrase passphrase(InputStream input) throws IOException, CommandFailure {
+    if (passphraseFile == null) {
+      throw new CommandFailure(ExitCode.USAGE, "--passphrase-file is missing");
+    }
+    byte[] bytes;
+    try (InputStream file =
+        passphraseFile.toString().equals("-") ? input : Files.newInputStream(passphraseFile)) {
+      // Without the buffer, Java would seek in a pipe.
+      bytes = new BufferedInputStream(file).readNBytes(MAX_PASSPHRASE_BYTES);
+    }
+    String line = new String(bytes, StandardCharsets.UTF_8).lines().findFirst().orElse("").strip();
+    // Bytes that are no text would all count as the same character.
+    if (line.length() < MIN_PASSPHRASE || line.indexOf(0xFFFD) >= 0) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "--passphrase-file: the first line must be a text of at least %d characters"
+              .formatted(MIN_PASSPHRASE));
+    }
+    return new Passphrase(line);
+  }
+
+  /**
+   * Finds how Sealift runs here: by the options, the environment, the working directory, and the
+   * package's settings, in this order.
+   *
+   * @param isPackage whether a restore can bring back the settings of the package
+   */
+  Installation installation(Map<String, String> environment, boolean isPackage)
+      throws IOException, CommandFailure {
+    if (directory != null && !configs.isEmpty()) {
+      throw new CommandFailure(ExitCode.USAGE, "--dir and --config: use only one of them");
+    }
+    if (directory != null) {
+      return oneProcess(directory);
+    }
+    Optional<Path> named = ClusterFinder.namedDirectory(environment);
+    if (!configs.isEmpty()
+        || (named.isEmpty()
+            && (Role.AGENT.isSetIn(environment) || Role.COORDINATOR.isSetIn(environment)))) {
+      return new RoleProcesses(Optional.empty(), configs, environment, kafka);
+    }
+    Optional<Path> found =
+        named.isPresent() || machine != null
+            ? named
+            : new ClusterFinder(environment).nearestDirectory();
+    if (found.isPresent()) {
+      return oneProcess(found.get());
+    }
+    Path local = Path.of(ClusterFinder.DEFAULT_DIRECTORY);
+    boolean isInstalled = isPackage || !Role.configuredIn(INSTALLED).isEmpty();
+    return machine != null || (isInstalled && !Files.exists(local))
+        ? new RoleProcesses(
+            Optional.of(new SettingsPart(INSTALLED, machine())), List.of(), environment, kafka)
+        : oneProcess(local);
+  }
+
+  private OneProcess oneProcess(Path root) {
+    return new OneProcess(new ClusterFiles(root), kafka, List.of());
+  }
+
+  private String machine() throws IOException, CommandFailure {
+    String name =
+        machine != null
+            ? machine
+            : Files.exists(HOST_NAME) ? Files.readAllLines(HOST_NAME).get(0).strip() : "";
+    if (!name.matches("[A-Za-z0-9._-]{1,100}")) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "--machine: give a name of letters, digits, dots, dashes and underscores");
+    }
+    return name;
+  }
+}

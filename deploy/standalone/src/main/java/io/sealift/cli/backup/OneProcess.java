@@ -1,0 +1,76 @@
+package io.sealift.cli.backup;
+
+import io.sealift.cli.init.KafkaOptions;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.ShellWord;
+import io.sealift.coordinator.account.CoordinatorFiles;
+import io.sealift.copy.RegionId;
+import io.sealift.standalone.ClusterFiles;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The directory of {@code sealift up}.
+ *
+ * @param savedRegions the regions of a backup, whose directories may be lost
+ */
+record OneProcess(ClusterFiles files, KafkaOptions options, List<String> savedRegions)
+    implements Installation {
+  @Override
+  public List<Part> parts() throws IOException, CommandFailure {
+    List<RegionId> regions;
+    try {
+      regions =
+          Stream.concat(files.regionNames().stream(), savedRegions.stream())
+              .distinct()
+              .sorted()
+              .map(RegionId::new)
+              .toList();
+    } catch (IllegalArgumentException e) {
+      throw new CommandFailure(
+          ExitCode.FAILED,
+          "%s has a directory that is no region: %s"
+              .formatted(files.root().resolve("regions"), e.getMessage()),
+          e);
+    }
+    List<Part> parts = new ArrayList<>();
+    parts.add(
+        new JournalPart(
+            new CoordinatorFiles(files.coordinator()),
+            regions,
+            (short) 1,
+            new ClusterKafka(files, options)));
+    regions.forEach(
+        region -> parts.add(new KeyRingPart(region, files.keyRing(region), files.store(region))));
+    return parts;
+  }
+
+  @Override
+  public Optional<SettingsPart> settings() {
+    return Optional.empty();
+  }
+
+  @Override
+  public List<String> nextSteps(String program, boolean confirm)
+      throws IOException, CommandFailure {
+    ClusterKafka kafka = new ClusterKafka(files, options);
+    String directory = " --dir " + ShellWord.quoted(files.root().toString());
+    List<String> steps = new ArrayList<>();
+    steps.add(
+        program
+            + " up"
+            + directory
+            + (kafka.isExternal() ? " --kafka " + kafka.settings().bootstrapServers() : ""));
+    if (confirm) {
+      steps.add(program + " confirm-restore" + directory);
+      steps.add(
+          "# Until then, only the new access key in %s works."
+              .formatted(new CoordinatorFiles(files.coordinator()).administrator()));
+    }
+    return steps;
+  }
+}

@@ -1,0 +1,72 @@
+package io.sealift.cli.backup;
+
+import io.sealift.file.Directories;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
+
+/**
+ * Gives the files that root creates to the owner of their directory, so that the services can use
+ * them.
+ */
+final class Owners {
+  private static final String ROOT = "root";
+
+  private Owners() {}
+
+  static boolean isRoot() {
+    return ROOT.equals(System.getProperty("user.name"));
+  }
+
+  /** Creates a private directory and its missing parents. */
+  static void createDirectory(Path directory) throws IOException {
+    Path whole = directory.toAbsolutePath().normalize();
+    if (!Files.exists(whole)) {
+      createDirectory(whole.resolveSibling(""));
+      Directories.create(whole, PosixFilePermissions.asFileAttribute(Directories.OWNER_ONLY));
+      inherit(whole);
+    } else if (!Files.isDirectory(whole)) {
+      throw new IOException("cannot use %s: it is not a directory".formatted(directory));
+    }
+  }
+
+  static void inherit(Path file) throws IOException {
+    if (!isRoot()) {
+      return;
+    }
+    PosixFileAttributes parent =
+        Files.readAttributes(file.toAbsolutePath().resolveSibling(""), PosixFileAttributes.class);
+    PosixFileAttributeView view =
+        Files.getFileAttributeView(file, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+    if (view.getOwner().getName().equals(ROOT) && !parent.owner().getName().equals(ROOT)) {
+      view.setOwner(parent.owner());
+      view.setGroup(parent.group());
+    }
+  }
+
+  /** The same for everything below the directory. */
+  static void inheritAll(Path directory) throws IOException {
+    if (!isRoot() || !Files.isDirectory(directory)) {
+      return;
+    }
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+      for (Path file : files) {
+        try {
+          inherit(file);
+        } catch (NoSuchFileException e) {
+          // A running role has removed a temporary file.
+          continue;
+        }
+        if (Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)) {
+          inheritAll(file);
+        }
+      }
+    }
+  }
+}

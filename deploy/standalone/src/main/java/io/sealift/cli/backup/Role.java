@@ -1,0 +1,69 @@
+package io.sealift.cli.backup;
+
+import io.sealift.config.ConfigKey;
+import java.io.IOException;
+import java.io.Reader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.stream.Stream;
+
+/** The roles that a machine can run as services. */
+enum Role {
+  KAFKA("kafka", "broker.host"),
+  COORDINATOR("coordinator", "regions"),
+  AGENT("region-agent", "agent.region");
+
+  private final String command;
+
+  /** Only this role has the setting, and the package's file leaves it open. */
+  private final String setting;
+
+  Role(String command, String setting) {
+    this.command = command;
+    this.setting = setting;
+  }
+
+  String service() {
+    return "sealift-" + command;
+  }
+
+  private Path fileIn(Path directory) {
+    return directory.resolve(command + ".properties");
+  }
+
+  static List<Path> filesIn(Path directory) {
+    return Stream.of(values()).map(role -> role.fileIn(directory)).toList();
+  }
+
+  /** Returns the roles with their files. */
+  static Map<Role, Path> configuredIn(Path directory) throws IOException {
+    Map<Role, Path> found = new EnumMap<>(Role.class);
+    for (Role role : values()) {
+      Path file = role.fileIn(directory);
+      if (Files.exists(file) && role.isSetIn(read(file))) {
+        found.put(role, file);
+      }
+    }
+    return found;
+  }
+
+  static Properties read(Path file) throws IOException {
+    Properties settings = new Properties();
+    try (Reader reader = Files.newBufferedReader(file)) {
+      settings.load(reader);
+    }
+    return settings;
+  }
+
+  boolean isSetIn(Properties settings) {
+    return settings.containsKey(setting) || settings.containsKey(setting + ".file");
+  }
+
+  boolean isSetIn(Map<String, String> environment) {
+    return environment.containsKey(ConfigKey.variable(setting));
+  }
+}

@@ -1,0 +1,146 @@
+package io.sealift.cli.backup;
+
+import io.sealift.agent.RegionAgentConfig;
+import io.sealift.agent.RegionAgentSettings;
+import io.sealift.cli.init.KafkaOptions;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.ShellWord;
+import io.sealift.config.ConfigException;
+import io.sealift.coordinator.CoordinatorSettings;
+import io.sealift.coordinator.account.CoordinatorFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Coordinators and agents that run as processes of their own.
+ *
+ * @param settings present for the services of the package
+ * @param files the configuration files that the user has named. Without both, the environment has
+ *     the settings, as in a container
+ */
+record RoleProcesses(
+    Optional<SettingsPart> settings,
+    List<Path> files,
+    Map<String, String> environment,
+    KafkaOptions options)
+    implements Installation {
+  @Override
+  public List<Part> parts() throws IOException, CommandFailure {
+    List<Part> parts = new ArrayList<>();
+    Optional<CoordinatorSettings> coordinator = coordinator();
+    if (coordinator.isPresent()) {
+      parts.add(journal(coordinator.get()));
+    }
+    for (Optional<Path> file : sources(Role.AGENT)) {
+      RegionAgentSettings agent = agent(file);
+      Part ring = new KeyRingPart(agent.region(), agent.keyRingDirectory(), agent.storeDirectory());
+      if (!parts.contains(ring)) {
+        parts.add(ring);
+      }
+    }
+    return parts;
+  }
+
+  private Part journal(CoordinatorSettings coordinator) {
+    return new JournalPart(
+        new CoordinatorFiles(coordinator.dataDirectory()),
+        List.copyOf(coordinator.regions()),
+        (short) coordinator.replicationFactor(),
+        use ->
+            KafkaAccess.Connection.to(
+                options.over(
+                    coordinator.kafka(),
+                    use == KafkaAccess.Use.BACK_UP ? Optional.empty() : brokerCertificate())));
+  }
+
+  /** The broker of this machine is a super user of its Kafka. */
+  private Optional<Path> brokerCertificate() throws IOException {
+    Optional<Path> file = sources(Role.KAFKA).stream().flatMap(Optional::stream).findFirst();
+    return file.isEmpty()
+        ? Optional.empty()
+        : Optional.ofNullable(Role.read(file.get()).getProperty("broker.certificate-directory"))
+            .map(String::strip)
+            .map(Path::of);
+  }
+
+  /** Returns the file of each process with the role; empty stands for the environment alone. */
+  private List<Optional<Path>> sources(Role role) throws IOException {
+    if (settings.isEmpty() && files.isEmpty()) {
+      return role.isSetIn(environment) ? List.of(Optional.empty()) : List.of();
+    }
+    List<Optional<Path>> found = new ArrayList<>();
+    for (Path file :
+        settings.isPresent() ? Role.configuredIn(settings.get().directory()).values() : files) {
+      if (role.isSetIn(Role.read(file))) {
+        found.add(Optional.of(file));
+      }
+    }
+    return found;
+  }
+
+  private Optional<CoordinatorSettings> coordinator() throws IOException, CommandFailure {
+    List<Optional<Path>> sources = sources(Role.COORDINATOR);
+    try {
+      return sources.isEmpty()
+          ? Optional.empty()
+          : Optional.of(
+              CoordinatorSettings.of(CoordinatorSettings.read(sources.get(0), environment)));
+    } catch (ConfigException e) {
+      throw invalid(sources.get(0), e);
+    }
+  }
+
+  private RegionAgentSettings agent(Optional<Path> file) throws CommandFailure {
+    try {
+      return RegionAgentConfig.of(RegionAgentConfig.read(file, environment));
+    } catch (ConfigException e) {
+      throw invalid(file, e);
+    }
+  }
+
+  private static CommandFailure invalid(Optional<Path> file, ConfigException cause) {
+    String prefix = file.map(name -> name + ": ").orElse("");
+    return new CommandFailure(
+        ExitCode.USAGE,
+        cause.problems().stream()
+            .map(problem -> prefix + problem)
+            .collect(Collectors.joining("\n")),
+        cause);
+  }
+
+  @Override
+  public List<String> nextSteps(String program, boolean confirm)
+      throws IOException, CommandFailure {
+    List<String> steps = new ArrayList<>();
+    if (settings.isPresent()) {
+      steps.add(
+          "systemctl enable --now "
+              + Role.configuredIn(settings.get().directory()).keySet().stream()
+                  .map(Role::service)
+                  .collect(Collectors.joining(" ")));
+    } else {
+      steps.add("# Start the coordinators and agents that do not run.");
+    }
+    Optional<CoordinatorSettings> coordinator = coordinator();
+    if (confirm && coordinator.isPresent()) {
+      String key =
+          ShellWord.quoted(
+              new CoordinatorFiles(coordinator.get().dataDirectory()).administrator().toString());
+      String address =
+          coordinator.get().certificate().isPresent()
+              ? "https://HOST:%d --ca ca.pem"
+              : "http://HOST:%d";
+      steps.add(
+          "%s login %s <%s".formatted(program, address.formatted(coordinator.get().port()), key));
+      steps.add(program + " confirm-restore");
+      steps.add("# Until then, only the new access key in that file works.");
+    }
+    return steps;
+  }
+}
