@@ -96,7 +96,8 @@ class CorruptSourceIT {
     ObjectNode request =
         ClusterClient.withEncrypted(ClusterClient.copy(bad, NORTH, SOUTH), WEST, "");
 
-    String failing = client.submit(request);
+    // An older version in the target region could stand in for the bad block.
+    String failing = client.submit(request.put("transfer", "full"));
     String passing = client.submit(ClusterClient.copy(good, NORTH, SOUTH));
 
     JsonNode failed = client.awaitEnd(failing);
