@@ -9,7 +9,6 @@ import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Restore;
-import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.Suspended;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
@@ -74,11 +73,8 @@ record Restoring(
   }
 
   private void resume(TargetCopy target) {
-    boolean isHalfCommitted =
-        !(target.state() instanceof TargetState.Committing)
-            && target.snapshots().stream()
-                .anyMatch(id -> state().snapshot(id).flatMap(Snapshot::committed).isPresent());
-    if (isHalfCommitted) {
+    if (lifecycle.isPartlyCommitted(target)
+        && !(target.state() instanceof TargetState.Committing)) {
       lifecycle.fail(
           target,
           FailureCode.STORE_FAILED,

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job;
 
+import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.AcceptedRequest;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
@@ -190,6 +191,13 @@ final class TargetLifecycle {
   }
 
   void cancel(TargetCopy target) {
+    if (isHeld(target) && isPartlyCommitted(target)) {
+      // The comparison has passed this disk. It would not find the whole image any more.
+      throw RefusedException.conflict(
+          "region",
+          "region %s is being compared with its store after a restore; try again when this is done"
+              .formatted(target.region()));
+    }
     end(target, new TargetState.Cancelled(now, bytesDone(target)));
     target.imageId().ifPresent(this::forget);
     evaluateJob(target.jobId());
@@ -307,6 +315,11 @@ final class TargetLifecycle {
         .flatMap(state()::image)
         .filter(image -> image.status() != status)
         .ifPresent(image -> changes.put(image.with(status)));
+  }
+
+  boolean isPartlyCommitted(TargetCopy target) {
+    return target.snapshots().stream()
+        .anyMatch(id -> state().snapshot(id).flatMap(Snapshot::committed).isPresent());
   }
 
   boolean isPrepared(TargetCopy target) {

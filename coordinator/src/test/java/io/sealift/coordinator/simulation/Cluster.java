@@ -1,5 +1,6 @@
 package io.sealift.coordinator.simulation;
 
+import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.engine.MemoryJournal;
 import io.sealift.coordinator.job.Policy;
@@ -20,6 +21,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** A cluster, and what goes wrong in it. Confined to one thread. */
 final class Cluster {
@@ -73,6 +76,7 @@ final class Cluster {
   private final List<SimulatedCoordinator> coordinators;
   private final boolean losesAllHints;
   private long kafkaAwayUntil;
+  Consumer<Map<String, Optional<Entity>>> observer = records -> {};
   private int drawn;
 
   Cluster(long seed) {
@@ -92,7 +96,10 @@ final class Cluster {
         new MemoryJournal(
             records -> {
               model.accept(records);
-              races.accept(records);
+              if (!model.isRestored()) {
+                races.accept(records);
+              }
+              observer.accept(records);
             });
     size.regions().forEach(id -> regions.put(id, new SimulatedRegion(id, scheduler)));
     coordinators =
@@ -125,6 +132,12 @@ final class Cluster {
 
   /** Runs with faults, then repairs everything and runs until all work is done. */
   void run() {
+    runUntilDone(model::unfinished);
+    model.requireWhole();
+  }
+
+  /** Does the same with another list of the work that is not done yet. */
+  void runUntilDone(Supplier<List<String>> unfinished) {
     scheduler.runUntil(FAULTS_MILLIS);
     scheduler.note("healed");
     kafkaAwayUntil = 0;
@@ -140,12 +153,11 @@ final class Cluster {
     List<String> problems = List.of("not run");
     for (int i = 0; i < HEAL_STEPS && !problems.isEmpty(); i++) {
       scheduler.runUntil(scheduler.millis() + STEP_MILLIS);
-      problems = model.unfinished();
+      problems = unfinished.get();
     }
     if (!problems.isEmpty()) {
       throw new AssertionError("R32: never quiet: " + problems);
     }
-    model.requireWhole();
   }
 
   /** Adds records while no coordinator runs, as the restore of a backup does. */
@@ -174,6 +186,13 @@ final class Cluster {
 
   PreparedSnapshot prepared(SnapshotId snapshot) {
     return model.prepared(snapshot);
+  }
+
+  /** Sends a new command of a user. */
+  void command(AccountId account, Command command) {
+    Input input = new FromApi(new CommandMessage("c-" + ids.next(), account, command));
+    model.asked(input);
+    send(input);
   }
 
   void send(Input input) {

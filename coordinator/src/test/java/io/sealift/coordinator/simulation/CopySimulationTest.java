@@ -56,11 +56,15 @@ class CopySimulationTest {
     return run(new Cluster(seed), seed);
   }
 
-  @SuppressWarnings("IllegalCatch") // Every failure must name the seed and the steps before it.
   static CancelRaces run(Cluster cluster, long seed) {
+    run(cluster, seed, cluster::run);
+    return cluster.races;
+  }
+
+  @SuppressWarnings("IllegalCatch") // Every failure must name the seed and the steps before it.
+  static void run(Cluster cluster, long seed, Runnable scenario) {
     try {
-      cluster.run();
-      return cluster.races;
+      scenario.run();
     } catch (AssertionError | RuntimeException e) {
       throw new AssertionError(
           "seed %d: %s%nthe last events:%n%s".formatted(seed, e, cluster.story()), e);

@@ -35,17 +35,6 @@ import java.util.stream.Stream;
 
 /** Checks after each batch what users may see. Has its own form of the rules. */
 final class ReferenceModel {
-  private static final Map<String, Set<String>> MOVES =
-      Map.of(
-          "waiting", Set.of("preflight", "creating", "paused", "createfailed", "cancelled"),
-          "preflight", Set.of("creating", "paused", "createfailed", "cancelled"),
-          "creating", Set.of("committing", "paused", "createfailed", "cancelled"),
-          "committing", Set.of("available", "createfailed", "cancelled"),
-          "paused", Set.of("waiting", "createfailed", "cancelled"),
-          "createfailed", Set.of("waiting"),
-          "available", Set.of(),
-          "cancelled", Set.of());
-
   private final Cluster cluster;
   final ClusterState view = new ClusterState();
   final StoreAudit audit;
@@ -60,6 +49,7 @@ final class ReferenceModel {
   private final Map<String, Long> progress = new HashMap<>();
   private List<JobEventMessage> expected = List.of();
   private long batches;
+  private boolean restored;
 
   ReferenceModel(Cluster cluster) {
     this.cluster = cluster;
@@ -91,12 +81,32 @@ final class ReferenceModel {
     }
   }
 
+  /**
+   * A restore turns time back, so the rules about one history end here. {@link Disaster} checks the
+   * rest.
+   */
+  void restored() {
+    restored = true;
+  }
+
+  boolean isRestored() {
+    return restored;
+  }
+
   void accept(Map<String, Optional<Entity>> records) {
+    if (restored) {
+      records.forEach((key, entity) -> view.apply(key, entity.orElse(null)));
+      records.values().stream()
+          .flatMap(Optional::stream)
+          .filter(Snapshot.class::isInstance)
+          .forEach(snapshot -> remember((Snapshot) snapshot));
+      return;
+    }
     Map<String, Optional<Entity>> before = new HashMap<>();
     records.keySet().forEach(key -> before.put(key, view.find(key)));
     tokensBefore = Set.copyOf(tokens.keySet());
     records.forEach((key, entity) -> view.apply(key, entity.orElse(null)));
-    Map<String, List<String>> moves = moves();
+    Map<String, List<String>> moves = TargetMoves.announced(expected);
     records.forEach(
         (key, after) -> check(key, before.getOrDefault(key, Optional.empty()), after, moves));
     // A new owner lands again what it found: its snapshots may have been deleted since.
@@ -122,20 +132,6 @@ final class ReferenceModel {
         require(count <= cluster.policy.runningPerAccountAndRegion(), "R30: too many run", target);
       }
     }
-  }
-
-  private Map<String, List<String>> moves() {
-    Map<String, List<String>> moves = new HashMap<>();
-    for (JobEventMessage event : expected) {
-      String type = event.type().substring("io.sealift.".length());
-      if (type.startsWith("target.")) {
-        String target = TargetCopy.KIND + event.subject() + "/" + event.data().get("region");
-        moves
-            .computeIfAbsent(target, key -> new ArrayList<>())
-            .add(type.substring("target.".length()).replace("-", ""));
-      }
-    }
-    return moves;
   }
 
   private void check(
@@ -183,8 +179,7 @@ final class ReferenceModel {
     String at =
         name(before.map(TargetCopy::state).orElse(new TargetState.Waiting(after.createdAt())));
     for (String next : path) {
-      require(
-          MOVES.getOrDefault(at, Set.of()).contains(next), "R4: from " + at + " to " + next, after);
+      require(TargetMoves.isAllowed(at, next), "R4: from " + at + " to " + next, after);
       at = next;
     }
     require(at.equals(name(after.state())), "R4: unheard of move from " + at, after);
@@ -244,19 +239,24 @@ final class ReferenceModel {
             image -> require(image.status() == Image.Status.AVAILABLE, "R7: no source", job));
   }
 
-  private void checkSnapshot(Optional<Snapshot> before, Snapshot after) {
-    if (before.isEmpty() && after.source().isPresent()) {
-      plain.putIfAbsent(
-          after.snapshotId(),
-          plain.getOrDefault(after.source().get().snapshotId(), new TreeMap<>()));
-    }
-    after
-        .prepared()
+  private void remember(Snapshot snapshot) {
+    snapshot
+        .source()
         .ifPresent(
-            settled -> {
-              PreparedSnapshot known = prepared.putIfAbsent(after.snapshotId(), settled);
-              require(known == null || known.equals(settled), "R22: data key changed", after);
-            });
+            source ->
+                plain.putIfAbsent(
+                    snapshot.snapshotId(),
+                    plain.getOrDefault(source.snapshotId(), new TreeMap<>())));
+    snapshot.prepared().ifPresent(settled -> prepared.put(snapshot.snapshotId(), settled));
+  }
+
+  private void checkSnapshot(Optional<Snapshot> before, Snapshot after) {
+    PreparedSnapshot known = prepared.get(after.snapshotId());
+    require(
+        known == null || after.prepared().filter(settled -> !settled.equals(known)).isEmpty(),
+        "R22: data key changed",
+        after);
+    remember(after);
     require(
         before.isEmpty()
             || before.get().status() != Snapshot.Status.AVAILABLE

@@ -13,6 +13,7 @@ import io.sealift.protocol.TaskMessage;
 import io.sealift.protocol.WrappedKey;
 import java.time.Instant;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -124,5 +125,17 @@ final class SimulatedKeys {
   private KeyDescription usableOrNot(String reference) throws SimulatedFailure {
     return Optional.ofNullable(keys.get(reference))
         .orElseThrow(() -> new SimulatedFailure(FailureCode.KEY_NOT_FOUND));
+  }
+
+  KeyReference referenceTo(KeyId id) {
+    return keys.entrySet().stream()
+        .filter(entry -> entry.getValue().keyId().equals(id))
+        .map(entry -> new KeyReference(entry.getKey()))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  List<KeyDescription> all() {
+    return List.copyOf(keys.values());
   }
 }

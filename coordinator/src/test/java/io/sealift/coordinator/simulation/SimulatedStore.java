@@ -4,6 +4,7 @@ import io.sealift.copy.AttemptId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.SealId;
 import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.FoundSnapshot;
 import io.sealift.protocol.SegmentFileName;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -34,6 +35,9 @@ final class SimulatedStore {
   static final class Directory {
     final Map<SegmentFileName, Content> files = new LinkedHashMap<>();
     Optional<Manifest> manifest = Optional.empty();
+
+    /** What a rebuild reads in the manifest. */
+    Optional<FoundSnapshot> found = Optional.empty();
   }
 
   /** A manifest names the files that count. */

@@ -3,10 +3,12 @@ package io.sealift.coordinator.simulation;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.copy.AttemptId;
 import io.sealift.copy.FailureCode;
+import io.sealift.copy.KeyId;
 import io.sealift.copy.SealId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.CommittedSnapshot;
 import io.sealift.protocol.CopyMode;
+import io.sealift.protocol.FoundSnapshot;
 import io.sealift.protocol.PreparedSnapshot;
 import io.sealift.protocol.ReportMessage;
 import io.sealift.protocol.SegmentFileName;
@@ -43,6 +45,8 @@ final class TaskSteps {
       return delete(delete);
     } else if (task instanceof TaskMessage.VerifySnapshots verify) {
       return new CheckSteps(cluster, agent).of(verify);
+    } else if (task instanceof TaskMessage.ReadManifests read) {
+      return new ManifestSteps(cluster, agent, read).all();
     } else if (task instanceof TaskMessage.ChangeKey change) {
       return List.of(
           attempt ->
@@ -196,7 +200,9 @@ final class TaskSteps {
   private void requireFiles(SnapshotCommit commit) throws SimulatedFailure {
     var files = agent.region.store.directory(commit.plan().snapshotId()).files;
     for (SegmentFileName name : commit.segments()) {
-      if (!files.containsKey(name) || !files.get(name).complete()) {
+      if (!files.containsKey(name)
+          || !files.get(name).complete()
+          || !files.get(name).dataKey().equals(commit.prepared().sealId())) {
         throw new SimulatedFailure(FailureCode.STORE_FAILED);
       }
     }
@@ -207,20 +213,41 @@ final class TaskSteps {
     SimulatedStore.Manifest wanted =
         new SimulatedStore.Manifest(commit.prepared().sealId(), commit.segments());
     if (!agent.region.store.commit(id, () -> wanted).equals(wanted)) {
+      if (cluster.model.isRestored()) {
+        throw new SimulatedFailure(FailureCode.INTERNAL);
+      }
       throw new AssertionError("two manifests for " + id);
     }
-    var files = agent.region.store.directory(id).files;
-    return CommittedSnapshot.of(
-        id,
-        commit.plan().geometry(),
-        wanted.segments().stream()
-            .map(
-                name ->
-                    receipt(
-                        name.segment(), name.attempt(), Objects.requireNonNull(files.get(name))))
-            .toList(),
-        wanted.digest(),
-        1);
+    SimulatedStore.Directory directory = agent.region.store.directory(id);
+    var files = directory.files;
+    CommittedSnapshot committed =
+        CommittedSnapshot.of(
+            id,
+            commit.plan().geometry(),
+            wanted.segments().stream()
+                .map(
+                    name ->
+                        receipt(
+                            name.segment(),
+                            name.attempt(),
+                            Objects.requireNonNull(files.get(name))))
+                .toList(),
+            wanted.digest(),
+            1);
+    if (directory.found.isEmpty()) {
+      KeyId key = commit.prepared().wrappedKey().keyId();
+      directory.found =
+          Optional.of(
+              new FoundSnapshot(
+                  commit.plan(),
+                  commit.prepared(),
+                  agent.region.keys.referenceTo(key),
+                  Optional.empty(),
+                  committed,
+                  commit.catalog(),
+                  Optional.empty()));
+    }
+    return committed;
   }
 
   private List<SimulatedAgent.Step> delete(TaskMessage.DeleteSnapshots task) {

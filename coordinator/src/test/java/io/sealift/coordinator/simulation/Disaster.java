@@ -1,0 +1,275 @@
+package io.sealift.coordinator.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.coordinator.command.AccountCommand;
+import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
+import io.sealift.coordinator.command.CatalogCommand.DeleteSnapshot;
+import io.sealift.coordinator.command.CatalogCommand.ShareImage;
+import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.job.RestoreMark;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.CommandOutcome;
+import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.EngineClaim;
+import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.Garbage;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageProfile;
+import io.sealift.coordinator.state.RegionKey;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.UnreadSnapshots;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.ImageId;
+import io.sealift.copy.Right;
+import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.KeyDescription;
+import io.sealift.protocol.KeyState;
+import io.sealift.protocol.TaskMessage;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Backs the journal up at a random moment, and restores it later, while all other faults go on.
+ * Meanwhile users create and withdraw access keys and shares. Confined to one thread.
+ */
+final class Disaster {
+  private static final AccountId ADMIN = Account.FIRST_ADMINISTRATOR;
+  private static final AccountId ACME = new AccountId("acme");
+  private static final AccountId BOLD = new AccountId("bold");
+  private static final Account.StoredAccessKey NEW_KEY =
+      new Account.StoredAccessKey("ak-new", "sealed", true);
+
+  private final Cluster cluster;
+  private final Scheduler scheduler;
+  private final ClusterState view;
+  private final Map<ImageId, Image> everAvailable = new TreeMap<>();
+  private Map<String, Entity> backup = Map.of();
+  private Set<Right> withdrawn = Set.of();
+  private final Set<SnapshotId> garbage = new HashSet<>();
+  private Set<SnapshotId> doomed = Set.of();
+  private int openTargetsThatSucceeded;
+
+  Disaster(Cluster cluster) {
+    this.cluster = cluster;
+    this.scheduler = cluster.scheduler;
+    this.view = cluster.model.view;
+    cluster.observer = this::check;
+    Map<String, Optional<Entity>> accounts = new TreeMap<>();
+    for (AccountId id : List.of(ADMIN, ACME, BOLD)) {
+      Account account =
+          new Account(
+              id,
+              id.equals(ADMIN) ? Account.Role.ADMINISTRATOR : Account.Role.OPERATOR,
+              IntStream.range(0, 4)
+                  .mapToObj(i -> new Account.StoredAccessKey("ak-" + id + i, "sealed", true))
+                  .toList(),
+              scheduler.now());
+      accounts.put(account.key(), Optional.of(account));
+    }
+    cluster.restore(accounts);
+    int backupAt = scheduler.between(5_000, 55_000);
+    int restoreAt = backupAt + scheduler.between(1_000, 30_000);
+    scheduler.after(backupAt, () -> backup = view.entities());
+    scheduler.after(restoreAt, this::restore);
+    scheduler.after(
+        restoreAt + scheduler.between(1_000, 40_000), () -> scheduler.every(5_000, this::confirm));
+    scheduler.every(2_000, this::changeRights);
+    scheduler.every(10_000, this::enableKeys);
+  }
+
+  /** Runs the cluster, and checks that it has lost nothing. */
+  void run() {
+    cluster.runUntilDone(this::unfinished);
+    everAvailable.values().stream()
+        .filter(
+            image -> !wasDeletedByUser(image) && Collections.disjoint(image.snapshots(), doomed))
+        .forEach(this::requireKept);
+  }
+
+  /** The targets that were open in the backup and available before the restore. */
+  int openTargetsThatSucceeded() {
+    return openTargetsThatSucceeded;
+  }
+
+  /** The rights that were in the backup and gone before the restore. */
+  int withdrawnRights() {
+    return withdrawn.size();
+  }
+
+  private void changeRights() {
+    if (cluster.model.isRestored()) {
+      return;
+    }
+    if (scheduler.chance(20)) {
+      cluster.command(
+          ADMIN,
+          new AccountCommand.ChangeAccessKey(
+              BOLD.value(), "ak-bold" + scheduler.between(1, 3), AccountCommand.KeyChange.DELETE));
+    }
+    cluster
+        .model
+        .all(Image.class, Image.KIND)
+        .filter(image -> image.account().equals(ACME))
+        .limit(2)
+        .forEach(
+            image -> {
+              List<String> other = List.of(BOLD.value());
+              boolean shared = ImageProfile.of(view, image.imageId()).isSharedWith(BOLD);
+              // Commands take a while. One that arrives after the restore must not share again.
+              if (shared || backup.isEmpty()) {
+                cluster.command(
+                    ACME,
+                    new ShareImage(
+                        image.region().value(),
+                        image.imageId().value(),
+                        shared ? List.of() : other,
+                        shared ? other : List.of()));
+              }
+            });
+  }
+
+  private static Set<Right> accessRights(Collection<Entity> entities) {
+    return entities.stream()
+        .filter(entity -> entity instanceof Account || entity instanceof ImageProfile)
+        .flatMap(entity -> entity.rights().stream())
+        .collect(Collectors.toCollection(HashSet::new));
+  }
+
+  private void restore() {
+    scheduler.note("an older backup is restored");
+    // An agent may still hold the task to delete these. They were never available until now.
+    doomed = Set.copyOf(garbage);
+    withdrawn = accessRights(backup.values());
+    withdrawn.removeAll(accessRights(view.entities().values()));
+    for (Entity entity : backup.values()) {
+      if (entity instanceof TargetCopy target
+          && !target.state().isEnd()
+          && view.target(target.id()).orElseThrow().state() instanceof TargetState.Available) {
+        openTargetsThatSucceeded++;
+      }
+    }
+    Map<String, Optional<Entity>> records = new LinkedHashMap<>();
+    view.entities().descendingKeySet().forEach(key -> records.put(key, Optional.empty()));
+    records.keySet().removeAll(backup.keySet());
+    RestoreMark mark = new RestoreMark();
+    backup.forEach(
+        (key, entity) -> {
+          records.put(key, Optional.of(entity));
+          mark.read(key, Optional.of(entity));
+        });
+    records.putAll(mark.records(NEW_KEY, scheduler.now()));
+    records.remove(EngineClaim.KEY);
+    cluster.model.restored();
+    cluster.restore(records);
+  }
+
+  private void confirm() {
+    if (Restore.isUnconfirmed(view)) {
+      cluster.command(ADMIN, new Command.ConfirmRestore(List.of()));
+    }
+  }
+
+  /** An image with a disabled key comes back only with its key. */
+  private void enableKeys() {
+    if (!cluster.faulty()) {
+      disabledKeys()
+          .forEach(
+              key ->
+                  cluster.command(
+                      key.owner().orElseThrow(),
+                      new Command.ChangeKey(
+                          key.keyId().value(), TaskMessage.KeyAction.ENABLE, Optional.empty())));
+    }
+  }
+
+  private Stream<KeyDescription> disabledKeys() {
+    return cluster
+        .model
+        .all(RegionKey.class, RegionKey.KIND)
+        .map(RegionKey::description)
+        .filter(key -> key.state() != KeyState.ENABLED);
+  }
+
+  private void check(Map<String, Optional<Entity>> records) {
+    for (Optional<Entity> record : records.values()) {
+      if (record.orElse(null) instanceof Image image && image.status() == Image.Status.AVAILABLE) {
+        everAvailable.put(image.imageId(), image);
+      } else if (record.orElse(null) instanceof Garbage unwanted
+          && everAvailable.values().stream()
+              .noneMatch(image -> image.snapshots().contains(unwanted.snapshotId()))) {
+        garbage.add(unwanted.snapshotId());
+      }
+    }
+    if (Restore.isUnconfirmed(view)) {
+      Set<Right> working =
+          accessRights(records.values().stream().flatMap(Optional::stream).toList());
+      working.retainAll(withdrawn);
+      working.removeAll(sharedAgain());
+      assertThat(working).as("withdrawn rights that work before the confirmation").isEmpty();
+    }
+  }
+
+  /** A command may be delivered twice. Then its user has asked for the share after the restore. */
+  private Set<Right> sharedAgain() {
+    Set<Right> shares = new HashSet<>();
+    for (Cluster.Input input : cluster.commands) {
+      if (input instanceof Cluster.FromApi api
+          && api.message().command() instanceof ShareImage share
+          && !share.add().isEmpty()) {
+        String outcome = CommandOutcome.key(api.message().commandId());
+        if (!backup.containsKey(outcome) && view.find(outcome).isPresent()) {
+          shares.add(Right.share(new ImageId(share.imageId()), BOLD));
+        }
+      }
+    }
+    return shares;
+  }
+
+  private List<String> unfinished() {
+    return Stream.of(
+            Restore.of(view).stream(),
+            view.work().openTargets().stream(),
+            view.byPrefix(CopyTask.KIND).values().stream(),
+            view.byPrefix(Garbage.KIND).values().stream(),
+            view.byPrefix(UnreadSnapshots.KIND).values().stream(),
+            disabledKeys())
+        .flatMap(work -> work.map(Object::toString))
+        .toList();
+  }
+
+  private boolean wasDeletedByUser(Image image) {
+    return cluster.commands.stream()
+        .filter(Cluster.FromApi.class::isInstance)
+        .map(input -> ((Cluster.FromApi) input).message().command())
+        .anyMatch(
+            command ->
+                (command instanceof DeleteImage delete
+                        && delete.imageId().equals(image.imageId().value()))
+                    || (command instanceof DeleteSnapshot disk
+                        && image.snapshots().contains(new SnapshotId(disk.snapshotId()))));
+  }
+
+  private void requireKept(Image image) {
+    for (SnapshotId disk : image.snapshots()) {
+      assertThat(cluster.region(image.region()).store.directories)
+          .as("the files of %s", image)
+          .containsKey(disk);
+      cluster.model.audit.requireWhole(disk);
+    }
+    assertThat(view.image(image.imageId())).contains(image);
+  }
+}
