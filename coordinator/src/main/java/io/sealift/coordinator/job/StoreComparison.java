@@ -175,10 +175,13 @@ final class StoreComparison {
 
   private void skip(ManifestProblem problem) {
     tally = tally.withLeftAlone(problem.snapshotId(), problem.reason());
-    // A key that the journal takes for usable would start one rebuild after the other.
+    // If a usable key does not open the snapshot, its manifest is damaged. Another rebuild would
+    // not help.
     problem
         .keyId()
-        .filter(key -> !Rebuilding.isUsable(state(), key))
+        .filter(
+            key ->
+                problem.code() != FailureCode.KEY_NOT_FOUND || !Rebuilding.isUsable(state(), key))
         .ifPresent(
             key -> changes.ensure(UnreadSnapshots.of(state(), operation.region()).with(key)));
   }
