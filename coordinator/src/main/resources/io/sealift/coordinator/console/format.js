@@ -44,6 +44,8 @@ export const clock = (seconds) => new Intl.DateTimeFormat(locale(), { timeStyle:
 /** No line breaks between a number and its unit. */
 export const duration = (seconds) => durationText(seconds).replaceAll(' ', '\u00a0');
 
+export const days = (count) => new Intl.NumberFormat(locale(), { style: 'unit', unit: 'day', unitDisplay: 'long', maximumFractionDigits: 1 }).format(count);
+
 function durationText(seconds) {
   if (seconds < 60) return t('seconds', { n: Math.max(1, Math.round(seconds)) });
   if (seconds < 3600) return t('minutes', { n: Math.round(seconds / 60) });

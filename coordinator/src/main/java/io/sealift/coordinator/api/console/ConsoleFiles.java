@@ -84,6 +84,7 @@ final class ConsoleFiles {
           "parts/table.js",
           "parts/watched.js",
           "regions/regions.js",
+          "regions/scrub.js",
           "snapshots/createimage.js",
           "snapshots/retention.js",
           "snapshots/snapshots.js");

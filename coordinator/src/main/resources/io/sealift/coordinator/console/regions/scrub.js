@@ -1,8 +1,8 @@
 // The regions' checks for damage, and their settings.
 import { html, useState } from '../html.js';
 import { api } from '../api.js';
-import { duration, rate } from '../format.js';
-import { locale, t } from '../i18n.js';
+import { days, duration, rate } from '../format.js';
+import { t } from '../i18n.js';
 import { Field, When } from '../parts/basics.js';
 import { Asking } from '../parts/dialog.js';
 import { Menu } from '../parts/menu.js';
@@ -25,7 +25,7 @@ export function Scrubs({ regions, mayChange, onChanged }) {
     ${chosen && html`<${Settings} ...${chosen} onClose=${() => setChosen(null)} onChange=${change} />`}</section>`;
 }
 
-const interval = (seconds) => (seconds < DAY ? duration(seconds) : new Intl.NumberFormat(locale(), { style: 'unit', unit: 'day', unitDisplay: 'long', maximumFractionDigits: 1 }).format(seconds / DAY));
+const interval = (seconds) => (seconds < DAY ? duration(seconds) : days(seconds / DAY));
 
 const COLUMNS = () => [
   { id: 'name', label: t('region'), cell: ({ region }) => html`<span class="name">${region}</span>` },
