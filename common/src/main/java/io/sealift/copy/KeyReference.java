@@ -5,7 +5,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
 
 /**
  * Refers to a key of a region's key service: a customer key by its id, or one of the two keys that
- * every region creates on first use, such as {@code alias/acs/ecs}.
+ * every region creates with its key ring, such as {@code alias/acs/ecs}.
  */
 public record KeyReference(@JsonValue String value) {
   /** The region's default key, for images without a chosen key. */

@@ -3,11 +3,14 @@ package io.sealift.protocol;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.sealift.copy.ClusterId;
 import io.sealift.copy.CopyJobId;
+import io.sealift.copy.KeyRingId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.Right;
 import io.sealift.copy.StoreId;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * A message to all agents, on the compacted topic {@code sealift.directives}. For each key, the
@@ -72,6 +75,52 @@ public sealed interface DirectiveMessage {
 
     public static String key(Right right) {
       return KIND + right;
+    }
+  }
+
+  /**
+   * The only key ring that a region's agents may use.
+   *
+   * @param ringId empty while the region has none. The first ring that an agent reports becomes the
+   *     region's
+   * @param givenUpAt when an administrator last gave up keys of the region
+   * @param inOrder whether the journal knows of no problem with the ring
+   * @param mayDestroy whether agents may destroy keys. False while a restore waits for its
+   *     confirmation
+   */
+  record KeyRingAccepted(
+      RegionId region,
+      Optional<KeyRingId> ringId,
+      Optional<Instant> givenUpAt,
+      boolean inOrder,
+      boolean mayDestroy)
+      implements DirectiveMessage {
+    @Override
+    public String key() {
+      return "key-ring/" + region;
+    }
+  }
+
+  /**
+   * A key as the journal knows it. Agents compare their key ring with it.
+   *
+   * @param description has no text of the owner
+   * @param lostVersions the versions that were given up. Their numbers are never used again
+   * @param givenUpAt the record counts only while {@link KeyRingAccepted} has the same time
+   */
+  record KeyKnown(
+      KeyDescription description, List<Integer> lostVersions, Optional<Instant> givenUpAt)
+      implements DirectiveMessage {
+    /** The prefix of the keys of these records. */
+    public static final String KIND = "key/";
+
+    public KeyKnown {
+      lostVersions = List.copyOf(lostVersions);
+    }
+
+    @Override
+    public String key() {
+      return KIND + description.keyId();
     }
   }
 }

@@ -5,13 +5,17 @@ import io.sealift.copy.AccountId;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.RegionId;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Describes a key, without the key itself. {@code owner} is empty for the region's own keys.
  *
  * @param version the newest version, from 1. It seals; it and all older versions open
  * @param rotation absent for a key with one version and no automatic rotation
+ * @param revision counts the changes of the key, from 0. It tells whether the journal or the key
+ *     ring is older. An automatic rotation does not count
  */
 public record KeyDescription(
     KeyId keyId,
@@ -22,7 +26,8 @@ public record KeyDescription(
     String description,
     Instant createdAt,
     Optional<Instant> deletionAt,
-    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<KeyRotation> rotation) {
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<KeyRotation> rotation,
+    long revision) {
   public static final int MAX_DESCRIPTION = 8_192;
 
   public KeyDescription {
@@ -31,17 +36,56 @@ public record KeyDescription(
 
   /** Returns the same key with the versions of {@code other}, if that description has more. */
   public KeyDescription withVersionsOf(KeyDescription other) {
-    return other.version <= version
+    return other.version <= version ? this : withRotationOf(other);
+  }
+
+  /** Returns the same key with the versions and the rotation interval of {@code other}. */
+  public KeyDescription withRotationOf(KeyDescription other) {
+    return new KeyDescription(
+        keyId,
+        region,
+        owner,
+        state,
+        other.version,
+        description,
+        createdAt,
+        deletionAt,
+        other.rotation,
+        revision);
+  }
+
+  /** Returns the same key without the text that its owner wrote. */
+  public KeyDescription withoutText() {
+    return new KeyDescription(
+        keyId, region, owner, state, version, "", createdAt, deletionAt, rotation, revision);
+  }
+
+  /**
+   * Joins this description with an older one from a backup. A key that either shows as unusable
+   * stays so. A deletion that only the older one shows was cancelled, so that key is only disabled.
+   */
+  public KeyDescription reconciledWith(KeyDescription older) {
+    return state != KeyState.ENABLED || older.state == KeyState.ENABLED
         ? this
         : new KeyDescription(
             keyId,
             region,
             owner,
-            state,
-            other.version,
+            KeyState.DISABLED,
+            version,
             description,
             createdAt,
-            deletionAt,
-            other.rotation);
+            Optional.empty(),
+            rotation,
+            revision + 1);
+  }
+
+  /**
+   * Returns when each version was created, oldest first. The times tell two versions with the same
+   * number apart.
+   */
+  public List<Instant> versionTimes() {
+    return Stream.concat(Stream.of(createdAt), rotation.orElse(KeyRotation.NONE).madeAt().stream())
+        .toList();
   }
 }

@@ -7,6 +7,7 @@ import io.sealift.copy.AttemptId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -210,4 +211,28 @@ public sealed interface ReportMessage extends RegionMessage {
    */
   record DamageSuspected(AgentId agentId, RegionId region, SnapshotId snapshotId, int segment)
       implements ReportMessage {}
+
+  /**
+   * An agent has compared its key ring with the directives. It repeats the report while they
+   * differ.
+   *
+   * @param givenUpAt the time in the directives. A report from before a later give-up is ignored
+   * @param ring empty if the agent finds no ring, or cannot open it
+   * @param problem one line: why the agent cannot use its ring at all
+   * @param stopping whether the agent does not start because of the problem
+   */
+  record KeyRingChecked(
+      AgentId agentId,
+      RegionId region,
+      Optional<Instant> givenUpAt,
+      Optional<KeyRingFindings> ring,
+      Optional<String> problem,
+      boolean stopping)
+      implements ReportMessage {
+    private static final int MAX_PROBLEM = 1_000;
+
+    public KeyRingChecked {
+      problem = problem.map(text -> ForeignText.of(text, MAX_PROBLEM));
+    }
+  }
 }

@@ -139,6 +139,12 @@ public final class MetricNames {
 
   @Metric(
       kind = GAUGE,
+      tags = "region, problem",
+      meaning = "1 while the key ring of the region is `outdated` or `missing`, otherwise 0.")
+  public static final String KEY_RING_PROBLEM = "sealift.key.ring.problem";
+
+  @Metric(
+      kind = GAUGE,
       unit = "bytes",
       tags = "job_id; region",
       meaning =

@@ -8,6 +8,7 @@ import io.sealift.copy.CopyJobId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyReference;
+import io.sealift.copy.KeyRingId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.Right;
 import io.sealift.copy.SealId;
@@ -56,7 +57,8 @@ final class TestMessages {
           "payroll",
           NOON,
           Optional.of(NOON.plusSeconds(604_800)),
-          Optional.empty());
+          Optional.empty(),
+          0);
 
   private TestMessages() {}
 
@@ -172,7 +174,19 @@ final class TestMessages {
                     FailureCode.KEY_DISABLED,
                     "the key is disabled",
                     Optional.of(KEY)))),
-        new ReportMessage.ManifestsRead(HEAD, ATTEMPT, AGENT, Optional.of(SNAPSHOT)));
+        new ReportMessage.ManifestsRead(HEAD, ATTEMPT, AGENT, Optional.of(SNAPSHOT)),
+        new ReportMessage.KeyRingChecked(
+            AGENT,
+            SOUTH,
+            Optional.of(NOON),
+            Optional.of(
+                new KeyRingFindings(
+                    new KeyRingId("kr-1"),
+                    List.of(new KeyRingFindings.MissingKey(KEY, List.of(2))),
+                    List.of(KEY),
+                    List.of(DESCRIBED))),
+            Optional.empty(),
+            false));
   }
 
   static List<DirectiveMessage> control() {
@@ -183,6 +197,9 @@ final class TestMessages {
                 SOUTH, new TargetDirective(TargetDirective.State.PAUSED, Optional.of(1_048_576L)))),
         new DirectiveMessage.TicketKey("c1", "MCowBQYDK2VwAyEA", NOON),
         new DirectiveMessage.StoreAccepted(SOUTH, new StoreId("st-70"), new ClusterId("cl-1")),
+        new DirectiveMessage.KeyRingAccepted(
+            SOUTH, Optional.of(new KeyRingId("kr-1")), Optional.of(NOON), true, false),
+        new DirectiveMessage.KeyKnown(DESCRIBED.withoutText(), List.of(1), Optional.of(NOON)),
         new DirectiveMessage.RightWithdrawn(Right.accessKey("ak-1")));
   }
 

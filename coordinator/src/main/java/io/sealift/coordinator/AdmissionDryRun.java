@@ -89,7 +89,6 @@ record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource clock) im
         Optional.empty(),
         Optional.ofNullable(survey.refused().get(region))
             .map(AdmissionDryRun::problem)
-            .or(() -> unusableKey(state, request, plan))
             .or(
                 () ->
                     free.filter(bytes -> bytes < neededBytes(state, plan))
@@ -123,20 +122,6 @@ record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource clock) im
 
   private static Problem problem(Refusal refusal) {
     return new Problem(refusal.field(), refusal.code().name(), refusal.text());
-  }
-
-  /** A copy fails if the key of its source cannot be used. */
-  private static Optional<Problem> unusableKey(
-      ClusterState state, CopyRequest request, CopyPlan plan) {
-    return plan.sourceSnapshots().stream()
-        .flatMap(source -> state.unusable(source.keyReference()).stream())
-        .findFirst()
-        .map(
-            key ->
-                new Problem(
-                    request.imageId().isPresent() ? "imageId" : "snapshotId",
-                    key.failure().orElseThrow().name(),
-                    "the key of the source is " + key.words()));
   }
 
   /** Returns the free space that an agent requires before it starts the copy. */

@@ -183,7 +183,7 @@ class AdmissionDryRunTest {
   }
 
   @Test
-  void theDisabledKeyOfTheSourceIsAProblem() {
+  void theDisabledKeyOfTheSourceRefusesTheRequest() {
     KeyId key = new KeyId("key-1");
     put(snapshot(new KeyReference(key.value())));
     put(
@@ -197,10 +197,11 @@ class AdmissionDryRunTest {
                 "",
                 NOW,
                 Optional.empty(),
-                Optional.empty())));
+                Optional.empty(),
+                0)));
 
-    assertThat(planned(to(WEST, Optional.empty())).get(0).problem())
-        .contains(new Problem("snapshotId", "KEY_DISABLED", "the key of the source is disabled"));
+    assertThat(((Verdict.Refused) check(to(WEST, Optional.empty()))).refusal().message())
+        .endsWith("KEY_DISABLED: its key is disabled");
   }
 
   /** A copy into the west that took 10 s and received half of its bytes. */

@@ -10,7 +10,6 @@ import io.sealift.agent.attempt.BlockBuffers;
 import io.sealift.agent.attempt.CopySlots;
 import io.sealift.agent.attempt.LinkSpeeds;
 import io.sealift.agent.attempt.PageIndexes;
-import io.sealift.agent.attempt.RegionKeyAnnouncer;
 import io.sealift.agent.attempt.Reporter;
 import io.sealift.agent.attempt.RunningAttempts;
 import io.sealift.agent.attempt.TargetDirectives;
@@ -103,7 +102,7 @@ final class AgentServices implements AutoCloseable {
   private final KeyCache<SourceSnapshot> grantedKeys = new KeyCache<>(steady);
   private final KeyCache<PackedBlocks.KeyUse> usedKeys = new KeyCache<>(steady);
   private final AttemptRunner runner;
-  private final RegionKeyAnnouncer keyAnnouncer;
+
   private final Sweeper sweeper;
   private final Optional<ImportExportDirectory> exchange;
   private final UserTransfers transfers;
@@ -158,11 +157,7 @@ final class AgentServices implements AutoCloseable {
     var dependencies =
         new AttemptContext.Dependencies(
             settings.agentId(), directives, tickets, reporter, stopping::get);
-    this.keyAnnouncer =
-        new RegionKeyAnnouncer(settings.agentId(), settings.region(), kms, reporter, ids);
-    this.runner =
-        new AttemptRunner(
-            tools, dependencies, new RunningAttempts(telemetry.registry()), keyAnnouncer);
+    this.runner = new AttemptRunner(tools, dependencies, new RunningAttempts(telemetry.registry()));
     this.sweeper = sweeper(snapshots, reporter);
     TicketGate gate =
         new TicketGate(settings.region(), tickets, new AgentAuthenticator(agents, tickets, steady));
@@ -252,13 +247,13 @@ final class AgentServices implements AutoCloseable {
   }
 
   /**
-   * Starts the periodic sweep and the store check, and announces new keys to the engine.
+   * Starts the periodic sweep and the store check.
    *
    * @param storeLost called when the directory no longer holds the store that was opened
    */
   void startHousekeeping(Runnable storeLost) {
     Duration period = settings.limits().sweepPeriod();
-    timer.once(keyAnnouncer::announceNew);
+
     timer.repeat(period, period, this::sweep);
     timer.repeat(STORE_WATCH, STORE_WATCH, () -> watchStore(storeLost));
   }
@@ -283,7 +278,6 @@ final class AgentServices implements AutoCloseable {
       sweeper.run();
     }
     exchange.ifPresent(files -> files.leftovers().sweep());
-    keyAnnouncer.announceNew();
   }
 
   /** The slots in the settings, or fewer if the heap is too small for them. */

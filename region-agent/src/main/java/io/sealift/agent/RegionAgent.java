@@ -9,7 +9,9 @@ import io.sealift.agent.intake.TaskConsumer;
 import io.sealift.agent.kms.Kms;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.MonitoredKms;
+import io.sealift.agent.kms.local.KnownKeys;
 import io.sealift.agent.kms.local.LocalKms;
+import io.sealift.agent.kms.local.RegionKeyRing;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoreMarker;
 import io.sealift.audit.AuditTrail;
@@ -59,6 +61,9 @@ public final class RegionAgent implements AutoCloseable {
   private final AuditTrail audit;
   private final AgentServices services;
   private final StoreEntry entry;
+  private final KnownKeys knownKeys;
+  private final RegionKeyRing keyRing;
+  private final KeyRingWatch keyRingWatch;
   private final KafkaReporter reporter;
   private final CompletableFuture<String> failure = new CompletableFuture<>();
   private final List<TopicReader> readers = new ArrayList<>();
@@ -69,13 +74,19 @@ public final class RegionAgent implements AutoCloseable {
   private @Nullable TopicMonitor watch;
 
   private RegionAgent(RegionAgentSettings settings, Telemetry telemetry, AuditTrail audit)
-      throws StoreException, KmsException {
+      throws StoreException {
     this.audit = audit;
     this.ready = new AtomicBoolean();
     this.stopGrace = settings.limits().stopGrace();
     this.health = new KafkaHealth(telemetry.registry());
     this.reporter = new KafkaReporter(settings.kafka(), settings.region());
     this.entry = new StoreEntry(settings, reporter);
+    this.knownKeys = new KnownKeys(settings.region());
+    this.keyRing =
+        new RegionKeyRing(
+            settings.keyRingDirectory(), knownKeys, time::now, time::certain, new SecureRandom());
+    this.keyRingWatch =
+        new KeyRingWatch(settings, keyRing, knownKeys, reporter::hint, entry::isEmpty);
     this.services = servicesOrClose(settings, telemetry);
     if (services.slots() < settings.limits().slots()) {
       LOGGER
@@ -104,11 +115,11 @@ public final class RegionAgent implements AutoCloseable {
   }
 
   private AgentServices servicesOrClose(RegionAgentSettings settings, Telemetry telemetry)
-      throws StoreException, KmsException {
+      throws StoreException {
     boolean made = false;
     try {
       StoreMarker marker = entry.open();
-      entry.requireKeys(settings.keyRingDirectory());
+
       Kms kms = keyService(settings, telemetry);
       AgentServices wired =
           new AgentServices(settings, marker, kms, reporter, telemetry, this::isReady);
@@ -121,15 +132,8 @@ public final class RegionAgent implements AutoCloseable {
     }
   }
 
-  private Kms keyService(RegionAgentSettings settings, Telemetry telemetry) throws KmsException {
-    Kms local =
-        new LocalKms(
-            settings.keyRingDirectory(),
-            settings.region(),
-            time::now,
-            time::certain,
-            new RandomIdSource(),
-            new SecureRandom());
+  private Kms keyService(RegionAgentSettings settings, Telemetry telemetry) {
+    Kms local = new LocalKms(keyRing, time::now, new SecureRandom());
     return new MonitoredKms(
         local,
         settings.region(),
@@ -143,7 +147,8 @@ public final class RegionAgent implements AutoCloseable {
    *
    * @throws StoreException if the directory does not hold the region's store, or another agent with
    *     this id is running
-   * @throws KmsException if the key ring cannot be opened
+   * @throws KmsException if the directory does not hold the region's key ring, or no password opens
+   *     it
    * @throws IOException if the audit log cannot be written
    */
   public static RegionAgent start(RegionAgentSettings settings, Telemetry telemetry)
@@ -169,7 +174,7 @@ public final class RegionAgent implements AutoCloseable {
     }
   }
 
-  private void joinOrClose(RegionAgentSettings settings) throws StoreException {
+  private void joinOrClose(RegionAgentSettings settings) throws StoreException, KmsException {
     boolean running = false;
     try {
       join(settings);
@@ -181,7 +186,7 @@ public final class RegionAgent implements AutoCloseable {
     }
   }
 
-  private void join(RegionAgentSettings settings) throws StoreException {
+  private void join(RegionAgentSettings settings) throws StoreException, KmsException {
     TopicReader control =
         reading(
             TopicReader.fromBeginning(
@@ -192,6 +197,7 @@ public final class RegionAgent implements AutoCloseable {
                     services.tickets(),
                     services.directives(),
                     services.admission(),
+                    knownKeys,
                     time,
                     Clock.systemUTC())));
     TopicReader agents =
@@ -211,7 +217,7 @@ public final class RegionAgent implements AutoCloseable {
             Principals.agent(region),
             List.of(region),
             topic -> readers.forEach(reader -> reader.recreated(topic)));
-    awaitStore();
+    awaitStoreAndKeyRing();
     heartbeat.start();
     Duration second = RunningAttempts.WATCH_INTERVAL;
     stalls.repeat(
@@ -246,9 +252,10 @@ public final class RegionAgent implements AutoCloseable {
     }
   }
 
-  private void awaitStore() throws StoreException {
+  private void awaitStoreAndKeyRing() throws StoreException, KmsException {
     try {
       entry.await(services.marker(), services.admission());
+      keyRingWatch.start();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("cannot start the agent: interrupted", e);
@@ -295,6 +302,7 @@ public final class RegionAgent implements AutoCloseable {
   public void close() {
     long deadline = System.nanoTime() + stopGrace.toNanos();
     ready.set(false);
+    keyRingWatch.close();
     tasks.stop();
     if (!tasks.awaitEnd(stopGrace)) {
       services.stop();

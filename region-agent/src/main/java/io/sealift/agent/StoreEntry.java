@@ -1,8 +1,6 @@
 package io.sealift.agent;
 
 import io.sealift.agent.intake.KafkaReporter;
-import io.sealift.agent.kms.KmsException;
-import io.sealift.agent.kms.local.LocalKms;
 import io.sealift.agent.store.StoreAdmission;
 import io.sealift.agent.store.StoreAdmission.Verdict;
 import io.sealift.agent.store.StoreCheck;
@@ -62,20 +60,6 @@ final class StoreEntry {
     }
   }
 
-  /**
-   * Refuses to create a new key ring if the store has snapshots, because only the region's own key
-   * ring can open them.
-   */
-  void requireKeys(Path keyRing) throws KmsException {
-    if (!LocalKms.isThere(keyRing) && !isEmpty()) {
-      throw new KmsException(
-          FailureCode.KEY_SERVICE_UNAVAILABLE,
-          ("there is no key ring in %s, but %s holds snapshots that need region %s's keys: mount"
-                  + " the key ring's directory, or restore it from its backup")
-              .formatted(keyRing, directory, region));
-    }
-  }
-
   /** Waits until a coordinator has accepted the store. Fails if the region has another store. */
   void await(StoreMarker marker, StoreAdmission admission)
       throws StoreException, InterruptedException {
@@ -115,7 +99,8 @@ final class StoreEntry {
         .formatted(directory, region, isEmpty() ? "an empty one" : "another one", region);
   }
 
-  private boolean isEmpty() {
+  /** Whether the store has no snapshots. */
+  boolean isEmpty() {
     try (DirectoryStream<Path> snapshots =
         Files.newDirectoryStream(directory.resolve("snapshots"))) {
       return !snapshots.iterator().hasNext();

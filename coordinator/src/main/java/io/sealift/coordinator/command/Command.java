@@ -33,6 +33,7 @@ public sealed interface Command
         Command.RebuildRegion,
         Command.AcceptStore,
         Command.ConfirmRestore,
+        Command.AcceptKeyRing,
         CatalogCommand,
         AccountCommand,
         FileCommand,
@@ -129,6 +130,12 @@ public sealed interface Command
       except = List.copyOf(except);
     }
   }
+
+  /**
+   * Gives up a region's missing key ring, or the keys that its outdated ring lacks. Only for
+   * administrators. Outcome: the operation's id.
+   */
+  record AcceptKeyRing(String region, Effect effect) implements Command {}
 
   /** The actions of {@link ControlJob}. */
   enum Action {

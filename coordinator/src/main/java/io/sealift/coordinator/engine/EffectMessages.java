@@ -4,6 +4,7 @@ import io.sealift.coordinator.job.AgentRoster;
 import io.sealift.coordinator.job.Changes;
 import io.sealift.coordinator.job.Directives;
 import io.sealift.coordinator.job.JobDecider;
+import io.sealift.coordinator.job.KeyDirectives;
 import io.sealift.coordinator.job.Policy;
 import io.sealift.coordinator.job.TaskMessages;
 import io.sealift.coordinator.job.TaskTickets;
@@ -11,6 +12,7 @@ import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ArchivedWork;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
@@ -29,7 +31,9 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
@@ -69,12 +73,14 @@ public final class EffectMessages {
   }
 
   /**
-   * Returns the messages that a new owner sends to agents at once: each region's store. Directives
-   * follow with the next decisions, because there may be very many jobs.
+   * Returns the messages that a new owner sends to agents at once: each region's keys and store.
+   * Directives follow with the next decisions, because there may be very many jobs.
    */
   List<ProducerRecord<String, byte[]>> messagesAtClaim(Changes changes) {
-    return changes.state().all(RegionStore.class, RegionStore.KIND).stream()
-        .map(this::accepted)
+    // The stores come last: an agent that has heard of its store has heard of its keys.
+    return Stream.concat(
+            KeyDirectives.all(changes.state()).stream().map(this::control),
+            changes.state().all(RegionStore.class, RegionStore.KIND).stream().map(this::accepted))
         .toList();
   }
 
@@ -89,7 +95,12 @@ public final class EffectMessages {
       messages.add(new ProducerRecord<>(Topics.DIRECTIVES, over.value(), null));
     }
     addDirectives(messages, changes, changes.directedJobs(), decider.roster());
-    changes.records().values().stream()
+    Map<String, Optional<Entity>> records = changes.records();
+    KeyDirectives.removed(changes)
+        .forEach(key -> messages.add(new ProducerRecord<>(Topics.DIRECTIVES, key, null)));
+    KeyDirectives.changed(changes.state(), records)
+        .forEach(directive -> messages.add(control(directive)));
+    records.values().stream()
         .flatMap(Optional::stream)
         .filter(RegionStore.class::isInstance)
         .map(store -> accepted((RegionStore) store))

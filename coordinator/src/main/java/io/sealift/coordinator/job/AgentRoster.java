@@ -112,6 +112,10 @@ public final class AgentRoster {
         .ifPresent(region -> region.leave(agent.agentId()));
   }
 
+  boolean has(AgentName agent, Instant time) {
+    return at(agent.region(), time).agents.containsKey(agent.agentId());
+  }
+
   public int agents(RegionId region, Instant time) {
     return at(region, time).agents.size();
   }

@@ -15,6 +15,7 @@ import io.sealift.coordinator.rules.CopyPlan;
 import io.sealift.coordinator.rules.CopyRules;
 import io.sealift.coordinator.rules.FieldRules;
 import io.sealift.coordinator.rules.ImportRules;
+import io.sealift.coordinator.rules.UsableImages;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyJob;
@@ -115,6 +116,12 @@ final class CommandDecider {
     } else if (command instanceof Command.AcceptStore accept) {
       return new StoreReplacement(changes, lifecycle, ids, now)
           .accept(account, FieldRules.region("region", accept.region(), policy.regions()));
+    } else if (command instanceof Command.AcceptKeyRing accept) {
+      return new KeyRingReplacement(changes, lifecycle, ids, now)
+          .accept(
+              account,
+              FieldRules.region("region", accept.region(), policy.regions()),
+              accept.effect());
     } else if (command instanceof CatalogCommand wanted) {
       return catalog().decide(account, wanted);
     } else if (command instanceof AccountCommand wanted) {
@@ -230,10 +237,7 @@ final class CommandDecider {
 
   private String verify(AccountId account, Command.VerifyImage verify) {
     Image image = own(account).requireImage(Optional.empty(), verify.imageId().value());
-    if (image.status() != Image.Status.AVAILABLE && image.status() != Image.Status.DAMAGED) {
-      throw RefusedException.conflict(
-          "imageId", "image %s is not available".formatted(image.imageId()));
-    }
+    UsableImages.requireReadable(state(), image);
     return operate(
         account, image.region(), new Operation.Verification(image.imageId(), image.snapshots()));
   }

@@ -6,6 +6,7 @@ import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageIndex.Stage;
+import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
@@ -140,7 +141,10 @@ record JobControl(
     Optional<Image> deprecated =
         job.sourceImage()
             .flatMap(changes.state()::image)
-            .filter(image -> Stage.of(changes.state(), image) == Stage.DEPRECATED);
+            .filter(
+                image ->
+                    ImageProfile.of(changes.state(), image.imageId()).standing()
+                        == ImageProfile.Standing.DEPRECATED);
     if (deprecated.isPresent()) {
       throw RefusedException.conflict(
           "jobId",

@@ -135,6 +135,14 @@ public final class JobDecider {
       running.attempts().forEach(attempt -> running(changes, attempt));
       return;
     }
+    if (message instanceof ReportMessage.KeyRingChecked checked) {
+      TargetLifecycle lifecycle = new TargetLifecycle(changes, liveness::bytesDone, ids, now);
+      KeyReports keys =
+          new KeyReports(
+              changes, lifecycle, new TargetRights(changes.state(), policy.catalog()), now);
+      new KeyRingDecider(changes, roster, keys).checked(checked);
+      return;
+    }
     if (message instanceof ReportMessage.AttemptReport report && !heard(changes, report.head())) {
       return;
     }

@@ -7,6 +7,7 @@ import io.sealift.coordinator.rules.FieldRules;
 import io.sealift.coordinator.rules.KeyRules;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.KeyProfile;
+import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.Operation.KeyChange;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.copy.AccountId;
@@ -18,6 +19,7 @@ import io.sealift.protocol.KeyRotation;
 import io.sealift.protocol.KeyState;
 import io.sealift.protocol.TaskMessage.KeyAction;
 import java.util.EnumSet;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
@@ -38,6 +40,7 @@ record KeyCommands(ClusterState state, Set<RegionId> regions, IdSource ids) {
     String description = create.description().orElse("");
     requireDescription(description);
     requireInterval(create.rotationSeconds());
+    requireRing(region);
     KeyId keyId = new KeyId(KeyId.PREFIX + ids.next());
     return new Wanted(
         region,
@@ -65,6 +68,7 @@ record KeyCommands(ClusterState state, Set<RegionId> regions, IdSource ids) {
       }
     }
     if (change.action() == KeyAction.ROTATE) {
+      requireRing(key.region());
       requireRoom(key);
     }
     return new Wanted(
@@ -88,6 +92,7 @@ record KeyCommands(ClusterState state, Set<RegionId> regions, IdSource ids) {
   Wanted setRotation(AccountId account, Command.SetKeyRotation rotation) {
     requireInterval(rotation.seconds());
     KeyDescription key = changeable(account, rotation.keyId(), KeyAction.SET_ROTATION);
+    requireRing(key.region());
     return new Wanted(
         key.region(),
         new KeyChange(
@@ -108,8 +113,24 @@ record KeyCommands(ClusterState state, Set<RegionId> regions, IdSource ids) {
       throw RefusedException.conflict(
           "keyId", "key %s is %s".formatted(keyId, key.description().state().words()));
     }
+    if (key.missingVersions().contains(1)
+        || KeyRingRecord.of(state, key.description().region()).condition()
+            == KeyRingRecord.Condition.MISSING) {
+      requireRing(key.description().region());
+    }
     KeyRules.requireUnchanging(state, key.description().keyId());
     return key.description();
+  }
+
+  /** New keys and versions would make two rings of which neither opens all images. */
+  private void requireRing(RegionId region) {
+    KeyRingRecord.Condition condition = KeyRingRecord.of(state, region).condition();
+    if (condition != KeyRingRecord.Condition.IN_ORDER) {
+      throw RefusedException.conflict(
+          "region",
+          "the key ring of region %s is %s: put the newest one back; if it is lost: sealift region accept-key-ring %s"
+              .formatted(region, condition.name().toLowerCase(Locale.ROOT), region));
+    }
   }
 
   private static void requireRoom(KeyDescription key) {

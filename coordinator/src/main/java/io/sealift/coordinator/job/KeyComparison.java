@@ -9,6 +9,7 @@ import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.ReportMessage.ManifestPage;
 import java.time.Instant;
 import java.util.Locale;
+import java.util.Optional;
 
 /** Compares the keys of a region's key ring with the keys in the journal, during a rebuild. */
 record KeyComparison(Changes changes, Instant now) {
@@ -25,8 +26,14 @@ record KeyComparison(Changes changes, Instant now) {
 
   private RebuildTally key(Operation.Rebuild rebuild, RebuildTally tally, KeyDescription key) {
     // Agents report the region's own keys by themselves.
-    if (key.owner().isEmpty() || changes.state().key(key.keyId()).isPresent()) {
+    if (key.owner().isEmpty()) {
       return tally;
+    }
+    Optional<RegionKey> known = changes.state().key(key.keyId());
+    if (known.isPresent()) {
+      return KeyReports.isSame(known.get().description(), key)
+          ? known(rebuild, tally, known.get(), key)
+          : tally;
     }
     AccountId owner = key.owner().get();
     if (rebuild.effect() == Operation.Effect.ADD) {
@@ -47,5 +54,34 @@ record KeyComparison(Changes changes, Instant now) {
     return changes.state().find(Account.KIND + owner).isPresent()
         ? tally
         : tally.withLine("account %s owns keys but does not exist: create it".formatted(owner));
+  }
+
+  /**
+   * Takes the newer versions and changes of a known key. The ring follows the journal by itself.
+   */
+  private RebuildTally known(
+      Operation.Rebuild rebuild, RebuildTally tally, RegionKey known, KeyDescription key) {
+    RegionKey joined = KeyReports.joined(changes.state(), known, key);
+    if (rebuild.effect() == Operation.Effect.ADD) {
+      changes.ensure(joined);
+    }
+    KeyDescription after = joined.description();
+    String name = "key %s of account %s".formatted(key.keyId(), key.owner().orElseThrow());
+    RebuildTally told = tally;
+    if (after.version() != known.description().version()) {
+      told = told.withLine("%s has version %d".formatted(name, after.version()));
+    }
+    if (!known.isDestroyed()
+        && (after.state() != known.description().state() || after.state() != key.state())) {
+      told =
+          told.withLine(
+              "%s is %s: the journal showed it as %s, the key ring as %s"
+                  .formatted(
+                      name,
+                      after.state().words(),
+                      known.description().state().words(),
+                      key.state().words()));
+    }
+    return told;
   }
 }

@@ -1,8 +1,10 @@
 package io.sealift.coordinator.job;
 
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.KeyProfile;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionKey;
+import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyReference;
 import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.KeyState;
@@ -36,21 +38,17 @@ record KeyReports(Changes changes, TargetLifecycle lifecycle, TargetRights right
       changes.fence();
       return;
     }
-    Optional<KeyDescription> known = state().key(key.keyId()).map(RegionKey::description);
-    if (asked.isEmpty() && key.owner().isPresent()) {
-      grown(known, key);
+    if (asked.isEmpty()) {
+      learn(key);
       return;
     }
-    boolean another = known.filter(before -> !isSame(before, key)).isPresent();
-    if (another
-        || (known.isEmpty()
-            && asked.isEmpty()
-            && state().references().ownKeys(key.region()) >= MOST_OWN_KEYS)) {
+    Optional<RegionKey> known = state().key(key.keyId());
+    if (known.filter(before -> !isSame(before.description(), key)).isPresent()) {
       changes.fence();
       return;
     }
     // The key service may have reported a new version before this report arrived.
-    changes.put(new RegionKey(known.map(key::withVersionsOf).orElse(key)));
+    changes.put(known.map(before -> before.described(key)).orElseGet(() -> new RegionKey(key)));
     String ended = key.state() == KeyState.ENABLED ? "" : "; " + withdraw(key);
     asked.ifPresent(
         operation ->
@@ -61,20 +59,59 @@ record KeyReports(Changes changes, TargetLifecycle lifecycle, TargetRights right
                     now)));
   }
 
-  /**
-   * Takes only new versions from a report that no operation asked for. The reported state of the
-   * key may be older than the one in the journal.
-   */
-  private void grown(Optional<KeyDescription> known, KeyDescription key) {
-    if (known.isEmpty() || !isSame(known.get(), key) || known.get().version() >= key.version()) {
+  /** Takes a key that no operation asked for. Only a rebuild adds the keys of customers. */
+  void learn(KeyDescription key) {
+    Optional<RegionKey> known = state().key(key.keyId());
+    if (known.isPresent() && isSame(known.get().description(), key)) {
+      RegionKey joined = joined(state(), known.get(), key);
+      changes.ensure(joined);
+      if (joined.description().state() != known.get().description().state()) {
+        rights.endLost(lifecycle, KeyReference.of(key.keyId()));
+      }
+    } else if (known.isEmpty()
+        && key.owner().isEmpty()
+        && state().references().ownKeys(key.region()) < MOST_OWN_KEYS) {
+      changes.put(new RegionKey(key));
+    } else {
       changes.fence();
-      return;
     }
-    changes.put(new RegionKey(known.get().withVersionsOf(key)));
+  }
+
+  /**
+   * Returns the journal's key with the newer versions and changes that its ring has. An unusable
+   * key stays so.
+   */
+  static RegionKey joined(ClusterState state, RegionKey known, KeyDescription key) {
+    KeyDescription before = known.description();
+    // A running change has its own report, and may make the key usable.
+    boolean isNewer = key.revision() > before.revision() && !state.work().isChanging(key.keyId());
+    if (known.isDestroyed()) {
+      return isNewer
+          ? known.destroyed(key.revision() + 1, before.deletionAt().orElseThrow())
+          : known;
+    }
+    return known.described(isNewer ? key.reconciledWith(before) : before.withVersionsOf(key));
+  }
+
+  /**
+   * Records that a key ring has destroyed a key. Its images stay, and show that their key is
+   * missing.
+   */
+  void destroyed(RegionKey key) {
+    KeyId id = key.description().keyId();
+    changes.put(key.destroyed(key.description().revision(), now));
+    forgetNames(changes, id);
+    rights.endLost(lifecycle, KeyReference.of(id));
+  }
+
+  /** Removes the aliases and the tags of a key that no longer exists. */
+  static void forgetNames(Changes changes, KeyId id) {
+    changes.state().references().aliasesOf(id).forEach(alias -> changes.remove(alias.key()));
+    changes.remove(KeyProfile.KIND + id);
   }
 
   /** Whether both keys have the same region and owner. These never change. */
-  private static boolean isSame(KeyDescription one, KeyDescription other) {
+  static boolean isSame(KeyDescription one, KeyDescription other) {
     return one.region().equals(other.region()) && one.owner().equals(other.owner());
   }
 
@@ -82,7 +119,7 @@ record KeyReports(Changes changes, TargetLifecycle lifecycle, TargetRights right
   private String withdraw(KeyDescription key) {
     KeyReference reference = KeyReference.of(key.keyId());
     int ended = rights.endLost(lifecycle, reference);
-    long closed = state().counts().availableImages(reference);
+    long closed = state().counts().finishedImages(reference);
     return "%d running copies were stopped, %d images cannot be used until the key is enabled"
         .formatted(ended, closed);
   }

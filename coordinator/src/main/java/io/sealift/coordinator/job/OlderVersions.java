@@ -6,6 +6,7 @@ import io.sealift.coordinator.state.ImageIndex.Relation;
 import io.sealift.coordinator.state.ImageIndex.Stage;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.Unusable;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotGeometry;
@@ -141,7 +142,7 @@ public record OlderVersions(ClusterState state) {
         && candidate.account().equals(disk.account())
         && candidate.status() == Snapshot.Status.AVAILABLE
         && candidate.geometry().hasSameBlocksAs(disk.geometry())
-        && state.unusable(candidate.keyReference()).isEmpty();
+        && Unusable.ofAccess(state, candidate).isEmpty();
   }
 
   /** A snapshot, and the one that it was copied from. */

@@ -89,7 +89,8 @@ final class Rebuilding {
   }
 
   static boolean isUsable(ClusterState state, KeyId key) {
-    return state.key(key).isPresent() && state.unusable(KeyReference.of(key)).isEmpty();
+    return state.key(key).filter(known -> known.missingVersions().isEmpty()).isPresent()
+        && state.unusable(KeyReference.of(key)).isEmpty();
   }
 
   /**

@@ -3,11 +3,11 @@ package io.sealift.coordinator.job;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Operation;
-import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
+import io.sealift.coordinator.state.Unusable;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.IdSource;
 import io.sealift.copy.RegionId;
@@ -39,12 +39,12 @@ record SnapshotChecks(Changes changes, IdSource ids, Instant now) {
 
   /** Whether checks and repairs may use the region's store. */
   static boolean mayRun(ClusterState state, RegionId region) {
-    return !Restore.holds(state, region) && !RegionStore.isMissing(state, region);
+    return !Restore.holds(state, region) && Unusable.ofRegion(state, region).isEmpty();
   }
 
   /** Whether the journal knows no reason why agents cannot open an available snapshot. */
   static boolean isReadable(ClusterState state, Snapshot snapshot) {
-    return snapshot.committed().isPresent() && state.unusable(snapshot.keyReference()).isEmpty();
+    return snapshot.committed().isPresent() && Unusable.ofAccess(state, snapshot).isEmpty();
   }
 
   /** Has the sources of a copy checked, after its task has failed in a way that damage explains. */

@@ -74,7 +74,7 @@ public enum Reason {
       Code.INVALID, "must not be false: the source is encrypted with a key of its owner's choice"),
 
   NO_SUCH_SNAPSHOT(Code.NOT_FOUND, "there is no snapshot %s"),
-  SNAPSHOT_NOT_AVAILABLE(Code.CONFLICT, "snapshot %s is not available"),
+  SNAPSHOT_NOT_AVAILABLE(Code.CONFLICT, "snapshot %s is not available but %s"),
   SNAPSHOT_USED(Code.CONFLICT, "image %s uses it"),
   SNAPSHOT_BEING_COPIED(Code.CONFLICT, "job %s is copying from it"),
   TOO_MANY_SNAPSHOTS(Code.FORBIDDEN, "the disk has %s snapshots, which is the limit"),
@@ -88,6 +88,7 @@ public enum Reason {
   ENCRYPTION_REQUIRED(Code.INVALID, "must be true for region %s"),
   NO_SUCH_KEY(Code.NOT_FOUND, "%s"),
   KEY_NOT_ENABLED(Code.CONFLICT, "key %s is %s"),
+  SOURCE_KEY_NOT_ENABLED(Code.CONFLICT, "%s is not available but %s"),
   KEY_DISABLED(Code.CONFLICT, "the key is disabled"),
   KEY_PENDING_DELETION(Code.CONFLICT, "the key is scheduled for deletion"),
   KEY_PROTECTED(

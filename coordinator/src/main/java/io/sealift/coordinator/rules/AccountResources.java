@@ -92,9 +92,7 @@ public record AccountResources(ClusterState state, AccountId account) {
         state
             .snapshot(id)
             .orElseThrow(() -> new RefusedException(Reason.NO_SUCH_SNAPSHOT, field, id));
-    if (snapshot.status() != Snapshot.Status.AVAILABLE) {
-      throw new RefusedException(Reason.SNAPSHOT_NOT_AVAILABLE, field, id);
-    }
+    UsableImages.require(state, field, snapshot);
     return snapshot;
   }
 
@@ -111,6 +109,7 @@ public record AccountResources(ClusterState state, AccountId account) {
   Optional<KeyDescription> key(String id) {
     return state
         .key(id)
+        .filter(key -> !key.isDestroyed())
         .map(RegionKey::description)
         .filter(key -> key.owner().equals(Optional.of(account)));
   }
@@ -138,6 +137,10 @@ public record AccountResources(ClusterState state, AccountId account) {
           Reason.NO_SUCH_KEY,
           field,
           "key %s is in region %s, not in %s".formatted(id, key.region(), region));
+    }
+    if (!known.orElseThrow().missingVersions().isEmpty()) {
+      throw new RefusedException(
+          Reason.KEY_NOT_ENABLED, field, id, "missing from the key ring of region " + region);
     }
     if (key.state() != KeyState.ENABLED) {
       throw new RefusedException(Reason.KEY_NOT_ENABLED, field, id, key.state().words());

@@ -200,7 +200,7 @@ public final class CopyRules {
     return new Source(region, Optional.of(image), snapshots);
   }
 
-  private static void requireReady(CopySource source) {
+  private void requireReady(CopySource source) {
     Image image = source.image();
     boolean unfinished =
         image.status() == Image.Status.WAITING || image.status() == Image.Status.CREATING;
@@ -208,6 +208,7 @@ public final class CopyRules {
       throw new RefusedException(
           Reason.IMAGE_BEING_COPIED, "imageId", image.imageId(), image.jobId());
     }
+    UsableImages.require(state, image);
     if (!source.isReady()) {
       throw new RefusedException(
           Reason.IMAGE_NOT_AVAILABLE, "imageId", image.imageId(), source.stage());

@@ -108,9 +108,7 @@ public final class CreateImageRules {
         own.snapshot(id)
             .filter(candidate -> candidate.region().equals(region))
             .orElseThrow(() -> new RefusedException(Reason.NO_SUCH_SNAPSHOT, "snapshotIds", id));
-    if (snapshot.status() != Snapshot.Status.AVAILABLE) {
-      throw new RefusedException(Reason.SNAPSHOT_NOT_AVAILABLE, "snapshotIds", id);
-    }
+    UsableImages.require(own.state(), "snapshotIds", snapshot);
     return snapshot;
   }
 }

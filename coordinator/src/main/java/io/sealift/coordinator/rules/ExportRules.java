@@ -43,10 +43,7 @@ public final class ExportRules {
   }
 
   private static void requireExportable(ClusterState state, Image image) {
-    if (image.status() != Image.Status.AVAILABLE) {
-      throw new RefusedException(
-          Reason.IMAGE_NOT_AVAILABLE, "imageId", image.imageId(), image.status());
-    }
+    UsableImages.require(state, image);
     if (image.isEncrypted()) {
       throw new RefusedException(Reason.IMAGE_HAS_OWN_KEY, "imageId");
     }

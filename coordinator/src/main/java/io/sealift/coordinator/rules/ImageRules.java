@@ -137,6 +137,7 @@ public final class ImageRules {
     ImageProfile profile = ImageProfile.of(state, image.imageId());
     // Sharing can end in any state. Otherwise a lost image could never be deleted.
     if (!request.add().isEmpty()) {
+      UsableImages.require(state, image);
       requireCurrent(image, profile);
       if (image.keyReference().equals(KeyReference.SERVICE)) {
         throw new RefusedException(Reason.SERVICE_KEY_NOT_SHARED, "addAccounts");

@@ -35,7 +35,7 @@ public final class SnapshotRules {
     }
     own.requireGroup("resourceGroup", request.resourceGroup());
     requireRoom(state, disk, request.diskId());
-    requireUsableKey(state, disk.keyReference());
+    UsableImages.require(state, "diskId", disk);
     return new CopyPlan(
         FieldRules.token(request.token()),
         disk.region(),
@@ -99,14 +99,5 @@ public final class SnapshotRules {
     if (others.size() >= MAX_OF_DISK) {
       throw new RefusedException(Reason.TOO_MANY_SNAPSHOTS, "diskId", others.size());
     }
-  }
-
-  private static void requireUsableKey(ClusterState state, KeyReference key) {
-    state
-        .unusable(key)
-        .ifPresent(
-            known -> {
-              throw new RefusedException(Reason.KEY_NOT_ENABLED, "diskId", key, known.words());
-            });
   }
 }

@@ -36,6 +36,7 @@ public sealed interface Entity
         ImportSource,
         Stack,
         RegionStore,
+        KeyRingRecord,
         Restore,
         Scrub,
         Repair,

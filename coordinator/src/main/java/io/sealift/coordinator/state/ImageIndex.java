@@ -3,8 +3,10 @@ package io.sealift.coordinator.state;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.ImageId;
+import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.KeyState;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -14,6 +16,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -39,8 +42,8 @@ public final class ImageIndex {
   }
 
   /**
-   * Status of an image as lists show it: its own status combined with deprecation and the region's
-   * store.
+   * Status of an image as lists show it: its own status combined with deprecation and {@link
+   * Unusable}.
    */
   public enum Stage {
     WAITING,
@@ -49,20 +52,27 @@ public final class ImageIndex {
     DEPRECATED,
     /** Complete, but the region's agents cannot find their store. */
     UNREACHABLE,
+    /** Complete, but its key is disabled or scheduled for deletion. */
+    KEY_DISABLED,
+    /** Complete, but the region lacks its key. */
+    KEY_MISSING,
     CREATE_FAILED,
     DAMAGED,
     LOST;
 
     public static Stage of(ClusterState state, Image image) {
-      return state.images().stage(image, ImageProfile.of(state, image.imageId()));
+      return Unusable.of(state, image)
+          .map(Unusable::stage)
+          .orElseGet(() -> ownStage(image, ImageProfile.of(state, image.imageId())));
     }
   }
 
-  // Does not depend on the region's store, so that its loss does not move all images.
+  // Does not depend on the region's store or key ring, so that their loss does not move all images.
   private record Shelf(AccountId viewer, Relation relation, Stage stage) {}
 
-  /** The stages of the images that cannot be reached without the region's store. */
-  private static final Set<Stage> UNREACHABLE = EnumSet.of(Stage.AVAILABLE, Stage.DEPRECATED);
+  /** The stages of the images that need the region's store and key ring. */
+  private static final Set<Stage> INTACT =
+      EnumSet.of(Stage.AVAILABLE, Stage.DEPRECATED, Stage.KEY_DISABLED, Stage.KEY_MISSING);
 
   private record Named(AccountId account, RegionId region, String name)
       implements Comparable<Named> {
@@ -85,19 +95,16 @@ public final class ImageIndex {
   private final Map<RegionId, Map<Shelf, SortedChunks<Image>>> regions = new TreeMap<>();
   private final LargeMap<Named, Set<ImageId>> named = new LargeMap<>();
   private final LargeMap<SnapshotId, Set<ImageId>> users = new LargeMap<>();
-  private final Set<RegionId> withoutStore = new HashSet<>();
+  private final Map<KeyReference, Set<ImageId>> underKey = new HashMap<>();
+
+  /** The shelves of the images that their key makes unusable. */
+  private final Map<ImageId, Stage> keyStages = new HashMap<>();
 
   ImageIndex(ClusterState state) {
     this.state = state;
   }
 
-  private Stage stage(Image image, ImageProfile profile) {
-    return image.status() == Image.Status.AVAILABLE && withoutStore.contains(image.region())
-        ? Stage.UNREACHABLE
-        : ownStage(image, profile);
-  }
-
-  /** Returns the stage without regard to the region's store. */
+  /** Returns the stage without regard to the region and the key. */
   private static Stage ownStage(Image image, ImageProfile profile) {
     return switch (image.status()) {
       case WAITING -> Stage.WAITING;
@@ -113,11 +120,11 @@ public final class ImageIndex {
   }
 
   void changed(@Nullable Entity before, @Nullable Entity after) {
-    if (before instanceof RegionStore store) {
-      withoutStore.remove(store.region());
-    }
-    if (after instanceof RegionStore store && store.isMissing()) {
-      withoutStore.add(store.region());
+    if (before instanceof RegionKey || after instanceof RegionKey) {
+      keyChanged((RegionKey) before, (RegionKey) after);
+    } else if (after instanceof Snapshot snapshot && Unusable.lacksKey(state, snapshot)) {
+      // A replay may read the image before its snapshot.
+      reshelve(madeOf(snapshot.snapshotId()));
     }
     if (before instanceof Image image) {
       remove(image, ImageProfile.of(state, image.imageId()));
@@ -135,11 +142,42 @@ public final class ImageIndex {
     }
   }
 
+  private void keyChanged(@Nullable RegionKey before, @Nullable RegionKey after) {
+    if (!effect(before).equals(effect(after))) {
+      RegionKey key = after == null ? Objects.requireNonNull(before) : after;
+      reshelve(underKey.getOrDefault(KeyReference.of(key.description().keyId()), Set.of()));
+    }
+  }
+
+  /** Returns the parts of a key that decide whether its images can be used. */
+  private static List<Object> effect(@Nullable RegionKey key) {
+    return key == null
+        ? List.of(KeyState.ENABLED, List.of(), false)
+        : List.of(key.description().state(), key.missingVersions(), key.isDestroyed());
+  }
+
+  private void reshelve(Set<ImageId> ids) {
+    for (ImageId id : List.copyOf(ids)) {
+      state
+          .image(id)
+          .ifPresent(
+              image -> {
+                remove(image, ImageProfile.of(state, id));
+                add(image, ImageProfile.of(state, id));
+              });
+    }
+  }
+
   private Optional<Image> imageOf(ImageProfile profile) {
     return state.image(profile.imageId());
   }
 
   private void add(Image image, ImageProfile profile) {
+    if (image.status() == Image.Status.AVAILABLE && image.keyReference().isCustomerKey()) {
+      underKey.computeIfAbsent(image.keyReference(), key -> new HashSet<>()).add(image.imageId());
+      Unusable.ofKey(state, image)
+          .ifPresent(cause -> keyStages.put(image.imageId(), cause.stage()));
+    }
     Map<Shelf, SortedChunks<Image>> shelves =
         regions.computeIfAbsent(image.region(), region -> new HashMap<>());
     for (Shelf shelf : shelves(image, profile)) {
@@ -152,13 +190,15 @@ public final class ImageIndex {
   private void remove(Image image, ImageProfile profile) {
     shelves(image, profile)
         .forEach(shelf -> Groups.remove(shelvesIn(image.region()), shelf, image));
+    Groups.remove(underKey, image.keyReference(), image.imageId());
+    keyStages.remove(image.imageId());
     Groups.remove(named, Named.of(image), image.imageId());
     image.snapshots().forEach(snapshot -> Groups.remove(users, snapshot, image.imageId()));
   }
 
   /** A shelf may appear twice. That does no harm, because shelves are sets. */
-  private static List<Shelf> shelves(Image image, ImageProfile profile) {
-    Stage stage = ownStage(image, profile);
+  private List<Shelf> shelves(Image image, ImageProfile profile) {
+    Stage stage = keyStages.getOrDefault(image.imageId(), ownStage(image, profile));
     List<Shelf> all = new ArrayList<>();
     all.add(new Shelf(image.account(), Relation.OWN, stage));
     for (ImageProfile.Share share : profile.shares()) {
@@ -210,11 +250,12 @@ public final class ImageIndex {
   private Collection<Stage> stored(RegionId region, Collection<Stage> stages) {
     EnumSet<Stage> stored = EnumSet.noneOf(Stage.class);
     stored.addAll(stages);
-    boolean isWanted = stored.remove(Stage.UNREACHABLE);
-    if (withoutStore.contains(region)) {
-      stored.removeAll(UNREACHABLE);
-      stored.addAll(isWanted ? UNREACHABLE : Set.of());
-    }
+    Unusable.ofRegion(state, region)
+        .ifPresent(
+            cause -> {
+              stored.removeAll(INTACT);
+              stored.addAll(stages.contains(cause.stage()) ? INTACT : Set.of());
+            });
     return stored;
   }
 

@@ -161,9 +161,20 @@ public record Operation(
     }
   }
 
-  /** Whether a rebuild corrects the catalogue, or only reports the differences. */
+  /** Whether an operation makes its changes, or only reports them. */
   public enum Effect {
     ADD,
     TELL
+  }
+
+  /**
+   * Give up a region's key ring, or the keys and versions that it lacks.
+   *
+   * @param lines the lost keys and images, up to a limit
+   */
+  public record KeyRingReplacement(Effect effect, List<String> lines) implements Kind {
+    public KeyRingReplacement {
+      lines = List.copyOf(lines);
+    }
   }
 }

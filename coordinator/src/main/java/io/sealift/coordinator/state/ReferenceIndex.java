@@ -3,6 +3,7 @@ package io.sealift.coordinator.state;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.ComparableId;
 import io.sealift.copy.ImageId;
+import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
@@ -34,6 +35,10 @@ public final class ReferenceIndex {
   private record StackName(AccountId account, String region, String name) {}
 
   private record OwnKeys(RegionId region) {}
+
+  private record Keys(RegionId region) {}
+
+  private record Aliased(KeyId key) {}
 
   private final ClusterState state;
 
@@ -111,8 +116,13 @@ public final class ReferenceIndex {
     } else if (entity instanceof Stack stack && !stack.isDeleted()) {
       stack.resourceGroup().map(id -> new Group(stack.account(), id)).ifPresent(each);
       each.accept(new StackName(stack.account(), stack.region().value(), stack.name()));
-    } else if (entity instanceof RegionKey key && key.description().owner().isEmpty()) {
-      each.accept(new OwnKeys(key.description().region()));
+    } else if (entity instanceof RegionKey key) {
+      each.accept(new Keys(key.description().region()));
+      if (key.isOfRegion()) {
+        each.accept(new OwnKeys(key.description().region()));
+      }
+    } else if (entity instanceof KeyAlias alias) {
+      each.accept(new Aliased(alias.keyId()));
     }
   }
 
@@ -207,5 +217,14 @@ public final class ReferenceIndex {
   /** Returns the number of keys that belong to the region itself. */
   public int ownKeys(RegionId region) {
     return referrers.getOrDefault(new OwnKeys(region), Set.of()).size();
+  }
+
+  /** Returns all keys of a region, ordered by id. */
+  public List<RegionKey> keysIn(RegionId region) {
+    return referring(RegionKey.class, new Keys(region)).toList();
+  }
+
+  public List<KeyAlias> aliasesOf(KeyId key) {
+    return referring(KeyAlias.class, new Aliased(key)).toList();
   }
 }

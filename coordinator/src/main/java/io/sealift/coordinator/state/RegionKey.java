@@ -6,13 +6,98 @@ import io.sealift.copy.AccountId;
 import io.sealift.copy.Right;
 import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.KeyState;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
-/** A key of a region's key service, as the region's agents last reported it. */
+/**
+ * A key of a region's key service, as the region's agents last reported it.
+ *
+ * @param missingVersions the versions that the region's key ring lacks now
+ * @param lostVersions the versions that were given up. All of them, if the key was destroyed
+ */
 @JsonTypeName("key")
-public record RegionKey(KeyDescription description) implements Entity {
+public record RegionKey(
+    KeyDescription description, List<Integer> missingVersions, List<Integer> lostVersions)
+    implements Entity {
   public static final String KIND = "key/";
+
+  public RegionKey {
+    missingVersions = List.copyOf(missingVersions);
+    lostVersions = List.copyOf(lostVersions);
+  }
+
+  /** Creates a key with all its versions. */
+  public RegionKey(KeyDescription description) {
+    this(description, List.of(), List.of());
+  }
+
+  /** Returns the key as its ring describes it. A ring that lacks versions cannot add others. */
+  public RegionKey described(KeyDescription reported) {
+    return new RegionKey(
+        missingVersions.isEmpty()
+            ? reported.withVersionsOf(description)
+            : reported.withRotationOf(description),
+        missingVersions,
+        lostVersions);
+  }
+
+  /** Returns the key while its ring lacks these versions. */
+  public RegionKey lacking(List<Integer> versions) {
+    return new RegionKey(
+        description,
+        versions()
+            .filter(version -> versions.contains(version) && !lostVersions.contains(version))
+            .toList(),
+        lostVersions);
+  }
+
+  /** Returns the key after its missing versions were given up. */
+  public RegionKey givenUp() {
+    return new RegionKey(
+        description,
+        List.of(),
+        versions()
+            .filter(version -> missingVersions.contains(version) || lostVersions.contains(version))
+            .toList());
+  }
+
+  /**
+   * Returns the key after its ring has destroyed it. The record stays, so that a ring from a backup
+   * destroys the key again.
+   *
+   * @param revision must not be less than that of the key in any ring
+   */
+  public RegionKey destroyed(long revision, Instant now) {
+    KeyDescription key = description;
+    return new RegionKey(
+        new KeyDescription(
+            key.keyId(),
+            key.region(),
+            key.owner(),
+            KeyState.PENDING_DELETION,
+            key.version(),
+            "",
+            key.createdAt(),
+            key.deletionAt().filter(now::isAfter).or(() -> Optional.of(now)),
+            key.rotation(),
+            revision),
+        List.of(),
+        versions().toList());
+  }
+
+  /** Whether no version is left. Users no longer see such a key. */
+  @JsonIgnore
+  public boolean isDestroyed() {
+    return lostVersions.size() >= description.version();
+  }
+
+  private Stream<Integer> versions() {
+    return IntStream.rangeClosed(1, description.version()).boxed();
+  }
 
   @Override
   public String key() {
@@ -36,6 +121,6 @@ public record RegionKey(KeyDescription description) implements Entity {
   }
 
   public boolean isShownTo(AccountId account) {
-    return isOfRegion() || description.owner().equals(Optional.of(account));
+    return !isDestroyed() && (isOfRegion() || description.owner().equals(Optional.of(account)));
   }
 }

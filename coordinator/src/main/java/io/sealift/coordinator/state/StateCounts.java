@@ -4,16 +4,21 @@ import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import java.util.Collections;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Derived index: how many jobs, and how many targets of each region, are in each state. Also counts
- * the available images of each key.
+ * the finished images of each key.
  */
 public final class StateCounts {
+  private static final Set<Image.Status> FINISHED =
+      EnumSet.of(Image.Status.AVAILABLE, Image.Status.DAMAGED, Image.Status.LOST);
+
   private final Map<CopyJob.State, Long> jobs = new EnumMap<>(CopyJob.State.class);
   private final Map<RegionId, Map<Class<?>, Long>> targets = new TreeMap<>();
   private final Map<KeyReference, Long> images = new HashMap<>();
@@ -26,7 +31,7 @@ public final class StateCounts {
   private void count(@Nullable Entity entity, long more) {
     if (entity instanceof CopyJob job) {
       jobs.merge(job.state(), more, StateCounts::sum);
-    } else if (entity instanceof Image image && image.status() == Image.Status.AVAILABLE) {
+    } else if (entity instanceof Image image && FINISHED.contains(image.status())) {
       images.merge(image.keyReference(), more, StateCounts::sum);
     } else if (entity instanceof TargetCopy target) {
       targets
@@ -49,7 +54,8 @@ public final class StateCounts {
     return Collections.unmodifiableMap(targets);
   }
 
-  public long availableImages(KeyReference key) {
+  /** Counts damaged and lost images too: they need their key to be checked or found again. */
+  public long finishedImages(KeyReference key) {
     return images.getOrDefault(key, 0L);
   }
 }

@@ -15,6 +15,7 @@ import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
+import io.sealift.coordinator.state.Unusable;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
@@ -23,6 +24,7 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.KeyDescription;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -75,10 +77,12 @@ public record CatalogReader(ProgressAggregator progress) {
     Map<KeyId, List<String>> aliases = aliases(state);
     return state.all(RegionKey.class, RegionKey.KIND).stream()
         .filter(key -> key.isShownTo(account))
-        .map(RegionKey::description)
-        .filter(key -> region.isEmpty() || region.get().equals(key.region()))
-        .sorted(Newest.first(KeyDescription::createdAt, KeyDescription::keyId))
-        .map(key -> KeyJson.of(key, aliases.getOrDefault(key.keyId(), List.of())))
+        .filter(key -> region.isEmpty() || region.get().equals(key.description().region()))
+        .sorted(
+            Comparator.comparing(
+                RegionKey::description,
+                Newest.first(KeyDescription::createdAt, KeyDescription::keyId)))
+        .map(key -> KeyJson.of(key, aliases.getOrDefault(key.description().keyId(), List.of())))
         .toList();
   }
 
@@ -87,7 +91,6 @@ public record CatalogReader(ProgressAggregator progress) {
     return state
         .key(id)
         .filter(key -> key.isShownTo(account))
-        .map(RegionKey::description)
         .map(key -> KeyJson.of(key, aliases(state).getOrDefault(id, List.of())));
   }
 
@@ -120,6 +123,7 @@ public record CatalogReader(ProgressAggregator progress) {
         attributes.name(),
         attributes.description(),
         ImageJson.Status.of(ImageIndex.Stage.of(state, image)),
+        Unusable.of(state, image).map(Unusable::reason),
         percent(state, image, now),
         image.isEncrypted(),
         Optional.of(image.keyReference()).filter(key -> isOwn && image.isEncrypted()),
@@ -156,7 +160,7 @@ public record CatalogReader(ProgressAggregator progress) {
   }
 
   private int percent(ClusterState state, Image image, Instant now) {
-    if (image.status() == Image.Status.AVAILABLE || image.status() == Image.Status.LOST) {
+    if (image.status() == Image.Status.AVAILABLE || Unusable.of(state, image).isPresent()) {
       return 100;
     }
     return target(state, image)

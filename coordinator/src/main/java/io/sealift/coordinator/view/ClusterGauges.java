@@ -80,6 +80,7 @@ public final class ClusterGauges {
     queueAge.register(ageRows, true);
     regionGauges.refresh(view.read(RegionGauges::keys), now);
     healthGauges.refresh(view, now);
+    regionGauges.refreshKeyRings(view);
     targetGauges.refresh(view, now);
   }
 

@@ -17,6 +17,7 @@ import java.util.Optional;
  * An image as users see it. Images with the region's default key show no key. Only the owner sees
  * the key, shares, tags, resource group, source, origin and job.
  *
+ * @param statusReason why a finished image cannot be used
  * @param progress 0 to 100 percent
  * @param jobId the job that created the image, or the first of its snapshots
  */
@@ -29,6 +30,7 @@ public record ImageJson(
     String name,
     Optional<String> description,
     Status status,
+    Optional<String> statusReason,
     int progress,
     boolean encrypted,
     Optional<KeyReference> keyId,
@@ -47,10 +49,14 @@ public record ImageJson(
     AVAILABLE,
     /** The region's agents cannot find their store. */
     UNREACHABLE,
+    /** The image's key is disabled or scheduled for deletion. */
+    KEY_DISABLED,
+    /** The region's key ring is missing, or lacks the image's key. */
+    KEY_MISSING,
     CREATE_FAILED,
     /** A file of the image is missing or was altered. */
     DAMAGED,
-    /** The region's store does not have the image. */
+    /** The region's store does not have the image, or its key was given up. */
     LOST;
 
     static Status of(ImageIndex.Stage stage) {

@@ -13,7 +13,7 @@ import java.util.Optional;
  *
  * @param keyId the key that the operation creates or changes
  * @param imageId the image that the operation reads
- * @param lines the report of a rebuild or of a store's replacement
+ * @param lines the report of a rebuild or of the replacement of a store or key ring
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record OperationJson(
@@ -39,7 +39,9 @@ public record OperationJson(
     EXPORT,
     REBUILD,
     REBUILD_DRY_RUN,
-    STORE_REPLACEMENT
+    STORE_REPLACEMENT,
+    KEY_RING_REPLACEMENT,
+    KEY_RING_REPLACEMENT_DRY_RUN
   }
 
   public static OperationJson of(Operation operation) {
@@ -58,6 +60,12 @@ public record OperationJson(
       lines = Optional.of(rebuild.tally().lines());
     } else if (operation.kind() instanceof Operation.StoreReplacement replacement) {
       kind = Kind.STORE_REPLACEMENT;
+      lines = Optional.of(replacement.lines());
+    } else if (operation.kind() instanceof Operation.KeyRingReplacement replacement) {
+      kind =
+          replacement.effect() == Operation.Effect.ADD
+              ? Kind.KEY_RING_REPLACEMENT
+              : Kind.KEY_RING_REPLACEMENT_DRY_RUN;
       lines = Optional.of(replacement.lines());
     } else {
       kind = Kind.VERIFICATION;

@@ -6,6 +6,8 @@ import io.micrometer.core.instrument.MultiGauge.Row;
 import io.micrometer.core.instrument.Tags;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.KeyRingRecord;
+import io.sealift.coordinator.state.KeyRingRecord.Condition;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
@@ -27,6 +29,7 @@ final class RegionGauges {
   private final MultiGauge slots;
   private final MultiGauge keys;
   private final MultiGauge keyDeletion;
+  private final MultiGauge keyRings;
 
   RegionGauges(LiveAgents agents, Set<RegionId> regions, MeterRegistry registry) {
     this.agents = agents;
@@ -34,6 +37,7 @@ final class RegionGauges {
     this.agentCounts = MultiGauge.builder(MetricNames.AGENTS).register(registry);
     this.slots = MultiGauge.builder(MetricNames.SLOTS).register(registry);
     this.keys = MultiGauge.builder(MetricNames.KEYS).register(registry);
+    this.keyRings = MultiGauge.builder(MetricNames.KEY_RING_PROBLEM).register(registry);
     this.keyDeletion =
         MultiGauge.builder(MetricNames.KEY_DELETION).baseUnit("seconds").register(registry);
   }
@@ -74,7 +78,25 @@ final class RegionGauges {
     keyDeletion.register(deletionRows, true);
   }
 
+  void refreshKeyRings(ClusterView view) {
+    List<Row<?>> rows = new ArrayList<>();
+    for (RegionId region : regions) {
+      Condition condition = view.read(state -> KeyRingRecord.of(state, region).condition());
+      for (Condition problem : List.of(Condition.OUTDATED, Condition.MISSING)) {
+        rows.add(
+            Row.of(
+                Tags.of(
+                    "region", region.value(), "problem", problem.name().toLowerCase(Locale.ROOT)),
+                condition == problem ? 1 : 0));
+      }
+    }
+    keyRings.register(rows, true);
+  }
+
   static List<KeyDescription> keys(ClusterState state) {
-    return state.all(RegionKey.class, RegionKey.KIND).stream().map(RegionKey::description).toList();
+    return state.all(RegionKey.class, RegionKey.KIND).stream()
+        .filter(key -> !key.isDestroyed())
+        .map(RegionKey::description)
+        .toList();
   }
 }

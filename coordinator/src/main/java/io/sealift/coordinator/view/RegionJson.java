@@ -1,5 +1,6 @@
 package io.sealift.coordinator.view;
 
+import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.copy.RegionId;
 
 /**
@@ -8,6 +9,7 @@ import io.sealift.copy.RegionId;
  * @param agents number of running agents
  * @param storeMissing whether the agents cannot find the region's store, so that no image in the
  *     region can be used
+ * @param keyRing whether the agents have the key ring with all keys that the cluster knows
  * @param running number of targets that are being created in the region
  * @param waiting number of targets in the region's queue
  * @param bytesPerSecond plain bytes that are being copied to the region
@@ -19,6 +21,7 @@ public record RegionJson(
     long storeFreeBytes,
     long storeTotalBytes,
     boolean storeMissing,
+    KeyRingRecord.Condition keyRing,
     long running,
     long waiting,
     long bytesPerSecond,

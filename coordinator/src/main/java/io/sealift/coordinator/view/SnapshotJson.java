@@ -2,9 +2,9 @@ package io.sealift.coordinator.view;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.coordinator.state.ClusterState;
-import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.SnapshotProfile;
+import io.sealift.coordinator.state.Unusable;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.KeyReference;
@@ -17,6 +17,7 @@ import java.util.Optional;
 /**
  * A snapshot as users see it. Snapshots with the region's default key show no key.
  *
+ * @param statusReason why a finished snapshot cannot be used
  * @param retentionDays 1 to 65536 days that the owner wants to keep the snapshot
  * @param imageIds the images that use the snapshot
  */
@@ -26,6 +27,7 @@ public record SnapshotJson(
     RegionId region,
     String name,
     Status status,
+    Optional<String> statusReason,
     long sizeBytes,
     long storedBytes,
     boolean encrypted,
@@ -47,18 +49,20 @@ public record SnapshotJson(
     AVAILABLE,
     /** The region's agents cannot find their store. */
     UNREACHABLE,
+    /** The snapshot's key is disabled or scheduled for deletion. */
+    KEY_DISABLED,
+    /** The region's key ring is missing, or lacks the snapshot's key. */
+    KEY_MISSING,
     /** A file of the snapshot is missing or was altered. */
     DAMAGED,
-    /** The region's store does not have the snapshot. */
+    /** The region's store does not have the snapshot, or its key was given up. */
     LOST;
 
     static Status of(ClusterState state, Snapshot snapshot) {
-      return switch (snapshot.status()) {
-        case CREATING -> CREATING;
-        case AVAILABLE -> RegionStore.isMissing(state, snapshot.region()) ? UNREACHABLE : AVAILABLE;
-        case DAMAGED -> DAMAGED;
-        case LOST -> LOST;
-      };
+      return valueOf(
+          Unusable.of(state, snapshot)
+              .map(cause -> cause.stage().name())
+              .orElse(snapshot.status().name()));
     }
   }
 
@@ -70,6 +74,7 @@ public record SnapshotJson(
         snapshot.region(),
         snapshot.name(),
         Status.of(state, snapshot),
+        Unusable.of(state, snapshot).map(Unusable::reason),
         snapshot.geometry().sizeBytes(),
         storedBytes,
         encrypted,

@@ -74,7 +74,8 @@ final class DecidingEngine implements FakeEngine.Decision {
                   change.description(),
                   TestCluster.NOW,
                   Optional.empty(),
-                  Optional.empty()));
+                  Optional.empty(),
+                  0));
       if (state.find(made.key()).isEmpty()) {
         state.apply(made.key(), made);
       }

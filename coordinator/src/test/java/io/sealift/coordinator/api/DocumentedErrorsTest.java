@@ -107,7 +107,8 @@ final class DocumentedErrorsTest {
         "",
         NOW,
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        0);
   }
 
   private static List<Share> shares() {

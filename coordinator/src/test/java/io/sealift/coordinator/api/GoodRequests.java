@@ -159,7 +159,8 @@ final class GoodRequests {
         "",
         NOW,
         Optional.of(NOW.plusSeconds(1_000_000)),
-        Optional.empty());
+        Optional.empty(),
+        0);
   }
 
   /** The interfaces have some actions of the same name, for other resources. */

@@ -92,6 +92,7 @@ final class RolesTest {
                 || path.equals("/v1/audit")
                 || path.startsWith("/v1/restore")
                 || path.endsWith("/rebuild")
+                || path.endsWith("/accept-key-ring")
                 || name.equals("POST /v1/regions/:region")
                 || path.endsWith("/accept-store");
         boolean looks = method.equals("GET") || FOR_VIEWERS_TOO.contains(name);

@@ -130,7 +130,8 @@ final class TestCluster {
                 "",
                 NOW,
                 Optional.empty(),
-                Optional.empty())));
+                Optional.empty(),
+                0)));
   }
 
   /** A job with one target in the east. */

@@ -116,7 +116,8 @@ final class TestEntities {
                 "ours",
                 AT,
                 Optional.of(AT),
-                Optional.empty())));
+                Optional.empty(),
+                0)));
     all.put("key-rotated", new RegionKey(rotated()));
     kinds().forEach((name, kind) -> all.put("operation-" + name, operation(kind)));
     all.put(
@@ -355,6 +356,9 @@ final class TestEntities {
             new RebuildTally(Optional.of(TARGET), 1, 2, 3, 5, 1, List.of("what is left alone"), 4),
             List.of(SOURCE)));
     kinds.put("store-replacement", new Operation.StoreReplacement(List.of("image m-1 is lost")));
+    kinds.put(
+        "key-ring-replacement",
+        new Operation.KeyRingReplacement(Operation.Effect.TELL, List.of("m-1 is lost")));
     return kinds;
   }
 
@@ -369,8 +373,8 @@ final class TestEntities {
         AT,
         Optional.empty(),
         Optional.of(
-            new KeyRotation(
-                List.of(AT), Optional.of(31_536_000L), Optional.of(AT.plusSeconds(9)))));
+            new KeyRotation(List.of(AT), Optional.of(31_536_000L), Optional.of(AT.plusSeconds(9)))),
+        0);
   }
 
   private static Operation operation(Operation.Kind kind) {

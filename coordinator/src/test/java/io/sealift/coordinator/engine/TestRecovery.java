@@ -1,6 +1,7 @@
 package io.sealift.coordinator.engine;
 
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Restore;
@@ -8,10 +9,12 @@ import io.sealift.coordinator.state.Scrub;
 import io.sealift.coordinator.state.Suspended;
 import io.sealift.coordinator.state.UnreadSnapshots;
 import io.sealift.copy.AccountId;
+import io.sealift.copy.AgentId;
 import io.sealift.copy.ClusterId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.KeyId;
+import io.sealift.copy.KeyRingId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.StoreId;
 import java.util.LinkedHashMap;
@@ -32,6 +35,15 @@ final class TestRecovery {
     all.put(
         "region-store-missing", store.missing(Optional.of(new StoreId("st-2")), TestEntities.AT));
     all.put("restore", new Restore(TestEntities.AT, List.of(TestEntities.SOUTH), false));
+    all.put(
+        "key-ring",
+        new KeyRingRecord(
+            TestEntities.SOUTH,
+            Optional.of(new KeyRingId("kr-1")),
+            Optional.of(TestEntities.AT),
+            Optional.of(
+                new KeyRingRecord.Problem(
+                    KeyRingRecord.Condition.OUTDATED, new AgentId("south-1"), "it lacks keys"))));
     AccountId account = new AccountId("acme");
     all.put("suspended-access-key", new Suspended.AccessKey(account, "LTAI1"));
     all.put("suspended-share", new Suspended.Share(new ImageId("m-1"), account, TestEntities.AT));

@@ -77,7 +77,8 @@ class FloodTest {
               "",
               cluster.now,
               Optional.empty(),
-              Optional.empty());
+              Optional.empty(),
+              0);
       TaskHead own = new TaskHead(new TaskId("t-own"), 1, new CopyJobId("j-own"), SOUTH);
       cluster.report(new ReportMessage.KeyChanged(own, cluster.attempt(), REAL, invented));
     }

@@ -119,7 +119,8 @@ class ForeignReportTest {
                 "",
                 cluster.now,
                 Optional.empty(),
-                Optional.empty())));
+                Optional.empty(),
+                0)));
 
     assertThat(cluster.last.fencedResults()).isEqualTo(1);
     assertThat(cluster.key(id).orElseThrow().description()).isEqualTo(key);

@@ -47,7 +47,8 @@ class KeyReportTest {
             key.description(),
             key.createdAt(),
             Optional.empty(),
-            Optional.of(new KeyRotation(madeAt, Optional.empty(), Optional.empty()))));
+            Optional.of(new KeyRotation(madeAt, Optional.empty(), Optional.empty())),
+            0));
   }
 
   @Test

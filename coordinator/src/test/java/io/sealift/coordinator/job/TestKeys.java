@@ -15,6 +15,6 @@ final class TestKeys {
   static KeyDescription unrotated(
       KeyId id, RegionId region, Optional<AccountId> owner, KeyState state, Instant createdAt) {
     return new KeyDescription(
-        id, region, owner, state, 1, "ours", createdAt, Optional.empty(), Optional.empty());
+        id, region, owner, state, 1, "ours", createdAt, Optional.empty(), Optional.empty(), 0);
   }
 }

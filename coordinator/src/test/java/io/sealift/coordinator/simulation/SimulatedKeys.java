@@ -45,7 +45,8 @@ final class SimulatedKeys {
             "",
             Instant.EPOCH,
             Optional.empty(),
-            Optional.empty()));
+            Optional.empty(),
+            0));
   }
 
   private KeyDescription usable(String reference) throws SimulatedFailure {
@@ -112,7 +113,8 @@ final class SimulatedKeys {
               "",
               Instant.EPOCH,
               Optional.empty(),
-              Optional.empty()));
+              Optional.empty(),
+              0));
     }
     return usableOrNot(reference);
   }

@@ -253,7 +253,8 @@ class ClusterGaugesTest {
             "",
             NOW,
             Optional.of(deletionAt),
-            Optional.empty()));
+            Optional.empty(),
+            0));
   }
 
   private static AgentRegistered agent(String id) {

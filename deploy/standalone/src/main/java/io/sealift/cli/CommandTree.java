@@ -2,6 +2,7 @@ package io.sealift.cli;
 
 import io.sealift.cli.backup.BackupCommand;
 import io.sealift.cli.backup.RestoreCommand;
+import io.sealift.cli.command.AcceptKeyRingCommand;
 import io.sealift.cli.command.AcceptStoreCommand;
 import io.sealift.cli.command.CommandFailures;
 import io.sealift.cli.command.ConfirmRestoreCommand;
@@ -166,6 +167,7 @@ final class CommandTree {
         listGroup("region", "Show and change the regions.", Listing.REGIONS, "List the regions.");
     region.add("set", () -> new RegionSet(environment));
     region.add("accept-store", () -> new AcceptStoreCommand(environment));
+    region.add("accept-key-ring", () -> new AcceptKeyRingCommand(environment));
     return region;
   }
 

@@ -42,7 +42,7 @@ public final class StandaloneCluster implements AutoCloseable {
   private final KafkaSettings kafka;
   private final Coordinator coordinator;
   private final Consumer<String> notices;
-  private final Set<RegionId> withoutStore = ConcurrentHashMap.newKeySet();
+  private final Set<RegionId> stopped = ConcurrentHashMap.newKeySet();
 
   private StandaloneCluster(ClusterSettings settings, Consumer<String> notices)
       throws IOException, InterruptedException, TimeoutException {
@@ -67,8 +67,8 @@ public final class StandaloneCluster implements AutoCloseable {
   }
 
   /**
-   * Starts the cluster, and returns when its API is available. If a region's store is missing, the
-   * region has no agents, and the other regions work without it.
+   * Starts the cluster, and returns when its API is available. If a region's store or key ring is
+   * missing, the region has no agents, and the other regions work without it.
    *
    * @param notices receives one line when a region has no agents, at the start or later
    */
@@ -77,9 +77,9 @@ public final class StandaloneCluster implements AutoCloseable {
     return new StandaloneCluster(settings, notices);
   }
 
-  /** The regions that have no agents because their stores are missing. */
-  public Set<RegionId> regionsWithoutStore() {
-    return Set.copyOf(withoutStore);
+  /** The regions that have no agents because their stores or key rings are missing. */
+  public Set<RegionId> stoppedRegions() {
+    return Set.copyOf(stopped);
   }
 
   /** Makes the current state durable, so that the cluster starts again after a power cut. */
@@ -164,23 +164,19 @@ public final class StandaloneCluster implements AutoCloseable {
             audit(settings.directory(), AgentNames.of(region, number).value()));
     try {
       RegionAgent started = RegionAgent.start(agent, telemetry);
-      started.failure().thenAccept(reason -> storeMissing(region, reason));
+      started.failure().thenAccept(reason -> regionStopped(region, reason));
       return Optional.of(started);
-    } catch (StoreException e) {
-      storeMissing(region, String.valueOf(e.getMessage()));
+    } catch (StoreException | KmsException e) {
+      regionStopped(region, String.valueOf(e.getMessage()));
       return Optional.empty();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
-    } catch (KmsException e) {
-      throw new UncheckedIOException(
-          new IOException(
-              "cannot start the agent of region %s: %s".formatted(region, e.getMessage()), e));
     }
   }
 
   /** Reports a region once, not for each of its agents. */
-  private void storeMissing(RegionId region, String reason) {
-    if (withoutStore.add(region)) {
+  private void regionStopped(RegionId region, String reason) {
+    if (stopped.add(region)) {
       notices.accept("region %s has no agent: %s".formatted(region, reason));
     }
   }

@@ -21,10 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /** Runs one attempt at a task and reports its result. Safe for use by many threads. */
 public record AttemptRunner(
-    AttemptTools tools,
-    AttemptContext.Dependencies dependencies,
-    RunningAttempts running,
-    RegionKeyAnnouncer keyAnnouncer) {
+    AttemptTools tools, AttemptContext.Dependencies dependencies, RunningAttempts running) {
   private static final Logger LOGGER = LoggerFactory.getLogger(AttemptRunner.class);
 
   /**
@@ -111,9 +108,7 @@ public record AttemptRunner(
       return new CopySegment(mine).run(context, copy);
     }
     if (task instanceof TaskMessage.PrepareTarget prepare) {
-      AttemptReport prepared = new PrepareTarget(mine).run(context, prepare);
-      keyAnnouncer.announceNew();
-      return prepared;
+      return new PrepareTarget(mine).run(context, prepare);
     }
     if (task instanceof TaskMessage.CommitTarget commit) {
       return new CommitTarget(mine).run(context, commit);

@@ -1,8 +1,10 @@
 package io.sealift.agent.intake;
 
 import io.sealift.agent.attempt.TargetDirectives;
+import io.sealift.agent.kms.local.KnownKeys;
 import io.sealift.agent.store.StoreAdmission;
 import io.sealift.copy.CopyJobId;
+import io.sealift.copy.KeyId;
 import io.sealift.copy.Right;
 import io.sealift.kafka.RecordAge;
 import io.sealift.kafka.RecordHandler;
@@ -26,7 +28,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Applies the messages of {@code sealift.directives}: trusted ticket keys, withdrawn rights,
- * directives that stop or slow down targets, and the store that belongs to each region.
+ * directives that stop or slow down targets, and the store and keys that belong to each region.
  */
 public final class DirectiveListener implements RecordHandler {
   private static final Logger LOGGER = LoggerFactory.getLogger(DirectiveListener.class);
@@ -35,6 +37,7 @@ public final class DirectiveListener implements RecordHandler {
   private final TicketVerifier tickets;
   private final TargetDirectives directives;
   private final StoreAdmission admission;
+  private final KnownKeys keys;
   private final CoordinatorTime time;
   private final RecordAge age;
 
@@ -42,11 +45,13 @@ public final class DirectiveListener implements RecordHandler {
       TicketVerifier tickets,
       TargetDirectives directives,
       StoreAdmission admission,
+      KnownKeys keys,
       CoordinatorTime time,
       InstantSource clock) {
     this.tickets = tickets;
     this.directives = directives;
     this.admission = admission;
+    this.keys = keys;
     this.time = time;
     this.age = new RecordAge(clock);
   }
@@ -72,6 +77,8 @@ public final class DirectiveListener implements RecordHandler {
         directives.forget(new CopyJobId(key));
       } else if (key.startsWith(TicketKey.KIND)) {
         tickets.forget(key.substring(TicketKey.KIND.length()));
+      } else if (key.startsWith(DirectiveMessage.KeyKnown.KIND)) {
+        keys.forget(new KeyId(key.substring(DirectiveMessage.KeyKnown.KIND.length())));
       } else if (key.startsWith(RightWithdrawn.KIND)) {
         tickets.restore(new Right(key.substring(RightWithdrawn.KIND.length())));
       }
@@ -90,6 +97,10 @@ public final class DirectiveListener implements RecordHandler {
       directives.apply(newest);
     } else if (message instanceof StoreAccepted store) {
       admission.heard(store);
+    } else if (message instanceof DirectiveMessage.KeyRingAccepted ring) {
+      keys.heard(ring);
+    } else if (message instanceof DirectiveMessage.KeyKnown key) {
+      keys.heard(key);
     } else if (message instanceof RightWithdrawn withdrawn) {
       tickets.withdraw(withdrawn.right());
     }

@@ -117,6 +117,8 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
       key = inventory.agentId().value();
     } else if (message instanceof ReportMessage.DamageSuspected suspected) {
       key = suspected.agentId().value();
+    } else if (message instanceof ReportMessage.KeyRingChecked checked) {
+      key = checked.agentId().value();
     } else if (message instanceof AttemptsRunning running) {
       key = running.agentId().value();
     } else {

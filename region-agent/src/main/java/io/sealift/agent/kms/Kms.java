@@ -19,7 +19,7 @@ import java.util.List;
  *   <li>Only an enabled key wraps or unwraps. A customer key wraps only for its owner; other
  *       accounts get {@code KEY_FOREIGN}. Unwrapping does not check the account: whether a caller
  *       may read the snapshot was decided before.
- *   <li>The region's default key and service key are created on first use. They have no owner.
+ *   <li>The region's default key and service key are created with the key ring. They have no owner.
  *       Every account can use them, and none can change them.
  *   <li>A wrapped key opens only with the context that it was wrapped in. Otherwise the call fails
  *       with {@code KEY_NOT_FOUND}, without telling which part did not match.

@@ -75,7 +75,8 @@ class ManifestPagesTest {
         description,
         Instant.EPOCH,
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        0);
   }
 
   /** A snapshot with the longest wrapped key and the most segments. */

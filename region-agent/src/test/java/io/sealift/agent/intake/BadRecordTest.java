@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.agent.attempt.TargetDirectives;
+import io.sealift.agent.kms.local.KnownKeys;
 import io.sealift.agent.store.StoreAdmission;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.StoreId;
@@ -49,6 +50,7 @@ class BadRecordTest {
           new TicketVerifier(),
           new TargetDirectives(SOUTH),
           new StoreAdmission(SOUTH, STORE),
+          new KnownKeys(new RegionId("south")),
           new CoordinatorTime(InstantSource.system(), InstantSource.system()),
           InstantSource.system());
   private final TaskReader tasks = new TaskReader(SOUTH, meters);

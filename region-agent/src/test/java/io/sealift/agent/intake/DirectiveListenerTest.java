@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.sealift.agent.attempt.TargetDirectives;
+import io.sealift.agent.kms.local.KnownKeys;
 import io.sealift.agent.store.StoreAdmission;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
@@ -48,6 +49,7 @@ class DirectiveListenerTest {
           tickets,
           new TargetDirectives(SOUTH),
           new StoreAdmission(SOUTH, new StoreIdentity(new StoreId("st-1"), Optional.empty())),
+          new KnownKeys(new RegionId("south")),
           new CoordinatorTime(InstantSource.system(), InstantSource.system()),
           InstantSource.system());
 

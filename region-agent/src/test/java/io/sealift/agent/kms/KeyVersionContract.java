@@ -66,7 +66,7 @@ public abstract class KeyVersionContract extends KmsContract {
     for (KeyAction action : List.of(KeyAction.ROTATE, KeyAction.DESCRIBE, KeyAction.SET_ROTATION)) {
       assertRefused(FailureCode.KEY_PENDING_DELETION, () -> change(kms, action, OWNER));
     }
-    assertThat(kms.list().get(0).version()).isEqualTo(1);
+    assertThat(customerKeys(kms).get(0).version()).isEqualTo(1);
   }
 
   @Test
@@ -78,7 +78,10 @@ public abstract class KeyVersionContract extends KmsContract {
         kms.change(task(KeyAction.DESCRIBE, KEY, OWNER, "another text", Optional.empty()));
 
     assertThat(after.description()).isEqualTo("another text");
-    assertThat(after).usingRecursiveComparison().ignoringFields("description").isEqualTo(before);
+    assertThat(after)
+        .usingRecursiveComparison()
+        .ignoringFields("description", "revision")
+        .isEqualTo(before);
   }
 
   @ParameterizedTest

@@ -50,15 +50,18 @@ public abstract class KmsContract {
 
   @ParameterizedTest
   @ValueSource(strings = {"alias/sealift/storage", "alias/acs/ecs"})
-  void theRegionsOwnKeysAreMadeOnFirstUseAndServeEverybody(String reference) throws KmsException {
+  void theRegionsOwnKeysExistFromTheStartAndServeEverybody(String reference) throws KmsException {
     Kms kms = kms();
     KeyReference key = new KeyReference(reference);
+    List<KeyDescription> atStart = kms.list();
 
     WrappedKey first = wrapOnce(kms, key, OWNER);
     WrappedKey second = wrapOnce(kms, key, STRANGER);
 
     assertThat(second.keyId()).isEqualTo(first.keyId());
-    assertThat(kms.list())
+    assertThat(atStart)
+        .hasSize(2)
+        .filteredOn(described -> described.keyId().equals(first.keyId()))
         .singleElement()
         .satisfies(described -> assertThat(described.owner()).isEmpty())
         .satisfies(described -> assertThat(described.region()).isEqualTo(REGION))
@@ -189,7 +192,7 @@ public abstract class KmsContract {
     for (KeyAction action : KeyAction.values()) {
       assertRefused(FailureCode.KEY_FOREIGN, () -> change(kms, action, STRANGER));
     }
-    assertThat(kms.list())
+    assertThat(customerKeys(kms))
         .singleElement()
         .extracting(KeyDescription::owner)
         .isEqualTo(Optional.of(OWNER));
@@ -264,7 +267,10 @@ public abstract class KmsContract {
             KeyAction.SCHEDULE_DELETION,
             KeyAction.CANCEL_DELETION)) {
       KeyDescription once = change(kms, action, OWNER);
-      assertThat(change(kms, action, OWNER)).isEqualTo(once);
+      assertThat(change(kms, action, OWNER))
+          .usingRecursiveComparison()
+          .ignoringFields("revision")
+          .isEqualTo(once);
     }
   }
 
@@ -310,7 +316,7 @@ public abstract class KmsContract {
     create(kms, new KeyId("key-b"), OWNER);
     create(kms, new KeyId("key-a"), STRANGER);
 
-    assertThat(kms.list())
+    assertThat(customerKeys(kms))
         .extracting(KeyDescription::keyId)
         .containsExactly(new KeyId("key-a"), new KeyId("key-b"));
   }
@@ -378,5 +384,9 @@ public abstract class KmsContract {
     assertThatThrownBy(call)
         .isInstanceOfSatisfying(
             KmsException.class, refusal -> assertThat(refusal.code()).isEqualTo(code));
+  }
+
+  protected static List<KeyDescription> customerKeys(Kms kms) throws KmsException {
+    return kms.list().stream().filter(key -> key.owner().isPresent()).toList();
   }
 }

@@ -161,7 +161,7 @@ class MonitoredKmsTest extends KmsContract {
 
   @Test
   void listingKeysUsesNone() throws KmsException {
-    assertThat(kms().list()).isEmpty();
+    assertThat(kms().list()).hasSize(2);
 
     assertThat(lines).isEmpty();
   }
@@ -170,7 +170,7 @@ class MonitoredKmsTest extends KmsContract {
   void aCallThatGotNoAnswerIsMadeAgainAfterAGrowingPause() throws KmsException {
     FailingKms failing = failing(FailureCode.KEY_SERVICE_UNAVAILABLE, 3);
 
-    assertThat(monitored(failing).list()).isEmpty();
+    assertThat(monitored(failing).list()).hasSize(2);
 
     assertThat(failing.calls()).isEqualTo(4);
     assertThat(pauses).hasSize(3);

@@ -31,7 +31,7 @@ record ImageFields(ClusterState state, ProgressAggregator progress, AccountId vi
       case CREATING -> "Creating";
       case AVAILABLE -> "Available";
       case DEPRECATED -> "Deprecated";
-      case UNREACHABLE, DAMAGED, LOST -> "UnAvailable";
+      case UNREACHABLE, KEY_DISABLED, KEY_MISSING, DAMAGED, LOST -> "UnAvailable";
       case CREATE_FAILED -> "CreateFailed";
     };
   }

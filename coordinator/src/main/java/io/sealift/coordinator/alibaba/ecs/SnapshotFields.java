@@ -6,22 +6,21 @@ import io.sealift.coordinator.progress.TargetProgress;
 import io.sealift.coordinator.rules.DiskIds;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.SnapshotProfile;
 import io.sealift.coordinator.state.TargetId;
+import io.sealift.coordinator.state.Unusable;
 import io.sealift.protocol.SourceSnapshot;
 import java.time.Instant;
 import java.util.Optional;
 
 /** Shows a snapshot in the format of the interface. */
 record SnapshotFields(ClusterState state, ProgressAggregator progress, Instant now) {
-  static String status(Snapshot snapshot) {
-    return switch (snapshot.status()) {
-      case CREATING -> "progressing";
-      case AVAILABLE -> "accomplished";
-      case DAMAGED, LOST -> "failed";
-    };
+  static String status(ClusterState state, Snapshot snapshot) {
+    if (snapshot.status() == Snapshot.Status.CREATING) {
+      return "progressing";
+    }
+    return Unusable.of(state, snapshot).isPresent() ? "failed" : "accomplished";
   }
 
   static String usage(ClusterState state, Snapshot snapshot) {
@@ -48,7 +47,7 @@ record SnapshotFields(ClusterState state, ProgressAggregator progress, Instant n
             .put("SnapshotName", snapshot.name())
             .put("Description", profile.description().orElse(""))
             .put("RegionId", snapshot.region().value())
-            .put("Status", status(snapshot))
+            .put("Status", status(state, snapshot))
             .put("Progress", percent + "%")
             .put("RemainTime", making.flatMap(TargetProgress::etaSeconds).orElse(0L))
             .put("CreationTime", snapshot.createdAt())
@@ -64,7 +63,7 @@ record SnapshotFields(ClusterState state, ProgressAggregator progress, Instant n
                 Long.toString(ImageFields.gibibytes(snapshot.geometry().sizeBytes())))
             .put("SourceDiskType", diskType(state, snapshot))
             .put("ResourceGroupId", profile.resourceGroup().orElse(""))
-            .put("Available", done && !RegionStore.isMissing(state, snapshot.region()))
+            .put("Available", done && Unusable.of(state, snapshot).isEmpty())
             .put("InstantAccess", false)
             .put("ProductCode", "")
             .tags(profile.tags());

@@ -124,7 +124,8 @@ final class SnapshotFilter {
         .filter(status -> !status.equals("all"))
         .ifPresent(
             status ->
-                tests.add((state, snapshot) -> SnapshotFields.status(snapshot).equals(status)));
+                tests.add(
+                    (state, snapshot) -> SnapshotFields.status(state, snapshot).equals(status)));
     given
         .oneOf("SnapshotType", notFound("InvalidSnapshotType.NotFound"), "auto", "user", "all")
         .filter(type -> type.equals("auto"))

@@ -178,10 +178,10 @@ record KeyActions(KmsServices services, KeyOperations operations) {
             .view()
             .read(
                 state ->
-                    state.all(RegionKey.class, RegionKey.KIND).stream()
+                    state.references().keysIn(region).stream()
+                        .filter(key -> !key.isDestroyed())
                         .map(RegionKey::description)
                         .filter(key -> key.owner().equals(Optional.of(call.account())))
-                        .filter(key -> key.region().equals(region))
                         .filter(filter::passes)
                         .sorted(Comparator.comparing(KeyDescription::keyId))
                         .toList());

@@ -115,6 +115,7 @@ public record KmsServices(
   private static Optional<KeyDescription> key(ClusterState state, RpcCall call, String id) {
     return state
         .key(id)
+        .filter(key -> !key.isDestroyed())
         .map(RegionKey::description)
         .filter(key -> key.owner().equals(Optional.of(call.account())));
   }

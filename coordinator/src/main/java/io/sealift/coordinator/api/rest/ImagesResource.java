@@ -17,6 +17,7 @@ import io.sealift.coordinator.command.CatalogCommand.ShareImage;
 import io.sealift.coordinator.command.Command.VerifyImage;
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.ImageRules;
+import io.sealift.coordinator.rules.UsableImages;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
@@ -215,10 +216,7 @@ public final class ImagesResource {
   }
 
   private static Found found(ClusterState state, Image image) {
-    if (image.status() != Image.Status.AVAILABLE) {
-      throw RefusedException.conflict(
-          "imageId", "the image is %s, not AVAILABLE".formatted(image.status()));
-    }
+    UsableImages.require(state, image);
     List<TransferOffers.Download> disks =
         image.snapshots().stream()
             .flatMap(id -> state.snapshot(id).stream())

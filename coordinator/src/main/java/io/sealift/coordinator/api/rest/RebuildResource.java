@@ -4,6 +4,7 @@ import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
+import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.Command.AcceptStore;
 import io.sealift.coordinator.command.Command.RebuildRegion;
 import io.sealift.coordinator.state.Operation.Effect;
@@ -11,12 +12,17 @@ import io.sealift.copy.RegionId;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Helps administrators recover after the journal or a region's store is lost. */
+/** Helps administrators recover after the journal or a region's store or key ring is lost. */
 public final class RebuildResource {
   /**
    * @param dryRun report the differences, without changing anything
    */
   private record Rebuild(Optional<Boolean> dryRun) {}
+
+  /**
+   * @param dryRun list what would be lost, without changing anything
+   */
+  private record AcceptKeyRing(boolean dryRun) {}
 
   private final Commands commands;
 
@@ -27,6 +33,7 @@ public final class RebuildResource {
   public void addTo(Routes routes) {
     routes.post("/v1/regions/:region/rebuild", this::rebuildRegion);
     routes.post("/v1/regions/:region/accept-store", this::acceptStore);
+    routes.post("/v1/regions/:region/accept-key-ring", this::acceptKeyRing);
   }
 
   /** Accepts the new store that the region's agents found in place of the lost one. */
@@ -48,6 +55,17 @@ public final class RebuildResource {
         new RebuildRegion(
             call.id("region", RegionId::new).value(),
             body.dryRun().orElse(false) ? Effect.TELL : Effect.ADD),
+        OperationAccepted::response);
+  }
+
+  /** Gives up the region's missing key ring, or the keys that its outdated ring lacks. */
+  private CompletionStage<Response> acceptKeyRing(Call call) {
+    call.requireAdministrator();
+    AcceptKeyRing body = call.body(AcceptKeyRing.class);
+    return commands.send(
+        call,
+        new Command.AcceptKeyRing(
+            call.id("region", RegionId::new).value(), body.dryRun() ? Effect.TELL : Effect.ADD),
         OperationAccepted::response);
   }
 }

@@ -3,6 +3,8 @@ package io.sealift.benchmark.product;
 import io.sealift.agent.RegionAgent;
 import io.sealift.agent.RegionAgentSettings;
 import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.kms.local.KnownKeys;
+import io.sealift.agent.kms.local.RegionKeyRing;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoreMarker;
 import io.sealift.audit.AuditSettings;
@@ -21,6 +23,9 @@ import io.sealift.telemetry.Telemetry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -62,7 +67,7 @@ public final class BenchAgent implements AutoCloseable {
     Telemetry telemetry = new Telemetry();
     boolean started = false;
     try {
-      accept(region, settings.storeDirectory(), kafka);
+      accept(settings);
       BenchAgent agent = new BenchAgent(telemetry, RegionAgent.start(settings, telemetry));
       started = true;
       return agent;
@@ -80,16 +85,33 @@ public final class BenchAgent implements AutoCloseable {
   }
 
   /**
-   * Accepts the region's store. Normally, a coordinator does this before an agent starts to work.
+   * Accepts the region's key ring and store. Normally, a coordinator does this before an agent
+   * starts to work.
    */
-  private static void accept(RegionId region, Path store, KafkaSettings kafka)
-      throws IOException, StoreException, InterruptedException {
-    StoreIdentity identity = StoreMarker.open(store, region, new RandomIdSource()).identity();
-    DirectiveMessage accepted =
-        new StoreAccepted(region, identity.storeId(), identity.clusterId().orElse(CLUSTER));
-    byte[] value = JsonMessageCodec.of(DirectiveMessage.class).encode(accepted);
-    try (KafkaProducer<String, byte[]> producer = new KafkaProducer<>(kafka.producer())) {
-      producer.send(new ProducerRecord<>(Topics.DIRECTIVES, accepted.key(), value)).get();
+  private static void accept(RegionAgentSettings settings)
+      throws IOException, StoreException, KmsException, InterruptedException {
+    RegionId region = settings.region();
+    StoreIdentity identity =
+        StoreMarker.open(settings.storeDirectory(), region, new RandomIdSource()).identity();
+    RegionKeyRing ring =
+        new RegionKeyRing(
+            settings.keyRingDirectory(),
+            new KnownKeys(region),
+            Clock.systemUTC(),
+            Clock.systemUTC(),
+            new SecureRandom());
+    ring.create(new RandomIdSource());
+    List<DirectiveMessage> directives =
+        List.of(
+            new DirectiveMessage.KeyRingAccepted(
+                region, Optional.of(ring.check().ringId()), Optional.empty(), true, false),
+            new StoreAccepted(region, identity.storeId(), identity.clusterId().orElse(CLUSTER)));
+    try (KafkaProducer<String, byte[]> producer =
+        new KafkaProducer<>(settings.kafka().producer())) {
+      for (DirectiveMessage accepted : directives) {
+        byte[] value = JsonMessageCodec.of(DirectiveMessage.class).encode(accepted);
+        producer.send(new ProducerRecord<>(Topics.DIRECTIVES, accepted.key(), value)).get();
+      }
     } catch (ExecutionException e) {
       throw new IOException("cannot accept the store of region " + region, e);
     }

@@ -35,10 +35,14 @@ public final class AcceptStoreCommand extends ClientCommand {
         client.post(
             "/v1/regions/%s/accept-store".formatted(PathSteps.require("REGION", region)),
             StrictJson.mapper().createObjectNode());
-    JsonNode operation = Operations.ended(client, begun);
+    print(Operations.ended(client, begun), printout);
+    return ExitCode.DONE;
+  }
+
+  /** Prints the losses that an operation lists, and its result. */
+  static void print(JsonNode operation, Printout printout) throws IOException {
     operation.path("lines").forEach(line -> printout.line(line.asText()));
     printout.line(operation.path("result").asText());
     printout.result(operation);
-    return ExitCode.DONE;
   }
 }

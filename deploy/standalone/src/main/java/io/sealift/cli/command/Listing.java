@@ -127,6 +127,12 @@ public record Listing(String field, List<Filter> filters, List<Column> columns) 
               field("WAITING", "waiting"),
               new Column(
                   "STORAGE", region -> region.path("storeMissing").asBoolean() ? "missing" : "ok"),
+              new Column(
+                  "KEY RING",
+                  region ->
+                      region.path("keyRing").asText().equals("IN_ORDER")
+                          ? "ok"
+                          : Wording.constant(region.path("keyRing").asText())),
               new Column("FREE", region -> Amounts.bytes(region.path("storeFreeBytes").asLong())),
               new Column("TOTAL", region -> Amounts.bytes(region.path("storeTotalBytes").asLong())),
               new Column("SCRUB", region -> scrub(region.path("scrub")))));

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 
 /** {@code status}: the cluster that commands use, its regions and running jobs. */
@@ -64,6 +65,24 @@ public final class StatusCommand extends ClientCommand {
                   : Amounts.bytes(region.path("storeFreeBytes").asLong())));
     }
     printout.table(List.of("REGION", "AGENTS", "COPIES", "FREE"), rows);
+    for (JsonNode region : regions) {
+      keyRingWarning(region).ifPresent(printout::line);
+    }
     return ExitCode.DONE;
+  }
+
+  private static Optional<String> keyRingWarning(JsonNode region) {
+    String name = region.path("region").asText();
+    String advice =
+        "Put the newest one back. If it is lost: sealift region accept-key-ring " + name;
+    return switch (region.path("keyRing").asText()) {
+      case "MISSING" ->
+          Optional.of("Warning: the key ring of region %s is missing. %s".formatted(name, advice));
+      case "OUTDATED" ->
+          Optional.of(
+              "Warning: the key ring of region %s is outdated and lacks keys. %s"
+                  .formatted(name, advice));
+      default -> Optional.empty();
+    };
   }
 }

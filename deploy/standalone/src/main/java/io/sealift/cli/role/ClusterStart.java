@@ -132,7 +132,7 @@ final class ClusterStart {
       for (JsonNode region : client.get("/v1/regions", Map.of()).path("regions")) {
         able += region.path("agents").asInt() >= settings.agentsPerRegion() ? 1 : 0;
       }
-      if (able >= settings.regions().size() - cluster.regionsWithoutStore().size()) {
+      if (able >= settings.regions().size() - cluster.stoppedRegions().size()) {
         return;
       }
       TimeUnit.MILLISECONDS.sleep(INTERVAL_MILLIS);

@@ -71,6 +71,7 @@ record AccountAttacks(Scene scene) {
       POST /v1/regions/{region}/rebuild {"accountId":"{bob}","dryRun":true}
       POST /v1/regions/{region} {"scrubEverySeconds":0}
       POST /v1/regions/{region}/accept-store
+      POST /v1/regions/{region}/accept-key-ring {"dryRun":true}
       """
           .lines()
           .toList();

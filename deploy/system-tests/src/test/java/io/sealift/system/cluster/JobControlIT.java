@@ -337,11 +337,11 @@ class JobControlIT {
                     ClusterClient.withEncrypted(
                         ClusterClient.copy(imageId, NORTH), SOUTH, "key-none")))
         .hasMessageStartingWith("targets[0].keyId: ");
-    String jobId = client.submit(ClusterClient.copy(secret, NORTH, SOUTH));
+    assertThatThrownBy(() -> client.submit(ClusterClient.copy(secret, NORTH, SOUTH)))
+        .hasMessageEndingWith("KEY_DISABLED: its key is disabled");
 
-    JsonNode failure = client.awaitState(jobId, SOUTH, "CREATE_FAILED").path("failure");
-    assertThat(failure.path("code").asText()).isEqualTo("KEY_DISABLED");
+    assertThat(client.get("/v1/images/" + secret).path("status").asText())
+        .isEqualTo("KEY_DISABLED");
     assertThat(cluster.metrics(NORTH, 1).moved()).isEqualTo(moved);
-    assertThat(cluster.files(SOUTH, client.snapshotOf(jobId, SOUTH)).segments()).isEmpty();
   }
 }

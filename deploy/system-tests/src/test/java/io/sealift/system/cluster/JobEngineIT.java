@@ -375,7 +375,8 @@ class JobEngineIT {
                   "",
                   Instant.EPOCH,
                   Optional.empty(),
-                  Optional.empty())));
+                  Optional.empty(),
+                  0)));
     }
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.agent.attempt.TargetDirectives;
 import io.sealift.agent.intake.DirectiveListener;
+import io.sealift.agent.kms.local.KnownKeys;
 import io.sealift.agent.store.StoreAdmission;
 import io.sealift.coordinator.engine.TicketKeyAnnouncer;
 import io.sealift.copy.AccountId;
@@ -68,6 +69,7 @@ class TicketKeyIT {
                 agent,
                 new TargetDirectives(NORTH),
                 new StoreAdmission(NORTH, new StoreIdentity(new StoreId("st-1"), Optional.empty())),
+                new KnownKeys(new RegionId("south")),
                 new CoordinatorTime(InstantSource.system(), InstantSource.system()),
                 InstantSource.system()));
   }

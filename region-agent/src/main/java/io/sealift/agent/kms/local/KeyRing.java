@@ -4,21 +4,27 @@ import io.sealift.agent.kms.KmsException;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyReference;
+import io.sealift.copy.KeyRingId;
 import io.sealift.copy.RegionId;
+import io.sealift.protocol.KeyDescription;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * All keys of one region, as stored in one version of the key ring's file, in order of their ids.
+ *
+ * @param destroyed the keys that were destroyed after their waiting period. They do not count as
+ *     missing
  */
-record KeyRing(RegionId region, List<Entry> keys) {
+record KeyRing(KeyRingId ringId, RegionId region, List<Entry> keys, List<KeyId> destroyed) {
   /**
-   * A key and the bytes of its versions, oldest first. Do not change the arrays, because many rings
-   * share them.
+   * A key and the bytes of its versions, oldest first. A version that was given up has no bytes. Do
+   * not change the arrays, because many rings share them.
    */
   record Entry(LocalKey key, List<byte[]> material) {
     Entry {
@@ -28,9 +34,20 @@ record KeyRing(RegionId region, List<Entry> keys) {
       }
     }
 
+    boolean has(int version) {
+      return version >= 1 && version <= material.size() && material.get(version - 1).length > 0;
+    }
+
+    /** Returns the version that seals: the newest one that was not given up. */
+    int sealing() {
+      return IntStream.rangeClosed(1, key.version()).filter(this::has).max().orElse(1);
+    }
+
     KeySeal seal(KeySeal.Purpose purpose, int version) throws KmsException {
-      if (version < 1 || version > material.size()) {
-        throw notFound(key.keyId());
+      if (!has(version)) {
+        throw new KmsException(
+            FailureCode.KEY_NOT_FOUND,
+            "the key ring lacks version %d of key %s".formatted(version, key.keyId()));
       }
       return new KeySeal(purpose, key.keyId(), version, material.get(version - 1));
     }
@@ -49,10 +66,23 @@ record KeyRing(RegionId region, List<Entry> keys) {
 
   KeyRing {
     keys = keys.stream().sorted(Comparator.comparing(entry -> entry.key().keyId())).toList();
+    destroyed = List.copyOf(destroyed);
   }
 
   Optional<Entry> find(KeyId keyId) {
-    return keys.stream().filter(entry -> entry.key().keyId().equals(keyId)).findFirst();
+    // A binary search, because each comparison with the journal looks up all keys.
+    int low = 0;
+    int high = keys.size();
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      int order = keys.get(middle).key().keyId().compareTo(keyId);
+      if (order == 0) {
+        return Optional.of(keys.get(middle));
+      }
+      low = order < 0 ? middle + 1 : low;
+      high = order < 0 ? high : middle;
+    }
+    return Optional.empty();
   }
 
   Optional<Entry> find(KeyReference reference) {
@@ -71,19 +101,35 @@ record KeyRing(RegionId region, List<Entry> keys) {
   KeyRing with(Entry changed) {
     KeyId keyId = changed.key().keyId();
     Stream<Entry> others = keys.stream().filter(entry -> !entry.key().keyId().equals(keyId));
-    return new KeyRing(region, Stream.concat(others, Stream.of(changed)).toList());
+    return new KeyRing(
+        ringId, region, Stream.concat(others, Stream.of(changed)).toList(), destroyed);
   }
 
-  boolean hasExpired(Instant now) {
-    return keys.stream().anyMatch(entry -> entry.key().isExpired(now));
+  /** Returns the ring without this key. Data sealed under it can never be opened again. */
+  KeyRing destroying(KeyId keyId) {
+    return new KeyRing(
+        ringId,
+        region,
+        keys.stream().filter(entry -> !entry.key().keyId().equals(keyId)).toList(),
+        Stream.concat(destroyed.stream(), Stream.of(keyId)).toList());
   }
 
-  /**
-   * Returns the ring without the keys that have reached their deletion time. Data sealed under them
-   * can never be opened again.
-   */
-  KeyRing withoutExpired(Instant now) {
-    return new KeyRing(region, keys.stream().filter(entry -> !entry.key().isExpired(now)).toList());
+  /** Returns the versions of a described key that the ring lacks. A destroyed key lacks none. */
+  List<Integer> lacking(KeyDescription wanted) {
+    Optional<Entry> entry = find(wanted.keyId());
+    if (entry.isEmpty() && destroyed.contains(wanted.keyId())) {
+      return List.of();
+    }
+    List<Instant> theirs = wanted.versionTimes();
+    List<Instant> own =
+        entry.map(found -> found.key().describe(region).versionTimes()).orElse(List.of());
+    return IntStream.rangeClosed(1, theirs.size())
+        .filter(
+            version ->
+                entry.filter(found -> found.has(version)).isEmpty()
+                    || !own.get(version - 1).equals(theirs.get(version - 1)))
+        .boxed()
+        .toList();
   }
 
   private static KmsException notFound(KeyId keyId) {

@@ -118,8 +118,7 @@ public final class KeyRingCopy {
     KeyRingMerge merge = new KeyRingMerge(found.get(), ring);
     if (!merge.added().isEmpty()) {
       try {
-        // With this clock no key expires: only agents destroy keys.
-        new KeyRingDirectory(directory, ring.region(), () -> Instant.MIN, new SecureRandom())
+        new KeyRingDirectory(directory, new SecureRandom())
             .change(newest -> new KeyRingMerge(newest, ring).result());
       } catch (KmsException e) {
         throw new IOException(e.getMessage(), e);

@@ -2,7 +2,6 @@ package io.sealift.agent.kms.local;
 
 import io.sealift.agent.kms.KmsException;
 import io.sealift.copy.FailureCode;
-import io.sealift.copy.RegionId;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
 import java.io.IOException;
@@ -18,8 +17,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
@@ -53,8 +50,9 @@ final class KeyRingDirectory {
   private final Path ringPath;
   private final Path passwordPath;
   private final KeyRingFile ringFile;
-  private final InstantSource clock;
-  private KeyRing ring;
+  private final SecureRandom random;
+
+  private @Nullable KeyRing ring;
   private Stamp ringStamp = Stamp.NONE;
   private Stamp passwordStamp = Stamp.NONE;
 
@@ -72,75 +70,71 @@ final class KeyRingDirectory {
     KeyRing apply(KeyRing newest) throws KmsException;
   }
 
-  /**
-   * Opens the directory. Creates the directory, its password and an empty ring if they do not
-   * exist.
-   */
-  KeyRingDirectory(Path directory, RegionId region, InstantSource clock, SecureRandom random)
-      throws KmsException {
+  /** Reads and creates nothing yet. */
+  KeyRingDirectory(Path directory, SecureRandom random) {
     this.directory = directory;
     this.ringPath = directory.resolve(RING);
     this.passwordPath = directory.resolve("password");
-    this.clock = clock;
-    this.ring = new KeyRing(region, List.of());
-    try {
-      Directories.create(directory, PosixFilePermissions.asFileAttribute(Directories.OWNER_ONLY));
-      try (FileChannel channel = openLock();
-          FileLock lock = lock(channel)) {
-        requireHeld(lock);
-        makePassword(random);
-        this.ringFile = new KeyRingFile(ringPath, passwords(), random);
-        if (!Files.exists(ringPath)) {
-          ringFile.save(ring);
-        }
-      }
-    } catch (IOException e) {
-      throw unavailable(e);
-    }
-    current();
-    if (!ring.region().equals(region)) {
-      throw new KmsException(
-          FailureCode.KEY_SERVICE_UNAVAILABLE,
-          "cannot open key ring %s: it belongs to region %s, not %s"
-              .formatted(ringPath, ring.region(), region));
-    }
+    this.random = random;
+    this.ringFile = new KeyRingFile(ringPath, List.of(), random);
   }
 
   static boolean isThere(Path directory) {
     return Files.exists(directory.resolve(RING));
   }
 
-  /** Returns the current ring, without expired keys. */
-  synchronized KeyRing current() throws KmsException {
+  /** Creates the directory, its password and this ring, unless they exist. */
+  synchronized void create(KeyRing first) throws KmsException {
     try {
-      refresh();
+      Directories.create(directory, PosixFilePermissions.asFileAttribute(Directories.OWNER_ONLY));
+      try (FileChannel channel = openLock();
+          FileLock lock = lock(channel)) {
+        requireHeld(lock);
+        if (!Files.exists(ringPath)) {
+          makePassword();
+          ringFile.use(passwords());
+          ringFile.save(first);
+        }
+      }
+    } catch (IOException e) {
+      throw unavailable(e);
+    }
+  }
+
+  /** Returns the ring that is in the file now. Writes nothing. */
+  synchronized KeyRing read() throws KmsException {
+    try {
+      return refresh();
     } catch (IOException | GeneralSecurityException e) {
       throw unavailable(e);
     }
-    // Expired keys must also be deleted from the disk, not only ignored.
-    return ring.hasExpired(clock.instant()) || ringFile.isUnderOldPassword()
-        ? change(newest -> newest)
-        : ring;
+  }
+
+  /**
+   * Returns the ring that is in the file now, and seals it under a new password if there is one.
+   */
+  synchronized KeyRing current() throws KmsException {
+    KeyRing newest = read();
+    return ringFile.isUnderOldPassword() ? change(same -> same) : newest;
   }
 
   /** Changes the ring. On return, the change is durable and all agents of the region see it. */
   synchronized KeyRing change(Change change) throws KmsException {
+    read(); // Without a ring, no lock file is created.
     try (FileChannel channel = openLock();
         FileLock lock = lock(channel)) {
       requireHeld(lock);
-      refresh();
-      Instant now = clock.instant();
-      KeyRing kept = ring.hasExpired(now) ? ring.withoutExpired(now) : ring;
-      KeyRing changed = change.apply(kept);
+      KeyRing newest = refresh();
+      KeyRing changed = change.apply(newest);
       boolean newPassword = ringFile.isUnderOldPassword();
-      if (!changed.equals(ring) || newPassword) {
+      if (!changed.equals(newest) || newPassword) {
         ringFile.save(changed);
         ringStamp = Stamp.of(ringPath);
         ring = changed;
       }
       if (newPassword) {
         LOG.atInfo()
-            .addKeyValue("region", ring.region())
+            .addKeyValue("region", changed.region())
             .addKeyValue("file", ringPath)
             .log("key ring sealed under its new password");
       }
@@ -150,7 +144,13 @@ final class KeyRingDirectory {
     }
   }
 
-  private void refresh() throws IOException, GeneralSecurityException {
+  private KeyRing refresh() throws IOException, GeneralSecurityException {
+    if (!Files.exists(ringPath)) {
+      throw new IOException("the file is missing");
+    }
+    if (!Files.exists(passwordPath)) {
+      throw new IOException("the file 'password' next to it is missing");
+    }
     // Read these before the files: if a file is replaced meanwhile, the next call notices it.
     Stamp newestPassword = Stamp.of(passwordPath);
     Stamp newestRing = Stamp.of(ringPath);
@@ -159,22 +159,21 @@ final class KeyRingDirectory {
       passwordStamp = newestPassword;
       ringStamp = Stamp.NONE;
     }
-    if (!newestRing.equals(ringStamp)) {
+    if (ring == null || !newestRing.equals(ringStamp)) {
       // The agent that wrote the file may have died before this step. If a power cut then removed a
       // new key, all data sealed under it would be lost.
       Directories.sync(directory);
       ring = ringFile.load();
       ringStamp = newestRing;
     }
+    return ring;
   }
 
-  private void makePassword(SecureRandom random) throws IOException {
+  private void makePassword() throws IOException {
     if (Files.exists(passwordPath)) {
       return;
     }
-    if (Files.exists(ringPath)) {
-      throw new IOException("the file 'password' next to it is missing");
-    }
+
     byte[] bytes = new byte[PASSWORD_BYTES];
     random.nextBytes(bytes);
     AtomicFile.writePrivate(passwordPath, Base64.getEncoder().encodeToString(bytes) + "\n");

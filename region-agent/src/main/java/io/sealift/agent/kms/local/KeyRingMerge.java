@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** Adds to a key ring what only its backup has. The ring loses no key, version or later change. */
 final class KeyRingMerge {
@@ -13,16 +14,16 @@ final class KeyRingMerge {
 
   KeyRingMerge(KeyRing ring, KeyRing backup) {
     result = ring;
-    if (!ring.region().equals(backup.region())) {
+    if (!ring.ringId().equals(backup.ringId())) {
       problems.add("the directory holds another key ring; move it away to restore the saved one");
       return;
     }
     for (KeyRing.Entry saved : backup.keys()) {
       Optional<KeyRing.Entry> present = ring.find(saved.key().keyId());
-      if (present.isEmpty()) {
-        take(saved, "key " + saved.key().keyId());
-      } else {
+      if (present.isPresent()) {
         merge(present.get(), saved);
+      } else if (!ring.destroyed().contains(saved.key().keyId())) {
+        take(saved, "key " + saved.key().keyId());
       }
     }
   }
@@ -43,22 +44,36 @@ final class KeyRingMerge {
   private void merge(KeyRing.Entry present, KeyRing.Entry saved) {
     LocalKey key = present.key();
     for (int index = 0; index < Math.min(key.version(), saved.key().version()); index++) {
-      if (!Arrays.equals(present.material().get(index), saved.material().get(index))) {
+      if (present.has(index + 1)
+          && saved.has(index + 1)
+          && !Arrays.equals(present.material().get(index), saved.material().get(index))) {
         problems.add(
             "version %d of key %s differs from the saved one, and was kept"
                 .formatted(index + 1, key.keyId()));
         return;
       }
     }
+    // Either ring may lack a version that was given up.
+    List<byte[]> material =
+        IntStream.rangeClosed(1, Math.max(key.version(), saved.key().version()))
+            .mapToObj(
+                version ->
+                    (present.has(version) || version > saved.key().version() ? present : saved)
+                        .material()
+                        .get(version - 1))
+            .toList();
     if (saved.key().version() > key.version()) {
       LocalKey next = knowsAll(saved.key(), key) ? saved.key() : saved.key().noMoreUsableThan(key);
       take(
-          new KeyRing.Entry(next, saved.material()),
+          new KeyRing.Entry(next, material),
           "version %d of key %s".formatted(next.version(), key.keyId()));
     } else if (saved.key().version() == key.version()
         && knowsAll(saved.key(), key)
         && !knowsAll(key, saved.key())) {
-      take(saved, "the last change of key " + key.keyId());
+      take(new KeyRing.Entry(saved.key(), material), "the last change of key " + key.keyId());
+    } else if (IntStream.rangeClosed(1, key.version())
+        .anyMatch(version -> saved.has(version) && !present.has(version))) {
+      take(new KeyRing.Entry(key, material), "a lost version of key " + key.keyId());
     }
   }
 

@@ -26,6 +26,7 @@ import java.util.Optional;
  * @param rotation absent for keys with one version and no rotation interval
  * @param changes the tasks that changed the key last, newest last. A stalled agent may repeat such
  *     a task long after others have followed
+ * @param revision see {@link KeyDescription#revision}
  */
 record LocalKey(
     KeyId keyId,
@@ -37,7 +38,8 @@ record LocalKey(
     Instant createdAt,
     Optional<Instant> deletionAt,
     Optional<KeyRotation> rotation,
-    List<TaskId> changes) {
+    List<TaskId> changes,
+    long revision) {
   // Far more than needed: a change is requested only when the previous one is done.
   private static final int KNOWN_CHANGES = 32;
 
@@ -75,7 +77,8 @@ record LocalKey(
         now,
         Optional.empty(),
         Optional.empty(),
-        List.of());
+        List.of(),
+        0);
   }
 
   LocalKey enabled() throws KmsException {
@@ -136,7 +139,16 @@ record LocalKey(
 
   KeyDescription describe(RegionId region) {
     return new KeyDescription(
-        keyId, region, owner, state, version, description, createdAt, deletionAt, rotation);
+        keyId,
+        region,
+        owner,
+        state,
+        version,
+        description,
+        createdAt,
+        deletionAt,
+        rotation,
+        revision);
   }
 
   private LocalKey in(KeyState newState, Optional<Instant> newDeletionAt) {
@@ -160,7 +172,52 @@ record LocalKey(
         createdAt,
         newDeletionAt,
         newRotation,
-        newChanges);
+        newChanges,
+        revision);
+  }
+
+  private LocalKey at(long newRevision) {
+    return new LocalKey(
+        keyId,
+        owner,
+        alias,
+        state,
+        version,
+        description,
+        createdAt,
+        deletionAt,
+        rotation,
+        changes,
+        newRevision);
+  }
+
+  /**
+   * Returns the key with the state, the rotation interval and the revision of a newer description.
+   * It keeps its versions.
+   */
+  LocalKey following(KeyDescription newer) {
+    KeyRotation theirs = newer.rotation().orElse(KeyRotation.NONE);
+    KeyRotation joined =
+        new KeyRotation(
+            rotation.orElse(KeyRotation.NONE).madeAt(), theirs.intervalSeconds(), theirs.nextAt());
+    return with(
+            newer.state(),
+            newer.deletionAt(),
+            description,
+            Optional.of(joined).filter(next -> !next.equals(KeyRotation.NONE)),
+            changes)
+        .at(newer.revision());
+  }
+
+  /** Returns the key with further versions that were created at these times, in any state. */
+  LocalKey withVersionsAt(List<Instant> times, Instant now) {
+    KeyRotation before = rotation.orElse(KeyRotation.NONE);
+    List<Instant> madeAt = new ArrayList<>(before.madeAt());
+    madeAt.addAll(times);
+    KeyRotation next =
+        new KeyRotation(
+            madeAt, before.intervalSeconds(), before.intervalSeconds().map(now::plusSeconds));
+    return with(state, deletionAt, description, Optional.of(next), changes);
   }
 
   /** Whether the key must be rotated automatically now. */
@@ -177,13 +234,7 @@ record LocalKey(
       throw new IllegalArgumentException(
           "key %s must have at most %d versions".formatted(keyId, KeyRotation.MAX_VERSIONS));
     }
-    KeyRotation before = rotation.orElse(KeyRotation.NONE);
-    List<Instant> madeAt = new ArrayList<>(before.madeAt());
-    madeAt.add(now);
-    KeyRotation next =
-        new KeyRotation(
-            madeAt, before.intervalSeconds(), before.intervalSeconds().map(now::plusSeconds));
-    return with(state, deletionAt, description, Optional.of(next), changes);
+    return withVersionsAt(List.of(now), now);
   }
 
   LocalKey rotatedEvery(Optional<Long> seconds, Instant now) throws KmsException {
@@ -212,7 +263,7 @@ record LocalKey(
     List<TaskId> newest = new ArrayList<>(changes);
     newest.add(task);
     List<TaskId> last = newest.subList(Math.max(0, newest.size() - KNOWN_CHANGES), newest.size());
-    return with(state, deletionAt, description, rotation, last);
+    return with(state, deletionAt, description, rotation, last).at(revision + 1);
   }
 
   private KmsException foreign() {

@@ -14,6 +14,7 @@ import io.sealift.copy.IdSource;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
+import io.sealift.protocol.DirectiveMessage;
 import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.KeyRotation;
 import io.sealift.protocol.KeyUse;
@@ -39,47 +40,44 @@ public final class LocalKms implements Kms {
   private static final int MAX_DESCRIPTION_CHARACTERS = 8192;
 
   private final RegionId region;
-  private final KeyRingDirectory directory;
+  private final RegionKeyRing keyRing;
   private final InstantSource clock;
-  private final IdSource ids;
   private final SecureRandom random;
 
   /**
-   * Opens the key ring in {@code directory}, and creates it if it does not exist.
+   * Serves the keys of this ring. Calls fail while the directory does not hold the region's ring.
+   */
+  public LocalKms(RegionKeyRing keyRing, InstantSource clock, SecureRandom random) {
+    this.region = keyRing.region();
+    this.keyRing = keyRing;
+    this.clock = clock;
+    this.random = random;
+  }
+
+  /**
+   * Opens the key ring in {@code directory} without a journal, and creates it if it does not exist.
+   * This key service destroys no key.
    *
-   * @param ids creates the ids of the region's own keys; called by one thread at a time
+   * @param ids creates the ids of a new ring and its keys
    * @throws KmsException with a one-line message, if the ring belongs to another region or no
    *     password opens it
    */
   public LocalKms(
       Path directory, RegionId region, InstantSource clock, IdSource ids, SecureRandom random)
       throws KmsException {
-    this(directory, region, clock, clock, ids, random);
+    this(alone(directory, region, clock, ids, random), clock, random);
   }
 
-  /**
-   * Opens the key ring, with a separate clock for deletions.
-   *
-   * @param certain decides when a key's waiting period has ended. It must never be early: a deleted
-   *     key is lost, with everything that was sealed under it
-   */
-  public LocalKms(
-      Path directory,
-      RegionId region,
-      InstantSource clock,
-      InstantSource certain,
-      IdSource ids,
-      SecureRandom random)
+  private static RegionKeyRing alone(
+      Path directory, RegionId region, InstantSource clock, IdSource ids, SecureRandom random)
       throws KmsException {
-    this.region = region;
-    this.directory = new KeyRingDirectory(directory, region, certain, random);
-    this.clock = clock;
-    this.ids = ids;
-    this.random = random;
-  }
-
-  public static boolean isThere(Path directory) {
-    return KeyRingDirectory.isThere(directory);
+    KnownKeys known = new KnownKeys(region);
+    RegionKeyRing ring = new RegionKeyRing(directory, known, clock, clock, random);
+    ring.create(ids);
+    known.heard(
+        new DirectiveMessage.KeyRingAccepted(
+            region, Optional.of(ring.check().ringId()), Optional.empty(), true, false));
+    return ring;
   }
 
   @Override
@@ -104,7 +102,8 @@ public final class LocalKms implements Kms {
       throws KmsException {
     requireOwnRegion(context);
     KeyRing.Entry entry =
-        ringWith(reference)
+        keyRing
+            .current()
             .find(reference)
             .orElseThrow(
                 () ->
@@ -114,16 +113,17 @@ public final class LocalKms implements Kms {
     LocalKey key = entry.key();
     key.requireUsableBy(caller);
     key.requireEnabled();
-    KeySeal seal = entry.seal(Purpose.DATA_KEY, key.version());
+    keyRing.requireWhole(key.keyId());
+    KeySeal seal = entry.seal(Purpose.DATA_KEY, entry.sealing());
     byte[] data = context.canonicalBytes();
     return new WrappedKey(
-        key.keyId(), key.version(), dataKey.withBytes(bytes -> seal.seal(bytes, data, random)));
+        key.keyId(), entry.sealing(), dataKey.withBytes(bytes -> seal.seal(bytes, data, random)));
   }
 
   @Override
   public DataKey unwrap(WrappedKey wrapped, EncryptionContext context) throws KmsException {
     requireOwnRegion(context);
-    KeyRing.Entry entry = current().require(wrapped.keyId());
+    KeyRing.Entry entry = keyRing.current().require(wrapped.keyId());
     entry.key().requireEnabled();
     return entry
         .seal(Purpose.DATA_KEY, wrapped.keyVersion())
@@ -148,7 +148,7 @@ public final class LocalKms implements Kms {
     Instant now = clock.instant();
     Instant deletionAt = now.plus(waitingPeriod(task.deletionDays()));
     KeyRing changed =
-        directory.change(
+        keyRing.change(
             ring -> {
               KeyRing.Entry entry = ring.require(keyId);
               LocalKey key = entry.key();
@@ -167,7 +167,8 @@ public final class LocalKms implements Kms {
                     case SET_ROTATION -> key.rotatedEvery(task.rotationSeconds(), now);
                     case DESCRIBE -> key.described(task.description());
                   };
-              return ring.with(entry.changed(next.changedBy(task.head().taskId()), newMaterial()));
+              return ring.with(
+                  entry.changed(next.changedBy(task.head().taskId()), keyRing.newMaterial()));
             });
     return changed.require(keyId).key().describe(region);
   }
@@ -176,7 +177,8 @@ public final class LocalKms implements Kms {
   public KeyUse.Sealed seal(KeyId keyId, AccountId caller, byte[] plain, String context)
       throws KmsException {
     KeyRing.Entry entry = usable(keyId, caller);
-    int version = entry.key().version();
+    keyRing.requireWhole(keyId);
+    int version = entry.sealing();
     KeySeal seal = entry.seal(Purpose.CALLER, version);
     return new KeyUse.Sealed(keyId, version, seal.seal(plain, context.getBytes(UTF_8), random));
   }
@@ -194,7 +196,7 @@ public final class LocalKms implements Kms {
   }
 
   private KeyRing.Entry usable(KeyId keyId, AccountId caller) throws KmsException {
-    KeyRing.Entry entry = current().require(keyId);
+    KeyRing.Entry entry = keyRing.current().require(keyId);
     entry.key().requireOwnedBy(caller);
     entry.key().requireEnabled();
     return entry;
@@ -202,27 +204,7 @@ public final class LocalKms implements Kms {
 
   @Override
   public List<KeyDescription> list() throws KmsException {
-    return current().keys().stream().map(entry -> entry.key().describe(region)).toList();
-  }
-
-  /** Returns the current ring, after rotating the keys that are due. */
-  private KeyRing current() throws KmsException {
-    KeyRing ring = directory.current();
-    Instant now = clock.instant();
-    return ring.keys().stream().noneMatch(entry -> entry.key().isDue(now))
-        ? ring
-        : directory.change(newest -> rotatedWhereDue(newest, now));
-  }
-
-  // Another agent of the region may have rotated the keys already, so check the newest ring again.
-  private KeyRing rotatedWhereDue(KeyRing newest, Instant now) throws KmsException {
-    KeyRing rotated = newest;
-    for (KeyRing.Entry entry : newest.keys()) {
-      if (entry.key().isDue(now)) {
-        rotated = rotated.with(entry.changed(entry.key().rotated(now), newMaterial()));
-      }
-    }
-    return rotated;
+    return keyRing.current().keys().stream().map(entry -> entry.key().describe(region)).toList();
   }
 
   private static void requireDescription(String description) {
@@ -247,8 +229,12 @@ public final class LocalKms implements Kms {
     requireInterval(task.rotationSeconds());
     Instant now = clock.instant();
     KeyRing changed =
-        directory.change(
+        keyRing.change(
             ring -> {
+              if (ring.destroyed().contains(keyId)) {
+                throw new KmsException(
+                    FailureCode.KEY_NOT_FOUND, "key %s was deleted".formatted(keyId));
+              }
               Optional<KeyRing.Entry> existing = ring.find(keyId);
               if (existing.isPresent()) {
                 existing.get().key().requireOwnedBy(account);
@@ -258,35 +244,9 @@ public final class LocalKms implements Kms {
                   new KeyRing.Entry(
                       LocalKey.ofCustomer(keyId, account, task.description(), now)
                           .rotatedEvery(task.rotationSeconds(), now),
-                      List.of(newMaterial())));
+                      List.of(keyRing.newMaterial())));
             });
     return changed.require(keyId).key().describe(region);
-  }
-
-  /**
-   * Returns the current ring. If {@code reference} names one of the region's own keys that does not
-   * exist yet, creates it first.
-   */
-  private KeyRing ringWith(KeyReference reference) throws KmsException {
-    KeyRing ring = current();
-    if (reference.isCustomerKey() || ring.find(reference).isPresent()) {
-      return ring;
-    }
-    return directory.change(
-        newest -> {
-          if (newest.find(reference).isPresent()) {
-            return newest;
-          }
-          KeyId keyId = new KeyId(KeyId.PREFIX + ids.next());
-          LocalKey key = LocalKey.ofRegion(keyId, reference, clock.instant());
-          return newest.with(new KeyRing.Entry(key, List.of(newMaterial())));
-        });
-  }
-
-  private byte[] newMaterial() {
-    byte[] material = new byte[DataKey.LENGTH];
-    random.nextBytes(material);
-    return material;
   }
 
   private static Duration waitingPeriod(Optional<Integer> days) {

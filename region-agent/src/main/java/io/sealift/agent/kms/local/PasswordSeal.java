@@ -28,7 +28,7 @@ import org.bouncycastle.crypto.params.KeyParameter;
  * use by many threads.
  */
 final class PasswordSeal {
-  private static final int VERSION = 3;
+  private static final int VERSION = 4;
   private static final int ITERATIONS = 51_200;
   private static final int MAX_ITERATIONS = 1_000_000;
   private static final int SALT_LENGTH = 16;

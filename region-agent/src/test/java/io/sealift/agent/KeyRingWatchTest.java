@@ -3,19 +3,22 @@ package io.sealift.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.agent.intake.KafkaReporter;
 import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.kms.local.KnownKeys;
+import io.sealift.agent.kms.local.RegionKeyRing;
 import io.sealift.audit.AuditSettings;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.KafkaSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class StoreEntryTest {
+class KeyRingWatchTest {
   private static final RegionId NORTH = new RegionId("north");
   private static final KafkaSettings NOWHERE = KafkaSettings.of("127.0.0.1:9");
 
@@ -23,7 +26,7 @@ class StoreEntryTest {
 
   /** A new key ring would open none of them, and its keys would vanish with the next mount. */
   @Test
-  void aStoreWithSnapshotsNeedsTheKeyRingThatIsThere() throws Exception {
+  void aStoreWithSnapshotsGetsNoNewKeyRingAlsoIfTheJournalKnowsNone() throws Exception {
     Path store = directory.resolve("store");
     Path keyRing = Files.createDirectory(directory.resolve("keys"));
     RegionAgentSettings settings =
@@ -40,18 +43,14 @@ class StoreEntryTest {
             Optional.empty(),
             new RegionAgentSettings.Management("127.0.0.1", Optional.empty()),
             AuditSettings.IN_LOG);
-    try (KafkaReporter reporter = new KafkaReporter(NOWHERE, NORTH)) {
-      StoreEntry entry = new StoreEntry(settings, reporter);
-      entry.requireKeys(keyRing);
-
-      Files.createDirectories(store.resolve("snapshots/s-1"));
-      assertThatThrownBy(() -> entry.requireKeys(keyRing))
+    KnownKeys known = new KnownKeys(NORTH);
+    RegionKeyRing ring =
+        new RegionKeyRing(keyRing, known, Clock.systemUTC(), Clock.systemUTC(), new SecureRandom());
+    try (KeyRingWatch watch = new KeyRingWatch(settings, ring, known, report -> {}, () -> false)) {
+      assertThatThrownBy(watch::start)
           .isInstanceOf(KmsException.class)
           .hasMessageStartingWith("there is no key ring in %s".formatted(keyRing));
-
-      Files.createFile(keyRing.resolve("keys.sealed"));
-      entry.requireKeys(keyRing);
     }
-    assertThat(keyRing).isDirectoryContaining("glob:**keys.sealed");
+    assertThat(keyRing).isEmptyDirectory();
   }
 }

@@ -1,0 +1,69 @@
+package io.sealift.coordinator.rules;
+
+import io.sealift.coordinator.refusal.Reason;
+import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageIndex.Stage;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.Unusable;
+import java.util.Optional;
+
+/** Refuses work with images and snapshots that cannot be used, and names the reason. */
+public final class UsableImages {
+  private UsableImages() {}
+
+  /** Refuses an image that is unfinished or {@link Unusable}. A deprecated image can be used. */
+  public static void require(ClusterState state, Image image) {
+    Unusable.of(state, image).ifPresent(cause -> refuse(image, cause));
+    if (image.status() != Image.Status.AVAILABLE) {
+      throw new RefusedException(
+          Reason.IMAGE_NOT_AVAILABLE, "imageId", image.imageId(), image.status());
+    }
+  }
+
+  /**
+   * Like {@link #require(ClusterState, Image)}, but accepts a damaged image that agents can open.
+   */
+  public static void requireReadable(ClusterState state, Image image) {
+    if (image.status() != Image.Status.DAMAGED) {
+      require(state, image);
+      return;
+    }
+    image.snapshots().stream()
+        .flatMap(id -> state.snapshot(id).stream())
+        .flatMap(disk -> Unusable.ofAccess(state, disk).stream())
+        .findFirst()
+        .ifPresent(cause -> refuse(image, cause));
+  }
+
+  /** Refuses a snapshot that is unfinished or {@link Unusable}. */
+  static void require(ClusterState state, String field, Snapshot snapshot) {
+    Optional<Unusable> cause = Unusable.of(state, snapshot);
+    cause.ifPresent(found -> requireEnabledKey(field, "snapshot " + snapshot.snapshotId(), found));
+    if (cause.isPresent() || snapshot.status() != Snapshot.Status.AVAILABLE) {
+      throw new RefusedException(
+          Reason.SNAPSHOT_NOT_AVAILABLE,
+          field,
+          snapshot.snapshotId(),
+          cause.map(UsableImages::words).orElse(snapshot.status().name()));
+    }
+  }
+
+  private static void refuse(Image image, Unusable cause) {
+    requireEnabledKey("imageId", "image " + image.imageId(), cause);
+    throw new RefusedException(
+        Reason.IMAGE_NOT_AVAILABLE, "imageId", image.imageId(), words(cause));
+  }
+
+  // A disabled key has a documented error of its own.
+  private static void requireEnabledKey(String field, String subject, Unusable cause) {
+    if (cause.stage() == Stage.KEY_DISABLED) {
+      throw new RefusedException(Reason.SOURCE_KEY_NOT_ENABLED, field, subject, words(cause));
+    }
+  }
+
+  private static String words(Unusable cause) {
+    return cause.stage() + ": " + cause.reason();
+  }
+}

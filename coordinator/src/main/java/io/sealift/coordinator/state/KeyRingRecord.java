@@ -1,0 +1,58 @@
+package io.sealift.coordinator.state;
+
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import io.sealift.copy.AgentId;
+import io.sealift.copy.KeyRingId;
+import io.sealift.copy.RegionId;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * The only key ring that the agents of a region may use.
+ *
+ * @param ringId empty until an agent reports a ring, and again after the ring was given up
+ * @param givenUpAt when an administrator last gave up the ring, or some of its keys
+ * @param problem set while an agent lacks the ring, or some of its keys
+ */
+@JsonTypeName("key-ring")
+public record KeyRingRecord(
+    RegionId region,
+    Optional<KeyRingId> ringId,
+    Optional<Instant> givenUpAt,
+    Optional<Problem> problem)
+    implements Entity {
+  public static final String KIND = "key-ring/";
+
+  /** The state of a region's key ring. */
+  public enum Condition {
+    IN_ORDER,
+    /** The ring lacks keys or versions that the cluster knows. It gets no new ones. */
+    OUTDATED,
+    /** The agents find no ring, find another one, or cannot open it. */
+    MISSING
+  }
+
+  /**
+   * A problem that one agent has reported.
+   *
+   * @param reason one line for administrators
+   */
+  public record Problem(Condition condition, AgentId agentId, String reason) {}
+
+  @Override
+  public String key() {
+    return KIND + region;
+  }
+
+  /** Returns the region's record, or an empty one if there is none. */
+  public static KeyRingRecord of(ClusterState state, RegionId region) {
+    return state
+        .find(KeyRingRecord.class, KIND + region)
+        .orElseGet(
+            () -> new KeyRingRecord(region, Optional.empty(), Optional.empty(), Optional.empty()));
+  }
+
+  public Condition condition() {
+    return problem.map(Problem::condition).orElse(Condition.IN_ORDER);
+  }
+}

@@ -1,0 +1,109 @@
+package io.sealift.coordinator.state;
+
+import io.sealift.coordinator.state.ImageIndex.Stage;
+import io.sealift.copy.KeyReference;
+import io.sealift.copy.RegionId;
+import io.sealift.protocol.PreparedSnapshot;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Why a finished image or snapshot cannot be used. Every list and every refusal follows this rule.
+ * The first cause counts: lost, damaged, unreachable, key missing, key disabled.
+ *
+ * @param reason one line for users. It names no key, because other accounts may see the image
+ */
+public record Unusable(Stage stage, String reason) {
+  private static final Unusable LOST =
+      new Unusable(Stage.LOST, "the region has lost its data or its key");
+
+  /** Returns empty for an image that can be used, or is not finished. */
+  public static Optional<Unusable> of(ClusterState state, Image image) {
+    return switch (image.status()) {
+      case WAITING, CREATING, CREATE_FAILED -> Optional.empty();
+      case AVAILABLE -> ofRegion(state, image.region()).or(() -> ofKey(state, image));
+      case DAMAGED ->
+          Optional.of(
+              damaged(disks(state, image).flatMap(disk -> disk.damage().stream()).findFirst()));
+      case LOST -> Optional.of(LOST);
+    };
+  }
+
+  /** Returns empty for a snapshot that can be used, or is not finished. */
+  public static Optional<Unusable> of(ClusterState state, Snapshot snapshot) {
+    return switch (snapshot.status()) {
+      case CREATING -> Optional.empty();
+      case AVAILABLE -> ofAccess(state, snapshot);
+      case DAMAGED -> Optional.of(damaged(snapshot.damage()));
+      case LOST -> Optional.of(LOST);
+    };
+  }
+
+  /** Returns why agents cannot open the snapshot now, even if its files are intact. */
+  public static Optional<Unusable> ofAccess(ClusterState state, Snapshot snapshot) {
+    return ofRegion(state, snapshot.region())
+        .or(() -> ofKey(state, snapshot.keyReference(), Stream.of(snapshot)));
+  }
+
+  private static Unusable damaged(Optional<Snapshot.Damage> damage) {
+    return new Unusable(
+        Stage.DAMAGED, damage.map(Snapshot.Damage::reason).orElse("a disk is damaged"));
+  }
+
+  /** Returns the cause that affects all images of a region. */
+  public static Optional<Unusable> ofRegion(ClusterState state, RegionId region) {
+    if (RegionStore.isMissing(state, region)) {
+      return Optional.of(
+          new Unusable(Stage.UNREACHABLE, "the storage of region %s is missing".formatted(region)));
+    }
+    return KeyRingRecord.of(state, region).condition() == KeyRingRecord.Condition.MISSING
+        ? Optional.of(
+            new Unusable(
+                Stage.KEY_MISSING, "the key ring of region %s is missing".formatted(region)))
+        : Optional.empty();
+  }
+
+  /** Returns the cause in the image's customer key. */
+  static Optional<Unusable> ofKey(ClusterState state, Image image) {
+    return ofKey(state, image.keyReference(), disks(state, image));
+  }
+
+  private static Optional<Unusable> ofKey(
+      ClusterState state, KeyReference reference, Stream<Snapshot> disks) {
+    Optional<RegionKey> known = reference.isCustomerKey() ? state.key(reference) : Optional.empty();
+    if (known.isEmpty()) {
+      return Optional.empty();
+    }
+    RegionKey key = known.get();
+    if (key.isDestroyed()) {
+      return Optional.of(new Unusable(Stage.KEY_MISSING, "its key was deleted"));
+    }
+    if (!key.missingVersions().isEmpty() && disks.anyMatch(disk -> lacksKey(state, disk))) {
+      return Optional.of(
+          new Unusable(
+              Stage.KEY_MISSING,
+              "the key ring of region %s is outdated and lacks its key"
+                  .formatted(key.description().region())));
+    }
+    return state
+        .unusable(reference)
+        .map(found -> new Unusable(Stage.KEY_DISABLED, "its key is " + found.words()));
+  }
+
+  /** Whether the region's key ring lacks the version that wraps the snapshot's data key. */
+  public static boolean lacksKey(ClusterState state, Snapshot snapshot) {
+    return snapshot
+        .prepared()
+        .map(PreparedSnapshot::wrappedKey)
+        .flatMap(
+            wrapped ->
+                state
+                    .key(wrapped.keyId())
+                    .filter(key -> key.missingVersions().contains(wrapped.keyVersion())))
+        .isPresent();
+  }
+
+  private static Stream<Snapshot> disks(ClusterState state, Image image) {
+    return image.snapshots().stream().flatMap(id -> state.snapshot(id).stream());
+  }
+}

@@ -1,0 +1,49 @@
+package io.sealift.cli.command;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.cli.client.RestClient;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.protocol.StrictJson;
+import java.io.IOException;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code region accept-key-ring}: gives up keys that no backup has. */
+@Command(
+    name = "accept-key-ring",
+    description = {
+      "Give up a lost key ring, or the keys that an outdated one lacks.",
+      "Lists the keys and images that are lost. Changes nothing without --yes.",
+      "Administrators only."
+    })
+public final class AcceptKeyRingCommand extends ClientCommand {
+  @Parameters(paramLabel = "REGION", description = "The region whose keys were lost.")
+  private String region = "";
+
+  @Option(names = "--yes", description = "Give the listed keys and images up.")
+  private boolean yes;
+
+  /** Creates a command that finds its cluster in this environment. */
+  public AcceptKeyRingCommand(Map<String, String> environment) {
+    super(environment);
+  }
+
+  @Override
+  protected ExitCode run(RestClient client, Printout printout)
+      throws IOException, InterruptedException, CommandFailure {
+    JsonNode begun =
+        client.post(
+            "/v1/regions/%s/accept-key-ring".formatted(PathSteps.require("REGION", region)),
+            StrictJson.mapper().createObjectNode().put("dryRun", !yes));
+    AcceptStoreCommand.print(Operations.ended(client, begun), printout);
+    printout.line(
+        yes
+            ? "Start the region's agents again if they have stopped."
+            : "Nothing was changed. If no backup has these keys, repeat the command with --yes.");
+    return ExitCode.DONE;
+  }
+}

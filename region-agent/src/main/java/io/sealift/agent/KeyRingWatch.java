@@ -1,0 +1,170 @@
+package io.sealift.agent;
+
+import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.kms.local.KnownKeys;
+import io.sealift.agent.kms.local.RegionKeyRing;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.RandomIdSource;
+import io.sealift.protocol.DirectiveMessage.KeyRingAccepted;
+import io.sealift.protocol.KeyRingFindings;
+import io.sealift.protocol.ReportMessage.KeyRingChecked;
+import io.sealift.schedule.Schedule;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares the agent's key ring with the journal, at the start and then every two seconds, and
+ * reports the differences. An agent without its region's ring does not start. A running agent waits
+ * until the ring is back.
+ *
+ * <p>Used by the starting thread, and then by its own.
+ */
+final class KeyRingWatch implements AutoCloseable {
+  private static final Logger LOGGER = LoggerFactory.getLogger(KeyRingWatch.class);
+  private static final Duration PERIOD = Duration.ofSeconds(2);
+
+  // A broker may hold back an answer, but delivers it together with the next one.
+  private static final Duration OFFER_INTERVAL = Duration.ofMillis(500);
+
+  /** A ring in order is reported at every such check, because the journal may have been lost. */
+  private static final int QUIET_CHECKS = 15;
+
+  private final RegionAgentSettings settings;
+  private final RegionKeyRing ring;
+  private final KnownKeys known;
+  private final Consumer<KeyRingChecked> reporter;
+  private final BooleanSupplier storeIsEmpty;
+  private final Schedule timer = new Schedule("key-ring");
+  private Optional<String> logged = Optional.empty();
+  private long checks;
+
+  KeyRingWatch(
+      RegionAgentSettings settings,
+      RegionKeyRing ring,
+      KnownKeys known,
+      Consumer<KeyRingChecked> reporter,
+      BooleanSupplier storeIsEmpty) {
+    this.settings = settings;
+    this.ring = ring;
+    this.known = known;
+    this.reporter = reporter;
+    this.storeIsEmpty = storeIsEmpty;
+  }
+
+  /**
+   * Waits until a coordinator has accepted the ring, and starts the checks. The store must be
+   * accepted first: its directive follows those about the ring.
+   *
+   * @throws KmsException if the directory does not hold the region's ring
+   */
+  void start() throws KmsException, InterruptedException {
+    while (true) {
+      boolean decided = known.ring().ringId().isPresent();
+      KeyRingChecked report = check(true);
+      reporter.accept(report);
+      if (report.problem().isPresent()) {
+        throw new KmsException(FailureCode.KEY_SERVICE_UNAVAILABLE, report.problem().get());
+      }
+      if (decided) {
+        break;
+      }
+      known.awaitRing(OFFER_INTERVAL);
+    }
+    timer.repeat(PERIOD, PERIOD, this::watch);
+  }
+
+  private void watch() {
+    KeyRingChecked report = check(false);
+    KeyRingAccepted accepted = known.ring();
+    Optional<String> problem =
+        report
+            .problem()
+            .or(
+                () ->
+                    report
+                        .ring()
+                        .filter(found -> !found.missing().isEmpty())
+                        .map(found -> "it lacks keys or versions that the journal knows"));
+    boolean hasNews =
+        report
+            .ring()
+            .filter(
+                found ->
+                    !found.destroyed().isEmpty()
+                        || found.newer().stream().anyMatch(key -> key.owner().isPresent()))
+            .isPresent();
+    checks++;
+    if (problem.isPresent()
+        || hasNews
+        || !accepted.inOrder()
+        || accepted.ringId().isEmpty()
+        || checks % QUIET_CHECKS == 0) {
+      reporter.accept(report);
+    }
+    if (!problem.equals(logged)) {
+      problem.ifPresentOrElse(
+          reason ->
+              LOGGER
+                  .atError()
+                  .addKeyValue("region", settings.region())
+                  .addKeyValue("reason", reason)
+                  .log("key ring is missing or outdated"),
+          () ->
+              LOGGER.atInfo().addKeyValue("region", settings.region()).log("key ring is in order"));
+      logged = problem;
+    }
+  }
+
+  private KeyRingChecked check(boolean starting) {
+    KeyRingAccepted accepted = known.ring();
+    Optional<KeyRingFindings> found = Optional.empty();
+    Optional<String> problem = Optional.empty();
+    try {
+      if (!ring.isThere() && mayCreate(accepted)) {
+        ring.create(new RandomIdSource());
+      }
+      if (ring.isThere()) {
+        KeyRingFindings findings = ring.check();
+        found = Optional.of(findings);
+        problem =
+            accepted
+                .ringId()
+                .filter(id -> !id.equals(findings.ringId()))
+                .map(id -> advice("%s holds another key ring than region %s's"));
+      } else {
+        problem = Optional.of(advice("there is no key ring in %s, but region %s needs its keys"));
+      }
+    } catch (KmsException e) {
+      problem = Optional.of(String.valueOf(e.getMessage()));
+    }
+    return new KeyRingChecked(
+        settings.agentId(),
+        settings.region(),
+        accepted.givenUpAt(),
+        found,
+        problem,
+        starting && problem.isPresent());
+  }
+
+  /** Only the region's own ring opens its snapshots, also if the journal knows nothing of them. */
+  private boolean mayCreate(KeyRingAccepted accepted) {
+    return accepted.ringId().isEmpty()
+        && (accepted.givenUpAt().isPresent() || storeIsEmpty.getAsBoolean());
+  }
+
+  private String advice(String problem) {
+    return problem.formatted(settings.keyRingDirectory(), settings.region())
+        + ": mount the region's key ring there, or restore it from its backup; if it is lost:"
+        + " sealift region accept-key-ring "
+        + settings.region();
+  }
+
+  @Override
+  public void close() {
+    timer.close();
+  }
+}

@@ -1,0 +1,82 @@
+package io.sealift.agent.kms.local;
+
+import io.sealift.copy.KeyId;
+import io.sealift.copy.RegionId;
+import io.sealift.protocol.DirectiveMessage.KeyKnown;
+import io.sealift.protocol.DirectiveMessage.KeyRingAccepted;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the directives about one region's key ring and keys. Safe for use by many threads. */
+public final class KnownKeys {
+  private final RegionId region;
+  private final Map<KeyId, KeyKnown> keys = new HashMap<>();
+  private KeyRingAccepted ring;
+  private @Nullable ExpectedRing expected;
+
+  /** Starts without a directive: no key ring is the region's yet. */
+  public KnownKeys(RegionId region) {
+    this.region = region;
+    this.ring = new KeyRingAccepted(region, Optional.empty(), Optional.empty(), false, false);
+  }
+
+  /** Takes a directive. Ignores those about other regions. */
+  public synchronized void heard(KeyRingAccepted accepted) {
+    if (accepted.region().equals(region)) {
+      ring = accepted;
+      expected = null;
+      notifyAll();
+    }
+  }
+
+  /** Takes a directive. Ignores those about other regions. */
+  public synchronized void heard(KeyKnown key) {
+    if (key.description().region().equals(region)) {
+      keys.put(key.description().keyId(), key);
+      expected = null;
+    }
+  }
+
+  /** Must be called when the directive about a key is removed. */
+  public synchronized void forget(KeyId keyId) {
+    keys.remove(keyId);
+    expected = null;
+  }
+
+  /** Returns the newest directive about the region's ring. */
+  public synchronized KeyRingAccepted ring() {
+    return ring;
+  }
+
+  /** Waits until the region has a ring, at most for {@code patience}. */
+  public synchronized void awaitRing(Duration patience) throws InterruptedException {
+    long deadline = System.nanoTime() + patience.toNanos();
+    long left = patience.toNanos();
+    while (ring.ringId().isEmpty() && left > 0) {
+      TimeUnit.NANOSECONDS.timedWait(this, left);
+      left = deadline - System.nanoTime();
+    }
+  }
+
+  RegionId region() {
+    return region;
+  }
+
+  synchronized ExpectedRing expected() {
+    if (expected == null) {
+      expected =
+          new ExpectedRing(
+              ring,
+              keys.values().stream()
+                  .filter(key -> key.givenUpAt().equals(ring.givenUpAt()))
+                  .sorted(Comparator.comparing(key -> key.description().keyId()))
+                  .toList());
+    }
+    return expected;
+  }
+}

@@ -1,0 +1,167 @@
+package io.sealift.agent.kms.local;
+
+import io.sealift.agent.envelope.DataKey;
+import io.sealift.agent.kms.KmsException;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.IdSource;
+import io.sealift.copy.KeyId;
+import io.sealift.copy.KeyReference;
+import io.sealift.copy.KeyRingId;
+import io.sealift.copy.RegionId;
+import io.sealift.protocol.KeyRingFindings;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The key ring of a region, kept in step with the journal. It refuses another ring, takes over the
+ * changes that a restored ring has missed, rotates keys and destroys them. A ring that lacks a
+ * version gets no new keys or versions.
+ *
+ * <p>Safe for use by many threads and processes.
+ */
+public final class RegionKeyRing {
+  private final Path path;
+  private final KeyRingDirectory directory;
+  private final KnownKeys known;
+  private final InstantSource clock;
+  private final InstantSource certain;
+  private final SecureRandom random;
+
+  /**
+   * Reads and creates nothing yet.
+   *
+   * @param certain decides when a key's waiting period has ended. It must never be early: a
+   *     destroyed key is lost, with everything that was sealed under it
+   */
+  public RegionKeyRing(
+      Path directory,
+      KnownKeys known,
+      InstantSource clock,
+      InstantSource certain,
+      SecureRandom random) {
+    this.path = directory;
+    this.directory = new KeyRingDirectory(directory, random);
+    this.known = known;
+    this.clock = clock;
+    this.certain = certain;
+    this.random = random;
+  }
+
+  /** Whether the directory has the file of a ring. */
+  public boolean isThere() {
+    return KeyRingDirectory.isThere(path);
+  }
+
+  /** Creates a ring with a new id and the region's two own keys, unless the directory has one. */
+  public void create(IdSource ids) throws KmsException {
+    List<KeyRing.Entry> own =
+        Stream.of(KeyReference.STORAGE, KeyReference.SERVICE)
+            .map(
+                alias ->
+                    LocalKey.ofRegion(new KeyId(KeyId.PREFIX + ids.next()), alias, clock.instant()))
+            .map(key -> new KeyRing.Entry(key, List.of(newMaterial())))
+            .toList();
+    directory.create(
+        new KeyRing(new KeyRingId(KeyRingId.PREFIX + ids.next()), region(), own, List.of()));
+  }
+
+  /**
+   * Makes the changes that are due, and compares the ring with the journal. Another ring than the
+   * region's is not changed.
+   *
+   * @throws KmsException with a one-line message, if there is no ring, it belongs to another
+   *     region, or no password opens it
+   */
+  public KeyRingFindings check() throws KmsException {
+    ExpectedRing expected = known.expected();
+    KeyRing ring = ofRegion(directory.read());
+    return expected.findings(expected.accepts(ring) ? current() : ring);
+  }
+
+  /** Returns the region's ring, after the changes that are due. */
+  KeyRing current() throws KmsException {
+    ExpectedRing expected = known.expected();
+    KeyRing ring = directory.current();
+    return due(expected, ring).equals(ring) ? ring : change(same -> same);
+  }
+
+  /**
+   * Changes the newest ring. On return, the change is durable and all agents of the region see it.
+   */
+  KeyRing change(KeyRingDirectory.Change change) throws KmsException {
+    ExpectedRing expected = known.expected();
+    return directory.change(
+        newest -> {
+          KeyRing before = due(expected, newest);
+          KeyRing after = change.apply(before);
+          if (versions(after) > versions(before) && !expected.missing(before).isEmpty()) {
+            throw outdated();
+          }
+          return after;
+        });
+  }
+
+  /**
+   * Refuses to seal with a key that lacks versions, because its newest version may be among them.
+   */
+  void requireWhole(KeyId keyId) throws KmsException {
+    ExpectedRing expected = known.expected();
+    if (expected.missing(directory.read()).stream().anyMatch(key -> key.keyId().equals(keyId))) {
+      throw outdated();
+    }
+  }
+
+  private KmsException outdated() {
+    return new KmsException(
+        FailureCode.KEY_NOT_FOUND,
+        "the key ring of region %s is outdated: put the newest one back".formatted(region()));
+  }
+
+  private static long versions(KeyRing ring) {
+    return ring.keys().stream().mapToLong(entry -> entry.key().version()).sum();
+  }
+
+  private KeyRing due(ExpectedRing expected, KeyRing found) throws KmsException {
+    if (!expected.accepts(ofRegion(found))) {
+      throw new KmsException(
+          FailureCode.KEY_SERVICE_UNAVAILABLE,
+          "%s does not hold the key ring of region %s".formatted(path, region()));
+    }
+    KeyRing ring = expected.withoutExpired(expected.withStates(found), certain.instant());
+    if (!expected.missing(ring).isEmpty()) {
+      return ring;
+    }
+    Instant now = clock.instant();
+    ring = expected.withSuccessors(ring, now, this::newMaterial);
+    for (KeyRing.Entry entry : ring.keys()) {
+      if (entry.key().isDue(now)) {
+        ring = ring.with(entry.changed(entry.key().rotated(now), newMaterial()));
+      }
+    }
+    return ring;
+  }
+
+  private KeyRing ofRegion(KeyRing ring) throws KmsException {
+    if (!ring.region().equals(region())) {
+      throw new KmsException(
+          FailureCode.KEY_SERVICE_UNAVAILABLE,
+          "cannot open key ring %s: it belongs to region %s, not %s"
+              .formatted(path, ring.region(), region()));
+    }
+    return ring;
+  }
+
+  RegionId region() {
+    return known.region();
+  }
+
+  byte[] newMaterial() {
+    byte[] material = new byte[DataKey.LENGTH];
+    random.nextBytes(material);
+    return material;
+  }
+}

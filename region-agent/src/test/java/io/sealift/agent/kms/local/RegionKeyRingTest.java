@@ -1,0 +1,264 @@
+package io.sealift.agent.kms.local;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.sealift.agent.kms.DataKeyPair;
+import io.sealift.agent.kms.EncryptionContext;
+import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.kms.ManualTime;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.CopyJobId;
+import io.sealift.copy.KeyId;
+import io.sealift.copy.KeyReference;
+import io.sealift.copy.KeyRingId;
+import io.sealift.copy.RandomIdSource;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.SealId;
+import io.sealift.copy.SnapshotId;
+import io.sealift.copy.TaskId;
+import io.sealift.protocol.DirectiveMessage.KeyKnown;
+import io.sealift.protocol.DirectiveMessage.KeyRingAccepted;
+import io.sealift.protocol.KeyDescription;
+import io.sealift.protocol.KeyRingFindings.MissingKey;
+import io.sealift.protocol.KeyRotation;
+import io.sealift.protocol.KeyState;
+import io.sealift.protocol.TaskHead;
+import io.sealift.protocol.TaskMessage;
+import io.sealift.protocol.TaskMessage.KeyAction;
+import io.sealift.protocol.WrappedKey;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A key ring that differs from the journal, because one of them comes from a backup. */
+class RegionKeyRingTest {
+  private static final RegionId REGION = new RegionId("region-a");
+  private static final AccountId OWNER = new AccountId("acme");
+  private static final KeyId KEY = new KeyId("key-a");
+  private static final KeyId LATER = new KeyId("key-b");
+  private static final EncryptionContext CONTEXT =
+      new EncryptionContext(REGION, new SnapshotId("s-1"), new SealId("c-1"));
+
+  @TempDir private Path home;
+  private final ManualTime clock = new ManualTime(Instant.parse("2026-01-01T00:00:00Z"));
+  private final KnownKeys known = new KnownKeys(REGION);
+  private final RandomIdSource ids = new RandomIdSource();
+  private Instant latest = Instant.MAX;
+  private RegionKeyRing ring;
+  private LocalKms kms;
+  private KeyRingId ringId;
+
+  @BeforeEach
+  void aRingWithOneCustomerKey() throws KmsException {
+    ring =
+        new RegionKeyRing(
+            home,
+            known,
+            clock,
+            () -> clock.instant().isBefore(latest) ? clock.instant() : latest,
+            new SecureRandom());
+    kms = new LocalKms(ring, clock, new SecureRandom());
+    ring.create(ids);
+    ringId = ring.check().ringId();
+    mayDestroy(true);
+    journal(change(KeyAction.CREATE, KEY));
+  }
+
+  private void mayDestroy(boolean may) {
+    known.heard(new KeyRingAccepted(REGION, Optional.of(ringId), Optional.empty(), true, may));
+  }
+
+  private void journal(KeyDescription key, Integer... lost) {
+    known.heard(new KeyKnown(key, List.of(lost), Optional.empty()));
+  }
+
+  private KeyDescription change(KeyAction action, KeyId key) throws KmsException {
+    clock.advance(Duration.ofSeconds(1));
+    TaskHead head =
+        new TaskHead(new TaskId(TaskId.PREFIX + ids.next()), 1, new CopyJobId("j-1"), REGION);
+    return kms.change(
+        new TaskMessage.ChangeKey(
+            head,
+            action,
+            key,
+            OWNER,
+            "",
+            Optional.of(7),
+            Optional.of(KeyRotation.LEAST_INTERVAL_SECONDS)
+                .filter(seconds -> action == KeyAction.SET_ROTATION)));
+  }
+
+  private WrappedKey wrap(KeyReference key) throws KmsException {
+    try (DataKeyPair pair = kms.generateDataKey(key, OWNER, CONTEXT)) {
+      return pair.wrapped();
+    }
+  }
+
+  private Optional<KeyDescription> key() throws KmsException {
+    return kms.list().stream().filter(key -> key.keyId().equals(KEY)).findFirst();
+  }
+
+  private byte[] backup() throws IOException {
+    return Files.readAllBytes(home.resolve("keys.sealed"));
+  }
+
+  // Keeps the old file, so that the new one cannot get its inode.
+  private void restore(byte[] backup) throws IOException {
+    Files.move(home.resolve("keys.sealed"), home.resolve(ids.next()));
+    Files.write(home.resolve("keys.sealed"), backup);
+  }
+
+  private static void assertRefused(ThrowingCallable call, String reason) {
+    assertThatThrownBy(call).isInstanceOf(KmsException.class).hasMessageContaining(reason);
+  }
+
+  @Test
+  void anOutdatedRingMakesNoKeysOrVersionsUntilTheNewestIsBack() throws Exception {
+    journal(change(KeyAction.SET_ROTATION, KEY));
+    WrappedKey first = wrap(KeyReference.of(KEY));
+    byte[] old = backup();
+    journal(change(KeyAction.ROTATE, KEY));
+    journal(change(KeyAction.CREATE, LATER));
+    WrappedKey second = wrap(KeyReference.of(KEY));
+    byte[] newest = backup();
+
+    restore(old);
+    clock.advance(Duration.ofDays(8));
+
+    assertThat(ring.check().missing())
+        .containsExactly(new MissingKey(KEY, List.of(2)), new MissingKey(LATER, List.of(1)));
+    assertThat(key().orElseThrow().version()).isEqualTo(1);
+    assertRefused(() -> change(KeyAction.ROTATE, KEY), "is outdated");
+    assertRefused(() -> change(KeyAction.CREATE, new KeyId("key-c")), "is outdated");
+    assertRefused(() -> wrap(KeyReference.of(KEY)), "is outdated");
+    assertRefused(() -> kms.unwrap(second, CONTEXT), "lacks version 2");
+    kms.unwrap(first, CONTEXT).close();
+    kms.unwrap(wrap(KeyReference.STORAGE), CONTEXT).close();
+
+    restore(newest);
+
+    assertThat(ring.check().missing()).isEmpty();
+    kms.unwrap(second, CONTEXT).close();
+  }
+
+  @Test
+  void theNumberOfAVersionThatWasGivenUpIsNeverUsedAgain() throws Exception {
+    byte[] old = backup();
+    KeyDescription rotated = change(KeyAction.ROTATE, KEY);
+    WrappedKey lost = wrap(KeyReference.of(KEY));
+    restore(old);
+
+    journal(rotated, 2);
+
+    assertThat(ring.check().missing()).isEmpty();
+    assertThat(wrap(KeyReference.of(KEY)).keyVersion()).isEqualTo(3);
+    assertRefused(() -> kms.unwrap(lost, CONTEXT), "lacks version 2");
+  }
+
+  @Test
+  void anotherVersionWithTheSameNumberCountsAsMissing() throws Exception {
+    byte[] old = backup();
+    KeyDescription rotated = change(KeyAction.ROTATE, KEY);
+    restore(old);
+    change(KeyAction.ROTATE, KEY);
+
+    journal(rotated);
+
+    assertThat(ring.check().missing()).containsExactly(new MissingKey(KEY, List.of(2)));
+  }
+
+  @Test
+  void anotherRingServesNothingAndIsNotChanged() throws Exception {
+    Files.move(home.resolve("keys.sealed"), home.resolve("away"));
+    ring.create(ids);
+    byte[] foreign = backup();
+
+    assertThat(ring.check().ringId()).isNotEqualTo(ringId);
+    assertRefused(
+        () -> wrap(KeyReference.STORAGE), "does not hold the key ring of region region-a");
+    assertRefused(() -> change(KeyAction.CREATE, LATER), "does not hold the key ring");
+    assertThat(backup()).isEqualTo(foreign);
+  }
+
+  @Test
+  void aRingServesNothingBeforeACoordinatorHasNamedIt() {
+    RegionKeyRing early =
+        new RegionKeyRing(home, new KnownKeys(REGION), clock, clock, new SecureRandom());
+
+    assertRefused(
+        new LocalKms(early, clock, new SecureRandom())::list, "does not hold the key ring");
+  }
+
+  @Test
+  void aKeyThatWasDisabledAfterTheBackupStaysDisabled() throws Exception {
+    byte[] old = backup();
+    journal(change(KeyAction.DISABLE, KEY));
+
+    restore(old);
+
+    assertRefused(() -> wrap(KeyReference.of(KEY)), "is disabled");
+  }
+
+  @Test
+  void aChangeThatTheJournalHasNotHeardOfIsNotUndone() throws Exception {
+    journal(change(KeyAction.DISABLE, KEY));
+
+    KeyDescription enabled = change(KeyAction.ENABLE, KEY);
+
+    assertThat(key()).contains(enabled);
+    assertThat(ring.check().newer()).contains(enabled);
+  }
+
+  @Test
+  void aDeletionThatWasCancelledAfterTheBackupOnlyDisablesTheKey() throws Exception {
+    journal(change(KeyAction.SCHEDULE_DELETION, KEY));
+    byte[] old = backup();
+    KeyDescription cancelled = change(KeyAction.CANCEL_DELETION, KEY);
+    journal(cancelled);
+    clock.advance(Duration.ofDays(30));
+
+    restore(old);
+
+    KeyDescription key = key().orElseThrow();
+    assertThat(key.state()).isEqualTo(KeyState.DISABLED);
+    assertThat(ring.check().newer()).contains(key);
+  }
+
+  @Test
+  void aDeletionThatOnlyAnOldJournalShowsDestroysNothing() throws Exception {
+    journal(change(KeyAction.SCHEDULE_DELETION, KEY));
+    change(KeyAction.CANCEL_DELETION, KEY);
+
+    clock.advance(Duration.ofDays(30));
+
+    assertThat(key()).isPresent();
+  }
+
+  @Test
+  void aKeyIsDestroyedOnlyAfterItsWaitingPeriodAndWithThePermissionOfTheJournal() throws Exception {
+    journal(change(KeyAction.SCHEDULE_DELETION, KEY));
+    latest = clock.instant().plus(Duration.ofDays(7).minusSeconds(1));
+    clock.advance(Duration.ofDays(1000));
+    assertThat(key()).as("this machine's clock is ahead").isPresent();
+
+    mayDestroy(false);
+    latest = Instant.MAX;
+    assertThat(key()).as("a restore is not confirmed").isPresent();
+
+    mayDestroy(true);
+    assertThat(key()).isEmpty();
+    assertThat(ring.check().destroyed()).containsExactly(KEY);
+    assertThat(ring.check().missing()).isEmpty();
+    assertRefused(() -> change(KeyAction.CREATE, KEY), "was deleted");
+  }
+}
