@@ -234,6 +234,15 @@ groups:
             Only {{ $value | humanizePercentage }} of the store of region {{
             $labels.region }} is free
           runbook: docs/operations/alerts.md#sealiftstorefull
+      - alert: SealiftRestoreUnfinished
+        expr: max by (step) (sealift_restore_pending) > 0
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            The restore of a backup still waits for its {{ $labels.step }}
+          runbook: docs/operations/alerts.md#sealiftrestoreunfinished
       - alert: SealiftImageDamaged
         expr: max by (region) (sealift_snapshots_damaged) > 0
         for: 1m

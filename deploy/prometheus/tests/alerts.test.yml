@@ -596,6 +596,29 @@ tests:
     alert_rule_test:
       - eval_time: 5m
         alertname: SealiftStoreFull
+  - name: SealiftRestoreUnfinished
+    interval: 1m
+    input_series:
+      - series: 'sealift_restore_pending{step="confirmation",instance="c:1"}'
+        values: '1x40'
+    alert_rule_test:
+      - eval_time: 35m
+        alertname: SealiftRestoreUnfinished
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              step: "confirmation"
+            exp_annotations:
+              summary: "The restore of a backup still waits for its confirmation"
+              runbook: "docs/operations/alerts.md#sealiftrestoreunfinished"
+  - name: SealiftRestoreUnfinished is quiet
+    interval: 1m
+    input_series:
+      - series: 'sealift_restore_pending{step="comparison"}'
+        values: '3x10 0x30'
+    alert_rule_test:
+      - eval_time: 35m
+        alertname: SealiftRestoreUnfinished
   - name: SealiftImageDamaged
     interval: 1m
     input_series:

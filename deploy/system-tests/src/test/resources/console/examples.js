@@ -87,6 +87,14 @@
   const record = (age, action, outcome, more) => ({ id: id('r'), time: ago(age), recordedBy: 'coordinator-1', who: { account: 'platform', address: '10.4.0.17' }, what: { action, regions: [FRANKFURT], resources: [web.imageId] }, outcome, ...more });
   const records = [record(240, 'POST /v1/jobs', 'ACCEPTED'), record(540, 'POST /v1/sessions', 'DENIED', { code: 'UNAUTHENTICATED', count: 14, who: { address: '185.220.101.4' } }), record(9000, `DELETE /v1/images/${database.imageId}`, 'FAILED', { code: 'CONFLICT' })];
 
+  const restore = {
+    restoredAt: new Date().toISOString(),
+    confirmed: false,
+    regions: [{ region: 'ap-osaka', compared: false, operation: { state: 'RUNNING' } }, { region: 'eu-dublin', compared: true }, { region: 'eu-zurich', compared: false }],
+    accessKeys: [{ accessKeyId: 'ak-7dq2m4x9c1t5v8e3n6fh', accountId: 'ci', role: 'OPERATOR' }, { accessKeyId: 'ak-3k9s5w1b7r2y6g4j8p0z', accountId: 'platform', role: 'ADMINISTRATOR' }],
+    shares: [{ share: 'm-1:contractor', name: 'web-frontend', region: 'eu-dublin', owner: 'platform', sharedWith: 'contractor' }],
+  };
+
   const isEmpty = window.name === '#empty';
   const list = (name, all) => (isEmpty ? { [name]: [], total: 0 } : { [name]: all, total: all.length });
   const checked = ({ region: name }, i) => ({ region: name, bytes: 12.4 * GIB, queuePlace: 0, mode: 'VERBATIM', estimatedSeconds: 60 + 40 * i, ...(i === 0 && { estimatedTransferBytes: 0.8 * GIB, estimatedFullSeconds: 900 }), storeFreeBytes: regions.find((each) => each.region === name && each.agents > 0)?.storeFreeBytes, keyCheck: 'WORKS' });
@@ -94,6 +102,8 @@
     '/v1/sessions/current': () => ({ accountId: 'platform', role: 'ADMINISTRATOR' }),
     '/v1/resource-groups': () => ({ resourceGroups: [{ resourceGroupId: 'rg-1', name: 'production' }] }),
     '/v1/regions': () => ({ regions }),
+    '/v1/restore': () => (location.hash.includes('restored') ? restore : { confirmed: true }),
+    '/v1/restore/confirm': () => ({}),
     '/v1/agents': () => ({ agents }),
     '/v1/accounts': () => ({ accounts }),
     '/v1/keys': () => list('keys', keys),

@@ -46,6 +46,8 @@ public enum FailureCode {
   NO_AGENT(Cure.ANOTHER_TRY),
   /** An attempt hangs, usually in a read or write that does not return. */
   STALLED(Cure.TIME),
+  /** After a restore, the region is not compared with its store yet. Only a reason for waiting. */
+  REGION_RESTORED(Cure.TIME),
   /** The agent does not know this message or format version. */
   UNSUPPORTED(Cure.USER),
   /** A defect: see the log of the agent. Also used for codes that only a newer release knows. */

@@ -145,6 +145,12 @@ public final class MetricNames {
 
   @Metric(
       kind = GAUGE,
+      tags = "step",
+      meaning = "Open steps after a restore: the comparison of each region, and the confirmation.")
+  public static final String RESTORE_PENDING = "sealift.restore.pending";
+
+  @Metric(
+      kind = GAUGE,
       unit = "bytes",
       tags = "job_id; region",
       meaning =

@@ -45,6 +45,7 @@ public final class FailureAdvice {
       case AGENT_STOPPING -> "Retry this target once the region has a running agent.";
       case NO_AGENT -> "Start an agent in the target region, then retry this target.";
       case STALLED -> "Check the disks and mounts of the region's agents, then retry this target.";
+      case REGION_RESTORED -> "The job continues by itself when the region has a running agent.";
       case UNSUPPORTED ->
           "Upgrade all agents to the coordinator's version, then retry this target.";
       case INTERNAL ->

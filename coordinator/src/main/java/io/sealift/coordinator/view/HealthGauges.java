@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.MultiGauge.Row;
 import io.micrometer.core.instrument.Tags;
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Scrub;
 import io.sealift.copy.RegionId;
 import io.sealift.telemetry.MetricNames;
@@ -14,24 +15,34 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.ToLongFunction;
 
-/** Gauges of damage and of the regions' scrubs. Used by one thread at a time. */
+/** Gauges of damage, scrubs and restores. Used by one thread at a time. */
 final class HealthGauges {
   private final Set<RegionId> regions;
   private final MultiGauge damaged;
   private final MultiGauge late;
+  private final MultiGauge restore;
 
   HealthGauges(Set<RegionId> regions, MeterRegistry registry) {
     this.regions = regions;
     this.damaged = MultiGauge.builder(MetricNames.SNAPSHOTS_DAMAGED).register(registry);
     this.late = MultiGauge.builder(MetricNames.SCRUB_LATE).baseUnit("seconds").register(registry);
+    this.restore = MultiGauge.builder(MetricNames.RESTORE_PENDING).register(registry);
     // The engine counts. Without a zero before it, monitoring would miss the first increase.
     regions.forEach(region -> registry.counter(MetricNames.DAMAGE_FOUND, "region", region.value()));
   }
 
   void refresh(ClusterView view, Instant now) {
+    restore.register(view.read(this::restoreSteps), true);
     damaged.register(
         view.read(state -> rows(region -> state.health().damaged(region).size())), true);
     late.register(view.read(state -> rows(region -> secondsLate(state, region, now))), true);
+  }
+
+  private List<Row<?>> restoreSteps(ClusterState state) {
+    long held = regions.stream().filter(region -> Restore.holds(state, region)).count();
+    return List.of(
+        Row.of(Tags.of("step", "comparison"), held),
+        Row.of(Tags.of("step", "confirmation"), Restore.isUnconfirmed(state) ? 1 : 0));
   }
 
   private List<Row<?>> rows(ToLongFunction<RegionId> value) {

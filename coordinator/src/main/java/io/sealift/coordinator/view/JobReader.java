@@ -6,6 +6,7 @@ import io.sealift.coordinator.progress.TargetTrace;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetHistory;
@@ -15,6 +16,7 @@ import io.sealift.coordinator.view.TargetJson.FailureJson;
 import io.sealift.coordinator.view.TargetJson.TargetDisk;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
+import io.sealift.copy.FailureCode;
 import io.sealift.copy.ImageId;
 import java.time.Duration;
 import java.time.Instant;
@@ -116,7 +118,7 @@ public final class JobReader {
             : Optional.empty(),
         target.round(),
         disks(state, target),
-        waitingReason(state, target.id()),
+        held(state, target).or(() -> waitingReason(state, target.id())),
         failure(target.state()));
   }
 
@@ -127,6 +129,17 @@ public final class JobReader {
     return target.state().isEnd()
         ? Optional.empty()
         : Optional.of(state.segments().transferredBytes(target.snapshots()));
+  }
+
+  private static Optional<FailureJson> held(ClusterState state, TargetCopy target) {
+    return target.state().isEnd() || !Restore.holds(state, target.region())
+        ? Optional.empty()
+        : Optional.of(
+            new FailureJson(
+                FailureCode.REGION_RESTORED,
+                "region %s is not compared with its store yet, after a restore"
+                    .formatted(target.region()),
+                FailureAdvice.of(FailureCode.REGION_RESTORED)));
   }
 
   private static Optional<FailureJson> waitingReason(ClusterState state, TargetId id) {

@@ -75,6 +75,7 @@ final class ConsoleFiles {
           "keys/names.js",
           "keys/usage.js",
           "overview/overview.js",
+          "overview/restore.js",
           "parts/basics.js",
           "parts/dialog.js",
           "parts/filters.js",

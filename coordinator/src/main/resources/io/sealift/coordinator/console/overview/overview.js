@@ -13,6 +13,7 @@ import { Alert, Empty, failureText, Heading, Icon, Loading, When } from '../part
 import { usePolled } from '../parts/polled.js';
 import { Table } from '../parts/table.js';
 import { isScarce, RegionTable, troubleOf } from '../regions/regions.js';
+import { Restore } from './restore.js';
 
 const BUSY_PAUSE = 2000;
 const PAUSE = 5000;
@@ -33,12 +34,13 @@ async function load() {
   };
 }
 
-export function Overview({ mayChange }) {
+export function Overview({ mayChange, session }) {
   const found = usePolled(load, 'overview', ({ running }) => (running.total > 0 ? BUSY_PAUSE : PAUSE));
   const { value } = found;
   return html`<${Heading} title=${t('nav.overview')}>
       ${mayChange && value && (value.images > 0 ? html`<a class="button primary" href=${address('images')}>${t('overview.copy')}</a>` : html`<${ImportButton} />`)}<//>
     <${Uploads} />
+    ${session.role === 'ADMINISTRATOR' && html`<${Restore} />`}
     ${found.failure && html`<${Alert}>${failureText(found.failure)}<//>`}
     ${!value && !found.failure && html`<${Loading} />`}
     ${value && html`<${Content} ...${value} mayChange=${mayChange} />`}`;

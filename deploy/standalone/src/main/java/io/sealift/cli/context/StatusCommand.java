@@ -27,6 +27,26 @@ public final class StatusCommand extends ClientCommand {
     super(environment);
   }
 
+  private void printRestore(JsonNode restore, Printout printout) {
+    if (!restore.path("confirmed").asBoolean(true)) {
+      printout.line(
+          "Restore   access keys and shares are suspended; see: %s confirm-restore"
+              .formatted(spec().root().name()));
+    }
+    List<String> waiting =
+        restore
+            .path("regions")
+            .valueStream()
+            .filter(region -> !region.path("compared").asBoolean())
+            .map(region -> region.path("region").asText())
+            .toList();
+    if (!waiting.isEmpty()) {
+      printout.line(
+          "Restore   jobs wait until agents have checked the storage of "
+              + String.join(", ", waiting));
+    }
+  }
+
   @Override
   protected ExitCode run(RestClient client, Printout printout)
       throws IOException, InterruptedException {
@@ -44,6 +64,9 @@ public final class StatusCommand extends ClientCommand {
         .put("role", session.path("role").asText())
         .put("runningJobs", running)
         .set("regions", regions);
+    if (session.path("role").asText().equals("ADMINISTRATOR")) {
+      result.set("restore", hurried.get("/v1/restore", Map.of()));
+    }
     printout.result(result);
     printout.line("Console   %sconsole/".formatted(client.endpoint()));
     printout.line(
@@ -52,6 +75,7 @@ public final class StatusCommand extends ClientCommand {
                 session.path("accountId").asText(),
                 session.path("role").asText().toLowerCase(Locale.ROOT)));
     printout.line("Jobs      %d running".formatted(running));
+    printRestore(result.path("restore"), printout);
     printout.line("");
     List<List<String>> rows = new ArrayList<>();
     for (JsonNode region : regions) {

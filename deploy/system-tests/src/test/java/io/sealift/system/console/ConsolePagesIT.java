@@ -191,6 +191,20 @@ class ConsolePagesIT {
   }
 
   @Test
+  void aRestoreIsConfirmedWithoutTheRightsThatWereWithdrawn() throws Exception {
+    ConsoleUser user = at("#/overview?restored");
+    assertThat(user.page().locator(".restore tbody")).hasCount(2);
+    user.examine("restore");
+    user.button("Review").click();
+    user.page().getByLabel("for contractor").uncheck();
+    user.examine("restore-confirm");
+
+    user.confirm();
+
+    assertThat(user.page().evaluate("sent[0].except")).isEqualTo(List.of("m-1:contractor"));
+  }
+
+  @Test
   void aWholeIdIsCopiedAndATimeIsExactInItsTitle() throws Exception {
     ConsoleUser user = at("#/images/" + WEB);
     user.page().context().grantPermissions(List.of("clipboard-read", "clipboard-write"));

@@ -1,0 +1,45 @@
+// The steps that remain after the restore of a backup. For administrators.
+import { html, useState } from '../html.js';
+import { api } from '../api.js';
+import { t } from '../i18n.js';
+import { Alert, State } from '../parts/basics.js';
+import { Asking } from '../parts/dialog.js';
+import { usePolled } from '../parts/polled.js';
+import { Table } from '../parts/table.js';
+
+const BUSY_PAUSE = 3000;
+const PAUSE = 60000;
+
+export function Restore() {
+  const found = usePolled(() => api.get('/v1/restore'), 'restore', ({ restoredAt }) => (restoredAt ? BUSY_PAUSE : PAUSE));
+  const [isOpen, setOpen] = useState(false);
+  const restore = found.value;
+  if (!restore || !restore.restoredAt) return null;
+  const confirm = async (except) => {
+    await api.post('/v1/restore/confirm', { except });
+    setOpen(false);
+    found.again();
+  };
+  const waiting = restore.regions.filter(({ compared }) => !compared);
+  return html`<section class="section restore"><h2>${t('restore')}</h2>
+    ${!restore.confirmed && html`<${Alert} kind="warn"><span class="row">${t('restore.suspended')} <button type="button" onClick=${() => setOpen(true)}>${t('restore.review')}</button></span><//>`}
+    ${waiting.length > 0 && html`<${Table} caption=${t('restore')} columns=${COLUMNS()} rows=${waiting} rowKey=${({ region }) => 'restore-' + region} />`}
+    ${isOpen && html`<${Confirm} ...${restore} onClose=${() => setOpen(false)} onConfirm=${confirm} />`}</section>`;
+}
+
+const COLUMNS = () => [
+  { id: 'name', label: t('region'), cell: ({ region }) => html`<span class="name">${region}</span>` },
+  { id: 'status', label: t('images.state'), cell: ({ operation }) => html`<${State} state=${operation ? 'RUNNING' : 'WAITING'} />` },
+  { id: 'why', label: t('restore.meaning'), isWide: true, cell: ({ operation }) => (operation && operation.failure) || t(operation ? 'restore.comparing' : 'restore.noagent') },
+];
+
+function Confirm({ accessKeys, shares, onClose, onConfirm }) {
+  const keys = accessKeys.map(({ accessKeyId, accountId }) => ({ id: accessKeyId, text: html`<span>${accountId} <code>${accessKeyId}</code></span>` }));
+  const shared = shares.map(({ share, ...about }) => ({ id: share, text: t('restore.share', about) }));
+  const confirm = (form) => onConfirm([...keys, ...shared].map(({ id }) => id).filter((id) => !form.has(id)));
+  const group = (title, rights) => rights.length > 0 && html`<fieldset><legend>${title}</legend>
+    ${rights.map(({ id, text }) => html`<label key=${id} class="row"><input type="checkbox" name=${id} defaultChecked /> ${text}</label>`)}</fieldset>`;
+  return html`<${Asking} title=${t('restore.confirm')} go=${t('restore.confirm')} ready onClose=${onClose} onDo=${confirm}>
+    <p class="soft">${t('restore.hint')}</p>
+    ${group(t('accounts.keys'), keys)}${group(t('restore.shares'), shared)}<//>`;
+}
