@@ -25,6 +25,7 @@ final class BrokerStorage {
 
   private static final long RECOVERY_BYTES = 8 << 20;
 
+  private static final String DATA = "data";
   private static final String CLEAN_STOP = ".kafka_cleanshutdown";
   private static final String FORMATTED = "meta.properties";
 
@@ -33,7 +34,7 @@ final class BrokerStorage {
   private final DiskReserve roomToRecover;
 
   private BrokerStorage(Path directory) throws IOException {
-    this.data = directory.resolve("data");
+    this.data = directory.resolve(DATA);
     this.roomToStart = new DiskReserve(directory, START_BYTES);
     this.roomToRecover = new DiskReserve(directory, RECOVERY_BYTES);
   }
@@ -108,5 +109,13 @@ final class BrokerStorage {
   /** Makes the next start check all records, as after a crash. */
   void distrust() throws IOException {
     Files.deleteIfExists(data.resolve(CLEAN_STOP));
+  }
+
+  static void setAside(Path directory) throws IOException {
+    if (Files.exists(directory.resolve(DATA))) {
+      Files.move(
+          directory.resolve(DATA),
+          directory.resolve(DATA + ".replaced-" + System.currentTimeMillis()));
+    }
   }
 }

@@ -99,6 +99,14 @@ public final class EmbeddedKafka implements AutoCloseable {
     }
   }
 
+  /**
+   * Renames the records of a stopped broker, so that it starts empty. They may be too damaged for a
+   * start.
+   */
+  public static void setAside(Path directory) throws IOException {
+    BrokerStorage.setAside(directory);
+  }
+
   /** The value of {@code bootstrap.servers} for clients. */
   public String bootstrapServers() {
     return host + ":" + port;

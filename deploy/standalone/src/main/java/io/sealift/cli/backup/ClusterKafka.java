@@ -5,10 +5,10 @@ import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.standalone.ClusterDirectory;
 import io.sealift.standalone.ClusterFiles;
+import io.sealift.standalone.EmbeddedKafka;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.time.Instant;
 import java.util.Optional;
 
 /** The Kafka of {@code sealift up}. If the cluster is stopped, its broker runs in this process. */
@@ -56,14 +56,12 @@ record ClusterKafka(ClusterFiles files, KafkaOptions options) implements KafkaAc
 
   @SuppressWarnings("checkstyle:IllegalCatch") // Kafka declares no narrower type.
   private ClusterDirectory.Broker start(ClusterDirectory directory, Use use) throws IOException {
-    boolean exists = Files.exists(files.kafka());
-    if (use == Use.BACK_UP && !exists) {
+
+    if (use == Use.BACK_UP && !Files.exists(files.kafka())) {
       throw new IOException("%s is missing: run sealift restore".formatted(files.kafka()));
     }
-    if (use == Use.REPLACE && exists) {
-      // The files may be too damaged for a start.
-      Files.move(
-          files.kafka(), files.root().resolve("kafka.replaced-" + Instant.now().toEpochMilli()));
+    if (use == Use.REPLACE) {
+      EmbeddedKafka.setAside(files.kafka());
     }
     try {
       return directory.startKafka();

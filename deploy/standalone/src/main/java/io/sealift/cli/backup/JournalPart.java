@@ -111,13 +111,12 @@ record JournalPart(
       JournalTopic journal = new JournalTopic(connection.settings());
       Optional<JournalTopic.Extent> extent = journal.extent();
       Optional<JournalSummary> present =
-          extent.isPresent() && extent.get().first() == 0
+          !run.replaceJournal() && extent.isPresent() && extent.get().first() == 0
               ? Optional.of(journal.summary())
               : Optional.empty();
       boolean isEmpty = present.isPresent() && present.get().generation().equals(Generation.NONE);
       if (present.isPresent()
           && !isEmpty
-          && !run.replaceJournal()
           && isWhole(extent.orElseThrow(), present.get(), contents, records.summary())) {
         keep(present.get(), contents, run);
         return;

@@ -3,10 +3,13 @@ package io.sealift.cli.backup;
 import io.sealift.agent.RegionAgentConfig;
 import io.sealift.agent.RegionAgentSettings;
 import io.sealift.cli.init.KafkaOptions;
+import io.sealift.cli.role.KafkaCommand;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.ShellWord;
 import io.sealift.config.ConfigException;
+import io.sealift.config.ConfigReader;
+import io.sealift.config.ConfigValues;
 import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.coordinator.account.CoordinatorFiles;
 import java.io.IOException;
@@ -47,26 +50,23 @@ record RoleProcesses(
     return parts;
   }
 
-  private Part journal(CoordinatorSettings coordinator) {
+  private Part journal(CoordinatorSettings coordinator) throws IOException, CommandFailure {
     return new JournalPart(
         new CoordinatorFiles(coordinator.dataDirectory()),
         List.copyOf(coordinator.regions()),
         (short) coordinator.replicationFactor(),
-        use ->
-            KafkaAccess.Connection.to(
-                options.over(
-                    coordinator.kafka(),
-                    use == KafkaAccess.Use.BACK_UP ? Optional.empty() : brokerCertificate())));
+        new ServiceKafka(coordinator.kafka(), broker(), options));
   }
 
-  /** The broker of this machine is a super user of its Kafka. */
-  private Optional<Path> brokerCertificate() throws IOException {
-    Optional<Path> file = sources(Role.KAFKA).stream().flatMap(Optional::stream).findFirst();
-    return file.isEmpty()
-        ? Optional.empty()
-        : Optional.ofNullable(Role.read(file.get()).getProperty("broker.certificate-directory"))
-            .map(String::strip)
-            .map(Path::of);
+  private Optional<ConfigValues> broker() throws IOException, CommandFailure {
+    List<Optional<Path>> sources = sources(Role.KAFKA);
+    try {
+      return sources.isEmpty()
+          ? Optional.empty()
+          : Optional.of(ConfigReader.read(KafkaCommand.KEYS, sources.get(0), environment));
+    } catch (ConfigException e) {
+      throw invalid(sources.get(0), e);
+    }
   }
 
   /** Returns the file of each process with the role; empty stands for the environment alone. */

@@ -35,13 +35,19 @@ public final class KafkaCommand extends RoleCommand {
           ConfigType.TEXT,
           "Host name of the broker, for coordinators and agents. Its certificate contains this"
               + " name.");
-  private static final ConfigKey<Integer> PORT =
+
+  /** The port of the broker. */
+  public static final ConfigKey<Integer> PORT =
       ConfigKey.withDefault(
           "broker.port", ConfigType.integer(1, 65_535), "9092", "Port of the broker.");
-  private static final ConfigKey<Path> DATA =
+
+  /** The broker's data. */
+  public static final ConfigKey<Path> DATA =
       ConfigKey.required(
           "broker.data-directory", ConfigType.PATH, "Directory for the broker's data.");
-  private static final ConfigKey<Path> CERTIFICATE =
+
+  /** The broker's certificate, which is that of a super user. */
+  public static final ConfigKey<Path> CERTIFICATE =
       ConfigKey.required(
           "broker.certificate-directory",
           ConfigType.PATH,
@@ -63,23 +69,27 @@ public final class KafkaCommand extends RoleCommand {
 
   @Override
   Started start(ConfigValues values) throws CommandFailure {
+    EmbeddedKafka kafka = startBroker(values);
+    return new Started(
+        kafka,
+        new CompletableFuture<>(),
+        StrictJson.mapper()
+            .createObjectNode()
+            .put("ready", true)
+            .put("kafka", kafka.bootstrapServers()),
+        "ready " + kafka.bootstrapServers());
+  }
+
+  /** Starts the broker with the values of {@link #KEYS}. */
+  public static EmbeddedKafka startBroker(ConfigValues values) throws CommandFailure {
     Path keyStore = readable(values.get(CERTIFICATE).resolve("kafka.pem"));
     Path authorities = readable(values.get(CERTIFICATE).resolve("ca.pem"));
     try {
-      EmbeddedKafka kafka =
-          EmbeddedKafka.reachable(
-              values.get(DATA),
-              values.get(HOST),
-              values.get(PORT),
-              new CertificateSecurity(keyStore, authorities));
-      return new Started(
-          kafka,
-          new CompletableFuture<>(),
-          StrictJson.mapper()
-              .createObjectNode()
-              .put("ready", true)
-              .put("kafka", kafka.bootstrapServers()),
-          "ready " + kafka.bootstrapServers());
+      return EmbeddedKafka.reachable(
+          values.get(DATA),
+          values.get(HOST),
+          values.get(PORT),
+          new CertificateSecurity(keyStore, authorities));
     } catch (IOException e) {
       throw cannotStart(e);
     }
