@@ -134,6 +134,20 @@ class RebuildTest {
   }
 
   @Test
+  void aRepairedImageComesBackWithItsNewDisk() {
+    Image image = stores.imported(ACME);
+    copied(image, to(SOUTH));
+    Image repaired = stores.repaired(image);
+    loseJournal();
+
+    rebuild(NORTH, Effect.ADD);
+
+    assertThat(repaired.snapshots()).isNotEqualTo(image.snapshots());
+    assertThat(now(image)).contains(repaired);
+    assertThat(cluster.state.byPrefix(Snapshot.KIND)).hasSize(2);
+  }
+
+  @Test
   void aRebuiltImageCanBeCopied() {
     Image image = stores.imported(ROOT);
     loseJournal();

@@ -158,6 +158,20 @@ class RestoreTest {
   }
 
   @Test
+  void anImageThatWasRepairedAfterTheBackupHasItsNewDisk() {
+    Image image = stores.imported(ACME);
+    copying(image, to(SOUTH));
+    stores.work();
+    backUp();
+    Image repaired = stores.repaired(image);
+
+    restoreAndCompare();
+
+    assertThat(cluster.state.image(image.imageId())).contains(repaired);
+    assertThat(cluster.state.snapshot(image.snapshots().get(0))).isEmpty();
+  }
+
+  @Test
   void anUnfinishedCopyResumesWhenItsRegionIsCompared() {
     TargetCopy target = copying(stores.imported(ACME), to(SOUTH));
     backUp();

@@ -1,6 +1,7 @@
 package io.sealift.coordinator.job;
 
 import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.command.HealthCommand;
 import io.sealift.coordinator.command.ImportRequest;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
@@ -172,5 +173,16 @@ final class TestStores {
     entities.forEach(cluster.state::apply);
     cluster.tasks.clear();
     cluster.takeOver(cluster.policy);
+  }
+
+  /** Damages the first disk of an image, and returns the image after its repair. */
+  Image repaired(Image image) {
+    Snapshot broken = cluster.state.snapshot(image.snapshots().get(0)).orElseThrow();
+    new SnapshotHealth(new Changes(cluster.state, cluster.now), cluster::next, cluster.now)
+        .damaged(broken, "a flipped bit");
+    cluster.now = cluster.now.plusSeconds(1);
+    cluster.done(image.account(), new HealthCommand.RepairImage(image.imageId(), Optional.empty()));
+    work();
+    return cluster.state.image(image.imageId()).orElseThrow();
   }
 }

@@ -1,0 +1,76 @@
+package io.sealift.coordinator.api;
+
+import static io.sealift.coordinator.api.TestCluster.NOW;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Suspended;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.RegionId;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** How an administrator sees and confirms a restore. */
+final class RestoreRouteTest {
+  private ApiFixture api;
+
+  @BeforeEach
+  void start(@TempDir Path directory) throws Exception {
+    api = new ApiFixture(directory);
+  }
+
+  @AfterEach
+  void stop() {
+    api.close();
+  }
+
+  private JsonNode restore() throws Exception {
+    return api.get(ApiFixture.ADMIN_KEY, "/v1/restore").json();
+  }
+
+  @Test
+  void withoutARestoreNothingIsOpen() throws Exception {
+    assertThat(restore())
+        .hasToString("{\"confirmed\":true,\"regions\":[],\"accessKeys\":[],\"shares\":[]}");
+  }
+
+  @Test
+  void aRestoreShowsItsRegionsAndSuspendedKeys() throws Exception {
+    api.cluster.put(new Restore(NOW, List.of(new RegionId("east")), false));
+    api.cluster.put(new Suspended.AccessKey(new AccountId("alice"), "ak-old"));
+
+    JsonNode restore = restore();
+
+    assertThat(restore.path("confirmed").asBoolean(true)).isFalse();
+    assertThat(
+            restore
+                .path("regions")
+                .valueStream()
+                .filter(region -> region.path("compared").asBoolean()))
+        .extracting(region -> region.path("region").asText())
+        .containsExactly("east");
+    assertThat(restore.path("accessKeys"))
+        .hasToString(
+            "[{\"accessKeyId\":\"ak-old\",\"accountId\":\"alice\",\"role\":\"OPERATOR\"}]");
+  }
+
+  @Test
+  void theConfirmationIsHandedToTheEngineWithItsExceptions() throws Exception {
+    api.engine.decides((account, command) -> FakeEngine.accepted(NOW.toString()));
+
+    int status =
+        api.send(ApiFixture.ADMIN_KEY, "POST", "/v1/restore/confirm", "{\"except\":[\"ak-old\"]}")
+            .status();
+
+    assertThat(status).isEqualTo(200);
+    assertThat(api.engine.sent())
+        .extracting(FakeEngine.Sent::command)
+        .containsExactly(new Command.ConfirmRestore(List.of("ak-old")));
+  }
+}
