@@ -42,7 +42,7 @@ public record JournalTopic(KafkaSettings settings) {
   private static final long FRESH_NANOS = Duration.ofSeconds(30).toNanos();
 
   // Kafka forgets a stopped coordinator after its session timeout.
-  private static final long STOP_NANOS = Duration.ofSeconds(20).toNanos();
+  private static final long STOP_NANOS = Duration.ofSeconds(10).toNanos();
 
   /**
    * The offsets of the committed records.
@@ -111,7 +111,7 @@ public record JournalTopic(KafkaSettings settings) {
   }
 
   /**
-   * Whether a coordinator owns the engine or stands by. Waits up to 20 s for stopped ones to leave.
+   * Whether a coordinator owns the engine or stands by. Waits up to 10 s for stopped ones to leave.
    */
   public boolean hasCoordinators() throws IOException, InterruptedException {
     long start = System.nanoTime();

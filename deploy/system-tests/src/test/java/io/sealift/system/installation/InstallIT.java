@@ -84,7 +84,7 @@ class InstallIT {
     system.run(
         List.of(
             "apt install ./sealift_*.deb",
-            "systemd-analyze verify --man=no /usr/lib/systemd/system/sealift-*.service",
+            "systemd-analyze verify --man=no /usr/lib/systemd/system/sealift-*",
             "settings=/etc/sealift/coordinator.properties",
             "echo '# changed' >>$settings",
             "touch /var/lib/sealift/store/image",

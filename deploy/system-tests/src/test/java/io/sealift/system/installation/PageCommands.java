@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The commands that a Markdown page tells its readers to run. */
-final class PageCommands {
+public final class PageCommands {
   private static final String FENCE = "```";
   private static final String HEADING = "## ";
 
@@ -49,7 +49,7 @@ final class PageCommands {
   }
 
   /** The lines of all code blocks in one section. */
-  static List<String> of(Path page, String section) throws IOException {
+  public static List<String> of(Path page, String section) throws IOException {
     List<String> commands =
         blocks(page).stream()
             .filter(block -> block.section().equals(section))

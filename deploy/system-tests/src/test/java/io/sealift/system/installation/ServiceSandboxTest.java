@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -29,5 +31,17 @@ class ServiceSandboxTest {
       })
   void theServiceHasNoSettingThatBreaksTheSandbox(String setting) throws IOException {
     assertThat(Files.readAllLines(SERVICE)).noneMatch(line -> line.startsWith(setting + "="));
+  }
+
+  @Test
+  void theBackupHasTheSandboxOfTheCoordinator() throws IOException {
+    List<String> sandbox =
+        Files.readAllLines(SERVICE.resolveSibling("sealift-coordinator.service")).stream()
+            .dropWhile(line -> !line.startsWith("ProtectSystem="))
+            .takeWhile(line -> !line.isEmpty())
+            .toList();
+
+    assertThat(Files.readAllLines(SERVICE.resolveSibling("sealift-backup.service")))
+        .containsAll(sandbox);
   }
 }

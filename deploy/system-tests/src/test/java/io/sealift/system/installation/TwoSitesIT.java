@@ -19,9 +19,13 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs every command of docs/deploy/two-sites.md on two machines with a network between them. */
+/**
+ * Runs every command of docs/deploy/two-sites.md on two machines with a network between them. Then
+ * backs them up, and restores them.
+ */
 class TwoSitesIT {
   private static final Path PAGE = Path.of("../../docs/deploy/two-sites.md");
+  private static final Path BACKUP_PAGE = Path.of("../../docs/operations/backup.md");
   private static final Path PACKAGES = Path.of("../dist/target");
   private static final List<String> NAMES = List.of("north.example", "south.example");
 
@@ -31,22 +35,45 @@ class TwoSitesIT {
       cat >/usr/local/bin/systemctl <<'END'
       #!/bin/bash
       set -e
-      unit=/usr/lib/systemd/system/$3.service
-      log=/run/$3.log
-      export "$(sed -n 's/^Environment="\\(.*\\)"/\\1/p' "$unit")"
-      setsid runuser -u sealift -- $(sed -n 's/^ExecStart=//p' "$unit") >"$log" 2>&1 &
-      for ((tries = 0; tries < 900; tries++)); do
-        if grep -q '^ready' "$log"; then exit 0; fi
-        kill -0 $! 2>/dev/null || break
-        sleep 0.2
+      verb=$1
+      shift
+      for name in "${@/--now/}"; do
+        unit=/usr/lib/systemd/system/$name.service
+        log=/run/$name.log
+        program=$(sed -n 's/^ExecStart=//p' "$unit" 2>/dev/null || true)
+        if [ -z "$name" ]; then continue; fi
+        if [[ $name = *.timer ]]; then test -e "${unit%.service}"; continue; fi
+        pid=$(cat "/run/$name.pid" 2>/dev/null || true)
+        if [ -n "$pid" ] && kill -0 "$pid" 2>/dev/null; then
+          if [ "$verb" = stop ]; then kill "$pid"; tail --pid="$pid" -f /dev/null; fi
+          continue
+        fi
+        if [ "$verb" = stop ]; then continue; fi
+        export "$(sed -n 's/^Environment=//p' "$unit" | tr -d '"')"
+        if grep -q Type=oneshot "$unit"; then
+          export CREDENTIALS_DIRECTORY=/run/credentials
+          IFS=: read -r id file < <(sed -n 's/^LoadCredential=//p' "$unit")
+          install -D -o sealift -m 400 "$file" "$CREDENTIALS_DIRECTORY/$id"
+          runuser -u sealift -- bash -c "$program"
+          continue
+        fi
+        : >"$log"
+        setsid setpriv --reuid sealift --regid sealift --init-groups $program >"$log" 2>&1 &
+        echo $! >"/run/$name.pid"
+        for ((tries = 0; tries < 900; tries++)); do
+          if grep -q '^ready' "$log"; then continue 2; fi
+          kill -0 $! 2>/dev/null || break
+          sleep 0.2
+        done
+        cat "$log"
+        exit 1
       done
-      cat "$log"
-      exit 1
       END
       chmod +x /usr/local/bin/systemctl
       """;
 
-  private static final Pattern COPY_TO_OTHER = Pattern.compile("scp -r (\\S+) root@([^:]+):(\\S+)");
+  private static final Pattern COPY_TO_OTHER =
+      Pattern.compile("scp -[rp] (\\S+) root@([^:]+):(\\S+)");
   private static final Pattern RUN_ON_OTHER = Pattern.compile("ssh root@(\\S+) \"(.*)\"");
 
   private final Map<String, Machine> machines = new TreeMap<>();
@@ -54,7 +81,7 @@ class TwoSitesIT {
   @TempDir private Path directory;
 
   @Test
-  void theCommandsOfThePageSetUpTwoSites() throws IOException {
+  void theCommandsOfThePagesSetUpAndRestoreTwoSites() throws IOException {
     assumeTrue(Files.isDirectory(PACKAGES), "no packages: mvn -Pdist builds them");
     assumeTrue(System.getProperty("user.name").equals("root"), "only root can create networks");
     assumeTrue(InstalledProgram.find("ip").isPresent(), "iproute2 is not installed");
@@ -66,12 +93,50 @@ class TwoSitesIT {
       }
       connect(prefix + NAMES.get(0), prefix + NAMES.get(1));
       start(prefix);
-      runPage();
+      List<PageCommands.Block> setUp = PageCommands.blocks(PAGE);
+      assertThat(setUp).hasSizeGreaterThan(10);
+      runBlocks(setUp);
       run("south.example", List.of("cmp web.raw /mnt/web.raw"));
+      backUpAndRestore();
     } finally {
       machines.values().forEach(Machine::close);
       NAMES.forEach(name -> Shell.exitCode("ip", "netns", "delete", prefix + name));
     }
+  }
+
+  /**
+   * The first machine loses all but its store. The second one keeps running, and loses its key
+   * ring.
+   */
+  private void backUpAndRestore() throws IOException {
+    runBlocks(section("Back up two sites"));
+    run(
+        "north.example",
+        List.of(
+            "sealift image import /mnt/web.raw --region north --name later",
+            "systemctl stop sealift-region-agent sealift-coordinator sealift-kafka",
+            "rm -r /var/lib/sealift/{coordinator,kafka,keys} /etc/sealift/{tls,*.properties}"
+                + " certificates",
+            "dpkg --force-confmiss --install sealift_*.deb"));
+    run("south.example", List.of("rm /var/lib/sealift/keys/*"));
+    runBlocks(section("Restore two sites"));
+    run(
+        "north.example",
+        List.of(
+            "for ((tries = 0; tries < 60; tries++)); do sealift image copy later --to south --wait"
+                + " && break; sleep 2; done",
+            "for name in web later; do sealift image export $name --region south --output"
+                + " $name.back; cmp $name.back /mnt/web.raw; done",
+            "systemctl start sealift-backup"));
+  }
+
+  private static List<PageCommands.Block> section(String name) throws IOException {
+    List<PageCommands.Block> blocks =
+        PageCommands.blocks(BACKUP_PAGE).stream()
+            .filter(block -> block.section().equals(name))
+            .toList();
+    assertThat(blocks).as(name).isNotEmpty();
+    return blocks;
   }
 
   private static void connect(String one, String other) {
@@ -104,7 +169,7 @@ class TwoSitesIT {
               "printf '127.0.0.1 localhost\\n10.0.0.1 north.example\\n10.0.0.2 south.example\\n'"
                   + " >/etc/hosts",
               "echo 'APT::Get::Assume-Yes \"true\";' >/etc/apt/apt.conf.d/yes",
-              "mkdir -p /var/backups && cp /mnt/*.deb ."));
+              "cp /mnt/*.deb ."));
     }
     run(
         "north.example",
@@ -120,7 +185,7 @@ class TwoSitesIT {
       Matcher copied = COPY_TO_OTHER.matcher(command);
       Matcher remote = RUN_ON_OTHER.matcher(command);
       if (copied.matches()) {
-        here.run(List.of("cp -r %s /mnt/copied".formatted(copied.group(1))));
+        here.run(List.of("cp -rp %s /mnt/copied".formatted(copied.group(1))));
         run(copied.group(2), List.of("mv /mnt/copied " + copied.group(3)));
       } else if (remote.matches()) {
         run(remote.group(1), List.of(remote.group(2)));
@@ -140,9 +205,7 @@ class TwoSitesIT {
   }
 
   /** Runs each block on the machines that the text before it names, or on the previous ones. */
-  private void runPage() throws IOException {
-    List<PageCommands.Block> blocks = PageCommands.blocks(PAGE);
-    assertThat(blocks).hasSizeGreaterThan(10);
+  private void runBlocks(List<PageCommands.Block> blocks) throws IOException {
     List<String> chosen = NAMES;
     for (PageCommands.Block block : blocks) {
       for (String line : block.text()) {

@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -27,7 +26,7 @@ class FirstCopyIT {
     Path disk = DiskImages.write(directory.resolve("disk.raw"), 12, 7);
     Path image = directory.resolve("web.qcow2");
     Shell.run("qemu-img", "convert", "-O", "qcow2", disk.toString(), image.toString());
-    makeProgram();
+    SealiftProcess.install(directory);
     List<String> commands = commandsOfReadme();
     assertThat(commands).hasSize(3).first().asString().startsWith("./sealift up ");
 
@@ -58,20 +57,5 @@ class FirstCopyIT {
     String readme = Files.readString(REPOSITORY.resolve("README.md"));
     int begin = readme.indexOf("```\n") + 4;
     return readme.substring(begin, readme.indexOf("\n```", begin)).lines().toList();
-  }
-
-  /** The packed program, started as {@code ./sealift} starts it after its build. */
-  private void makeProgram() throws IOException {
-    Path program =
-        Files.writeString(
-            directory.resolve("sealift"),
-            """
-            #!/bin/bash
-            java='%s/bin/java' release=17 library='%s'
-            . '%s/deploy/standalone/src/main/launcher/launch.sh'
-            launch "$@"
-            """
-                .formatted(System.getProperty("java.home"), SealiftProcess.library(), REPOSITORY));
-    Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
   }
 }

@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -216,5 +217,23 @@ public final class SealiftProcess implements AutoCloseable {
   public void close() {
     process.destroyForcibly();
     awaitExit();
+  }
+
+  /** Creates {@code sealift} in the directory. It starts the packed program with its launcher. */
+  static void install(Path directory) throws IOException {
+    Path program =
+        Files.writeString(
+            directory.resolve("sealift"),
+            """
+            #!/bin/bash
+            java='%s/bin/java' release=17 library='%s'
+            . '%s/deploy/standalone/src/main/launcher/launch.sh'
+            launch "$@"
+            """
+                .formatted(
+                    System.getProperty("java.home"),
+                    library(),
+                    Path.of("..", "..").toAbsolutePath().normalize()));
+    Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
   }
 }

@@ -1,0 +1,146 @@
+package io.sealift.system.cluster;
+
+import static io.sealift.system.cluster.TestCluster.NORTH;
+import static io.sealift.system.cluster.TestCluster.SOUTH;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.cli.backup.BackupCommand;
+import io.sealift.cli.backup.RestoreCommand;
+import io.sealift.coordinator.account.CoordinatorFiles;
+import io.sealift.coordinator.state.EngineClaim;
+import io.sealift.kafka.KafkaSettings;
+import io.sealift.kafka.Topics;
+import io.sealift.system.kafka.TopicChanges;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The journal of separate roles is lost, and comes back from a backup while the agents keep
+ * running.
+ */
+class JournalBackupIT {
+  private static final TestDisk DISK = new TestDisk(37, 2, 2);
+  private static final String NEVER_DECIDED = "job/never-decided";
+
+  @TempDir private Path work;
+
+  private ClusterClient.Run run(Object command, String... more) {
+    List<String> usual =
+        List.of(
+            work.resolve("backups").toString(),
+            "--passphrase-file",
+            "-",
+            "--config",
+            work.resolve("coordinator.properties").toString());
+    return ClusterClient.Run.of(
+        command, Stream.concat(usual.stream(), Stream.of(more)).toArray(String[]::new));
+  }
+
+  private static InputStream passphrase() {
+    return new ByteArrayInputStream("a long passphrase".getBytes(StandardCharsets.UTF_8));
+  }
+
+  private ClusterClient.Run backUp() {
+    return run(new BackupCommand(Map.of(), passphrase()));
+  }
+
+  private ClusterClient.Run restore(String... more) {
+    return run(new RestoreCommand(Map.of(), passphrase()), more);
+  }
+
+  /** Leaves an open transaction, like a process that dies. */
+  private static void interrupt(KafkaSettings kafka, String transactionalId, boolean abort) {
+    try (KafkaProducer<String, byte[]> producer =
+        new KafkaProducer<>(kafka.transactionalProducer(transactionalId))) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      Future<RecordMetadata> unused =
+          producer.send(
+              new ProducerRecord<>(
+                  Topics.JOURNAL, 0, NEVER_DECIDED, "{}".getBytes(StandardCharsets.UTF_8)));
+      producer.flush();
+      if (abort) {
+        producer.abortTransaction();
+      }
+    }
+  }
+
+  @Test
+  void aLostJournalComesBackForEveryCoordinatorAndOnlyWithANewAccessKey() throws Exception {
+    Path disk = DISK.write(work.resolve("disk.raw"));
+    CoordinatorFiles files = new CoordinatorFiles(work.resolve("cluster").resolve("coordinator"));
+    try (TestCluster cluster = TestCluster.start(work.resolve("cluster"))) {
+      Files.write(
+          work.resolve("coordinator.properties"),
+          List.of(
+              "regions = north,south,west",
+              "kafka.replication-factor = 1",
+              "kafka.bootstrap-servers = " + cluster.kafkaServers(),
+              "coordinator.data-directory = " + files.directory()));
+      KafkaSettings kafka = KafkaSettings.of(cluster.kafkaServers());
+      String image = cluster.client().importImage(NORTH, "web", disk);
+      interrupt(kafka, "somebody", true);
+
+      assertThat(backUp().exitCode()).isZero();
+      assertThat(restore().out()).contains("is intact and was kept");
+      assertThat(restore("--replace-journal").err()).contains("stop all coordinators");
+
+      cluster.stopCoordinator();
+      new TopicChanges(kafka, TestCluster.REGIONS).makeAnew(Topics.JOURNAL);
+      assertThat(backUp().err()).contains("the journal is empty or has lost records");
+      interrupt(kafka, Topics.JOURNAL_TRANSACTIONAL_ID, false);
+      String oldKey = Files.readString(files.administrator());
+      ClusterClient.Run restored = restore();
+      assertThat(restored.out())
+          .as(restored.err())
+          .contains("journal: restored", "confirm-restore");
+      String newKey = Files.readString(files.administrator());
+      assertThat(TopicRecords.read(cluster.kafkaServers(), Topics.JOURNAL).records())
+          .noneMatch(record -> NEVER_DECIDED.equals(record.key()));
+
+      // As on another machine, which has seen many owners since the backup.
+      Files.writeString(files.journalMark(), "1000");
+      Files.writeString(files.administrator(), oldKey);
+      cluster.startCoordinator();
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> lastClaim(cluster).contains("coordinator-"));
+      assertThat(
+              new SignedCaller(cluster.endpoint(), cluster.administratorKey())
+                  .rest("GET", "/v1/images", "")
+                  .status())
+          .isEqualTo(401);
+      cluster.stopCoordinator();
+
+      Files.writeString(files.administrator(), newKey);
+      cluster.startCoordinator();
+      ClusterClient client = cluster.client();
+      String job = client.submit(ClusterClient.copy(image, NORTH, SOUTH));
+      client.awaitSucceeded(job);
+      assertThat(client.exportImage(client.imageOf(job, SOUTH), SOUTH, work.resolve("copy.raw")))
+          .hasSameBinaryContentAs(disk);
+      assertThat(backUp().out()).contains(".kept.backup");
+    }
+  }
+
+  private static String lastClaim(TestCluster cluster) {
+    return TopicRecords.read(cluster.kafkaServers(), Topics.JOURNAL).records().stream()
+        .filter(record -> EngineClaim.KEY.equals(record.key()))
+        .map(record -> new String(record.value(), StandardCharsets.UTF_8))
+        .reduce("", (earlier, later) -> later);
+  }
+}

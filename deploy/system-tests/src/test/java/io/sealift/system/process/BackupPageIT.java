@@ -1,0 +1,119 @@
+package io.sealift.system.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.cli.terminal.ShellWord;
+import io.sealift.system.installation.PageCommands;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the commands of docs/operations/backup.md for {@code sealift up}, in a shell. */
+class BackupPageIT {
+  private static final Path PAGE = Path.of("../../docs/operations/backup.md");
+  private static final String READY = "Sealift is running";
+
+  @TempDir private Path directory;
+
+  @Test
+  void imagesThatWereFinishedAfterTheBackupSurviveTheLossOfAllButTheStores() throws IOException {
+    SealiftProcess.install(Files.createDirectory(directory.resolve("bin")));
+    Path cluster = directory.resolve(".sealift");
+    Terminal terminal = new Terminal(directory, cluster);
+    Path disk = DiskImages.write(directory.resolve("web.raw"), 12, 7);
+    try (SealiftProcess up = start("sealift up --regions north,south")) {
+      up.awaitLine(READY);
+      terminal.here("image", "import", disk.toString(), "--region", "north");
+      String job =
+          terminal
+              .here("image", "copy", "web", "--to", "south", "--max-rate", "64K")
+              .path("jobId")
+              .asText();
+
+      PageCommands.of(PAGE, "Back up one machine").forEach(this::run);
+
+      assertThat(terminal.get("/v1/jobs/" + job).path("state").asText()).isEqualTo("RUNNING");
+      terminal.here("job", "limit", job, "--max-rate", "none");
+      Awaitility.await()
+          .atMost(SealiftProcess.PATIENCE)
+          .until(() -> terminal.get("/v1/jobs/" + job).path("state").asText().equals("SUCCEEDED"));
+      terminal.here("image", "import", disk.toString(), "--region", "north", "--name", "later");
+      terminal.here("image", "delete", "web", "--region", "north");
+      Awaitility.await()
+          .atMost(SealiftProcess.PATIENCE)
+          .until(
+              () -> cluster.resolve("regions/north/store/snapshots").toFile().list().length == 1);
+    }
+    keepOnlyStores(cluster);
+
+    List<String> restore = PageCommands.of(PAGE, "Restore one machine");
+    assertThat(restore).hasSize(3);
+    run(restore.get(0));
+    try (SealiftProcess up = start(restore.get(1))) {
+      up.awaitLine(READY);
+      run(restore.get(2));
+
+      Awaitility.await()
+          .atMost(SealiftProcess.PATIENCE)
+          .untilAsserted(
+              () ->
+                  assertThat(
+                          images(terminal)
+                              .map(
+                                  image ->
+                                      "%s %s %s"
+                                          .formatted(
+                                              image.path("name").asText(),
+                                              image.path("region").asText(),
+                                              image.path("status").asText())))
+                      .containsExactlyInAnyOrder(
+                          "web north LOST", "web south AVAILABLE", "later north AVAILABLE"));
+      images(terminal)
+          .filter(image -> image.path("status").asText().equals("AVAILABLE"))
+          .forEach(
+              image ->
+                  terminal.assertExportIsSame(
+                      image.path("imageId").asText(), image.path("region").asText(), disk));
+      assertThat(
+              terminal
+                  .here(
+                      "restore",
+                      directory.resolve("backups").toString(),
+                      "--passphrase-file",
+                      directory.resolve("passphrase").toString())
+                  .findValuesAsText("changed"))
+          .containsOnly("false");
+    }
+  }
+
+  private static Stream<JsonNode> images(Terminal terminal) {
+    return RunningCluster.elements(terminal.here("image", "list").path("images"));
+  }
+
+  private void keepOnlyStores(Path cluster) throws IOException {
+    Path lost = Files.move(cluster, directory.resolve("lost"));
+    for (String region : List.of("regions/north", "regions/south")) {
+      Files.move(
+          lost.resolve(region).resolve("store"),
+          Files.createDirectories(cluster.resolve(region)).resolve("store"));
+    }
+  }
+
+  private SealiftProcess start(String command) {
+    return SealiftProcess.startShell(
+        directory, Map.of("PATH", directory.resolve("bin") + ":" + System.getenv("PATH")), command);
+  }
+
+  private void run(String command) {
+    try (SealiftProcess process = start("bash -c " + ShellWord.quoted(command))) {
+      assertThat(process.awaitExit()).as("%s: %s", command, process.err()).isZero();
+    }
+  }
+}
