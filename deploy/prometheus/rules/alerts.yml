@@ -204,6 +204,16 @@ groups:
             One of a hundred calls to the key service of region {{ $labels.region }} takes more
             than {{ $value | humanizeDuration }}
           runbook: docs/operations/alerts.md#sealiftkeyserviceslow
+      - alert: SealiftKeysMissing
+        expr: max by (region, problem) (sealift_key_ring_problem) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            The key ring of region {{ $labels.region }} is {{ $labels.problem }}, so images there
+            cannot be decrypted
+          runbook: docs/operations/alerts.md#sealiftkeysmissing
       - alert: SealiftKeySoonDeleted
         expr: min by (region) (sealift_key_deletion_seconds) < 3 * 86400
         for: 1m

@@ -519,6 +519,30 @@ tests:
     alert_rule_test:
       - eval_time: 30m
         alertname: SealiftKeyServiceSlow
+  - name: SealiftKeysMissing
+    interval: 1m
+    input_series:
+      - series: 'sealift_key_ring_problem{region="west",problem="outdated",instance="c:1"}'
+        values: '1x40'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: SealiftKeysMissing
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+              region: "west"
+              problem: "outdated"
+            exp_annotations:
+              summary: "The key ring of region west is outdated, so images there cannot be decrypted"
+              runbook: "docs/operations/alerts.md#sealiftkeysmissing"
+  - name: SealiftKeysMissing is quiet
+    interval: 1m
+    input_series:
+      - series: 'sealift_key_ring_problem{region="west",problem="outdated"}'
+        values: '0x40'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: SealiftKeysMissing
   - name: SealiftKeySoonDeleted
     interval: 1m
     input_series:

@@ -43,8 +43,11 @@
     copy(database, DUBLIN, 20 * HOUR, { keyId: keys[1].keyId }),
     copy(database, SINGAPORE, 47 * MINUTE, { status: 'CREATE_FAILED', progress: 34, keyId: keys[3].keyId }),
     accounting, copy(accounting, SINGAPORE, 2 * DAY, { keyId: 'alias/acs/ecs' }), node, windows,
-    image('mail-gateway', VIRGINIA, 60 * DAY, { status: 'UNREACHABLE' }),
-    image('build-cache', DUBLIN, 120 * DAY, { status: 'LOST' }),
+    image('mail-gateway', VIRGINIA, 60 * DAY, { status: 'UNREACHABLE', statusReason: 'the storage of region us-virginia is missing' }),
+    image('payroll', SINGAPORE, 70 * DAY, { status: 'KEY_DISABLED', statusReason: 'its key is disabled', encrypted: true, keyId: keys[3].keyId }),
+    image('wiki', OSAKA, 80 * DAY, { status: 'KEY_MISSING', statusReason: 'the key ring of region ap-osaka is outdated and lacks its key' }),
+    image('build-server', DUBLIN, 90 * DAY, { imageId: 'm-7dq2v5k8c1x4n6s9t3ga', status: 'DAMAGED', statusReason: 'block 17 of segment 3 was altered' }),
+    image('build-cache', DUBLIN, 120 * DAY, { status: 'LOST', statusReason: 'the region has lost its data or its key' }),
   ];
   const shared = { ...image('hardened-base', FRANKFURT, 6 * DAY, { owner: 'security-team' }), origin: undefined, jobId: undefined };
   const snapshots = [
@@ -76,7 +79,7 @@
     rates: state === 'WAITING' ? undefined : { since: ago(220), stepSeconds: 5, bytes: rates([118, 64, 40, 142, 90][i], i) },
   })) });
 
-  const region = (name, agents, free, total, busy, rate) => ({ region: name, agents, storeFreeBytes: free * GIB, storeTotalBytes: total * GIB, storeMissing: false, damagedSnapshots: 0,
+  const region = (name, agents, free, total, busy, rate) => ({ region: name, agents, storeFreeBytes: free * GIB, storeTotalBytes: total * GIB, storeMissing: false, keyRing: name === OSAKA ? 'OUTDATED' : 'IN_ORDER', damagedSnapshots: 0,
     scrub: { everySeconds: agents ? 30 * 86400 : 0, bytesPerSecond: 50 * MIB, running: agents === 1, lastEndedAt: ago(9 * 86400), nextAt: agents ? ago(-20 * 86400) : undefined, uncheckedSnapshots: agents === 3 ? 2 : 0 },
     running: busy, waiting: agents ? 0 : 1, bytesPerSecond: rate * MIB });
   const regions = [region(FRANKFURT, 3, 5120, 12288, 0, 0), region(DUBLIN, 2, 2100, 8192, 1, 118), region(OSAKA, 2, 3800, 8192, 1, 64), region(SINGAPORE, 1, 41.2, 4096, 1, 0), region(VIRGINIA, 2, 1900, 8192, 2, 238), region(ZURICH, 0, 0, 0, 0, 0)];

@@ -69,6 +69,7 @@ export function Image({ view, session, mayChange: mayChangeOwn }) {
         ${mayChangeOwn && isAvailable && html`<button type="button" class="primary" onClick=${() => setDialog('copy')}>${t('copy.image')}</button>`}</div><//>
     <${Said} said=${said} />
     ${failure && html`<${Alert}>${failureText(failure)}<//>`}
+    ${image.statusReason && html`<${Alert}>${t('unusable.' + image.status)}${image.status === 'DAMAGED' && html` <span lang="en">(${image.statusReason})</span>`}<//>`}
     <div class="card"><${Facts} image=${image} isOwn=${isOwn} /></div>
     ${isOwn && html`<${Copies} imageId=${image.imageId} />`}
     <section class="section"><h2>${t('image.disks')}</h2>

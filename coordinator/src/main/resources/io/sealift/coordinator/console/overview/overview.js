@@ -66,7 +66,7 @@ function Content({ running, failures, images, regions, mayChange }) {
 function Attention({ failures, regions }) {
   const full = regions.filter((region) => region.storeTotalBytes > 0 && isScarce(region));
   const lines = [
-    ...regions.filter(troubleOf).map(({ region, ...state }) => ({ id: region, to: address('regions', '', { region }), name: region, why: troubleOf(state) })),
+    ...regions.filter(troubleOf).map(({ region, ...state }) => ({ id: region, to: address('regions', '', { region }), name: region, why: troubleOf({ region, ...state }) })),
     ...full.map(({ region, storeFreeBytes }) => ({ id: region + ' store', to: address('images', '', { region, order: 'oldest' }), name: region, why: t('overview.full', { bytes: bytes(storeFreeBytes) }) })),
     ...failures.map((job) => ({ id: job.jobId, to: address('jobs', job.jobId), name: titleOf(job), why: failureOf(job), at: job.finishedAt })),
   ];

@@ -52,8 +52,8 @@ export function Heading({ title, facts, back, children }) {
 const TONES = {
   good: ['AVAILABLE', 'SUCCEEDED', 'ACCEPTED', 'ENABLED', 'ALIVE'],
   busy: ['CREATING', 'RUNNING', 'COMMITTING', 'PREFLIGHT'],
-  warn: ['PENDING_DELETION', 'UNREACHABLE'],
-  bad: ['CREATE_FAILED', 'LOST', 'FAILED', 'DENIED', 'PARTIALLY_SUCCEEDED', 'SILENT'],
+  warn: ['PENDING_DELETION', 'UNREACHABLE', 'KEY_DISABLED'],
+  bad: ['CREATE_FAILED', 'LOST', 'KEY_MISSING', 'DAMAGED', 'FAILED', 'DENIED', 'PARTIALLY_SUCCEEDED', 'SILENT'],
 };
 
 const toneOf = (state) => Object.keys(TONES).find((tone) => TONES[tone].includes(state)) || 'still';

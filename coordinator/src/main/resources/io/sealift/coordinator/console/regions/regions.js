@@ -42,6 +42,7 @@ export const isScarce = ({ storeFreeBytes, storeTotalBytes }) => storeFreeBytes 
 /** What is wrong with a region. Empty if nothing is. */
 export function troubleOf(region) {
   if (region.storeMissing) return t('regions.nostore');
+  if (region.keyRing !== 'IN_ORDER') return t('keyRing.' + region.keyRing, region);
   if (region.agents === 0) return t('regions.noagent');
   return region.damagedSnapshots > 0 ? t('regions.damaged', { n: region.damagedSnapshots }) : '';
 }

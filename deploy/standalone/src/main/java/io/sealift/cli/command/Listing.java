@@ -95,7 +95,11 @@ public record Listing(String field, List<Filter> filters, List<Column> columns) 
           List.of(
               new Column("ALIAS", Listing::alias),
               IN_REGION,
-              constant("STATE", "state"),
+              new Column(
+                  "STATE",
+                  key ->
+                      Wording.constant(key.path("state").asText())
+                          + (key.has("missingVersions") ? ", versions missing" : "")),
               field("ID", "keyId"),
               new Column("DESCRIPTION", Listing::keyDescription)));
 

@@ -20,7 +20,7 @@ public final class Details {
   private static final String ENCRYPTED = "encrypted";
   private static final String KEY = "keyId";
   private static final Set<String> CONSTANTS =
-      Set.of("status", "state", "mode", "kind", "origin", "role");
+      Set.of("status", "state", "mode", "kind", "origin", "role", "keyRing");
   private static final DateTimeFormatter DATE =
       DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm 'UTC'").withZone(ZoneOffset.UTC);
 
