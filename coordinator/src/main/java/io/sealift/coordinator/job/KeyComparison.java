@@ -8,6 +8,7 @@ import io.sealift.copy.AccountId;
 import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.ReportMessage.ManifestPage;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -81,6 +82,14 @@ record KeyComparison(Changes changes, Instant now) {
                       after.state().words(),
                       known.description().state().words(),
                       key.state().words()));
+    }
+    if (!joined.isDestroyed() && after.deletionAt().isPresent()) {
+      // A backup of both may hold a deletion that was cancelled later.
+      told =
+          told.withLine(
+              "%s will be destroyed from %s on; to keep it, its owner runs: sealift key cancel-deletion %s"
+                  .formatted(
+                      name, after.deletionAt().get().truncatedTo(ChronoUnit.SECONDS), key.keyId()));
     }
     return told;
   }

@@ -24,7 +24,9 @@ public final class AcceptKeyRingCommand extends ClientCommand {
   @Parameters(paramLabel = "REGION", description = "The region whose keys were lost.")
   private String region = "";
 
-  @Option(names = "--yes", description = "Give the listed keys and images up.")
+  @Option(
+      names = {"-y", "--yes"},
+      description = "Give the listed keys and images up.")
   private boolean yes;
 
   /** Creates a command that finds its cluster in this environment. */
@@ -40,10 +42,11 @@ public final class AcceptKeyRingCommand extends ClientCommand {
             "/v1/regions/%s/accept-key-ring".formatted(PathSteps.require("REGION", region)),
             StrictJson.mapper().createObjectNode().put("dryRun", !yes));
     AcceptStoreCommand.print(Operations.ended(client, begun), printout);
-    printout.line(
-        yes
-            ? "Start the region's agents again if they have stopped."
-            : "Nothing was changed. If no backup has these keys, repeat the command with --yes.");
+    if (!yes) {
+      throw new CommandFailure(
+          ExitCode.REFUSED, "nothing was given up: if no backup has these keys, add --yes");
+    }
+    printout.line("Start the region's agents again if they have stopped.");
     return ExitCode.DONE;
   }
 }

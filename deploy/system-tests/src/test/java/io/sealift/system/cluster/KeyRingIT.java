@@ -64,10 +64,11 @@ class KeyRingIT {
     change(key, "disable");
     restore(backup);
     awaitStatus(second, "KEY_MISSING");
-    assertThat(accept())
-        .contains("(second) of account administrator would be lost")
+    assertThatThrownBy(this::accept).hasMessageContaining("nothing was given up");
+    awaitStatus(second, "KEY_MISSING");
+    assertThat(accept("--yes"))
+        .contains("(second) of account administrator is lost")
         .doesNotContain(first);
-    accept("--yes");
     awaitStatus(second, "LOST");
     Awaitility.await()
         .atMost(ClusterClient.PATIENCE)
