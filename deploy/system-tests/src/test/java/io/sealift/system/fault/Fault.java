@@ -81,7 +81,7 @@ enum Fault {
       return cluster.disk().coverEmpty(cluster.anyStore(random));
     }
   },
-  FLIPPED_BITS(Need.NOTHING, FailureCode.SOURCE_CORRUPT) {
+  ALTERED_SEGMENTS(Need.NOTHING, FailureCode.SOURCE_CORRUPT) {
     @Override
     Repair inject(FaultyCluster cluster, SplittableRandom random) throws IOException {
       return cluster.damageImage(
@@ -102,13 +102,33 @@ enum Fault {
     Repair inject(FaultyCluster cluster, SplittableRandom random) throws IOException {
       return cluster.damageImage(random, segments -> Collections.rotate(segments, 1));
     }
+  },
+  FLIPPED_BIT(Need.WORKING_CLUSTER) {
+    @Override
+    Repair inject(FaultyCluster cluster, SplittableRandom random) throws IOException {
+      return FlippedBit.inject(new Operator(cluster), random);
+    }
+  },
+  OLDER_KEY_RING(Need.WORKING_CLUSTER) {
+    @Override
+    Repair inject(FaultyCluster cluster, SplittableRandom random) throws IOException {
+      return OlderKeyRing.inject(new Operator(cluster), random);
+    }
+  },
+  OLDER_BACKUP(Need.WORKING_CLUSTER) {
+    @Override
+    Repair inject(FaultyCluster cluster, SplittableRandom random) throws IOException {
+      return OlderBackup.inject(new Operator(cluster), random);
+    }
   };
 
   private static final Repair NOTHING_TO_REPAIR = () -> {};
 
-  /** What a machine must have for a fault. */
+  /** What a fault needs. */
   enum Need {
     NOTHING,
+    /** The fault begins with commands, so it cannot begin during another fault. */
+    WORKING_CLUSTER,
     OWN_DISK,
     OWN_CLOCK
   }

@@ -54,6 +54,7 @@ record FaultPlan(long seed, boolean separateRoles, List<Step> steps) {
           random.nextInt(3) > 0
               || faults.isEmpty()
               || fault == Fault.POWER_CUT
+              || faults.element().need() == Fault.Need.WORKING_CLUSTER
               || (fault.failsStores() && faults.element().damagesFiles());
       int commands = USERS_COMMANDS * steps.size() / STEPS + random.nextInt(2);
       steps.add(

@@ -1,5 +1,7 @@
 package io.sealift.system.fault;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +33,7 @@ final class FaultRun {
   private final Path work;
   private final RunLog log;
   private final Set<String> explained = new TreeSet<>();
+  private final List<Repair> repairs = new ArrayList<>();
   private volatile boolean quiet;
 
   FaultRun(FaultPlan plan, FaultyCluster cluster, Path work, RunLog log) {
@@ -43,14 +46,18 @@ final class FaultRun {
   /** Runs the plan. Problems are in the log afterwards. */
   @SuppressWarnings("checkstyle:IllegalCatch") // The log reports any failure.
   void run() throws InterruptedException {
-    ScheduledExecutorService watches = Executors.newScheduledThreadPool(2);
+    ScheduledExecutorService watches = Executors.newScheduledThreadPool(3);
     ExecutorService threads = Executors.newCachedThreadPool();
     try {
       cluster.start();
       watch(watches, LOOK, cluster::supervise);
       cluster.awaitReady();
       JobMonitor jobs = new JobMonitor(log);
-      watch(watches, JOBS_LOOK, () -> jobs.look(cluster.terminal().get("/v1/jobs").path("jobs")));
+      watch(
+          watches,
+          JOBS_LOOK,
+          () -> jobs.look(cluster.terminal().get("/v1/jobs").path("jobs"), cluster.restores()));
+      watch(watches, JOBS_LOOK, () -> cluster.images().look(cluster.terminal()));
       List<User> users = users();
       List<Future<?>> work = new ArrayList<>();
       users.forEach(user -> work.add(threads.submit(user)));
@@ -58,7 +65,12 @@ final class FaultRun {
         play(step);
       }
       cluster.awaitReady();
+      repairs.forEach(Repair::verify);
       log.pause(ROOM_IS_SEEN);
+      new Operator(cluster)
+          .await(
+              "no image is damaged",
+              () -> assertThat(cluster.images().look(cluster.terminal())).isFalse());
       quiet = true;
       for (Future<?> user : work) {
         await(user);
@@ -84,6 +96,7 @@ final class FaultRun {
     for (int number = 1; number <= USERS; number++) {
       users.add(new User("user" + number, random.split(), files, cluster, () -> quiet, log));
     }
+    users.forEach(user -> cluster.images().holds(user.name(), user.disk()));
     return users;
   }
 
@@ -123,6 +136,7 @@ final class FaultRun {
       play(other);
     }
     repair.repair();
+    repairs.add(repair);
     log.fault("is over: " + step.fault());
   }
 

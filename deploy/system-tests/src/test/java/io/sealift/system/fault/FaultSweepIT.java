@@ -53,7 +53,7 @@ class FaultSweepIT {
 
   private static boolean isPossible(Fault fault) {
     return switch (fault.need()) {
-      case NOTHING -> true;
+      case NOTHING, WORKING_CLUSTER -> true;
       case OWN_DISK -> ownDisk;
       case OWN_CLOCK -> ownClock;
     };

@@ -2,12 +2,14 @@ package io.sealift.system.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.file.Directories;
 import io.sealift.system.process.ClusterLayout;
 import io.sealift.system.process.SealiftProcess;
 import io.sealift.system.process.Shell;
 import io.sealift.system.process.Terminal;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -38,6 +41,8 @@ final class FaultyCluster implements AutoCloseable {
   private final RunLog log;
   private final WallClocks clocks;
   private final Clients clients = new Clients();
+  private final KnownImages images = new KnownImages();
+  private final AtomicInteger restores = new AtomicInteger();
   private final Map<String, SealiftProcess> processes = new TreeMap<>();
   private final Map<String, String> lastWords = new HashMap<>();
   private final Set<String> held = new HashSet<>();
@@ -72,6 +77,55 @@ final class FaultyCluster implements AutoCloseable {
   /** A user's terminal on another machine, which knows how to reach the cluster. */
   Terminal terminal() {
     return new Terminal(outputs, clientEnvironment);
+  }
+
+  /** The directory for files that are not on the cluster's disk. */
+  Path outputs() {
+    return outputs;
+  }
+
+  RunLog runLog() {
+    return log;
+  }
+
+  KnownImages images() {
+    return images;
+  }
+
+  /** Returns the options of {@code backup} and {@code restore} that name all roles. */
+  List<String> machine() {
+    if (!layout.starts().containsKey("kafka")) {
+      return List.of("--dir", directory.toString());
+    }
+    return Stream.of("coordinator-1", "a-1", "b-1")
+        .flatMap(role -> Stream.of("--config", outputs.resolve(role + ".properties").toString()))
+        .toList();
+  }
+
+  /** Kills Kafka and the coordinators, and leaves an empty Kafka. Agents of their own continue. */
+  synchronized void loseKafka() throws IOException {
+    processes.keySet().stream().filter(name -> !name.matches("[ab]-\\d")).forEach(this::kill);
+    Directories.delete(directory.resolve("kafka"));
+    if (processes.containsKey("kafka")) {
+      startAgain("kafka");
+      String unused = process("kafka").awaitLine("ready ");
+    }
+  }
+
+  /** Starts the processes after a restore. Users get the administrator's new key. */
+  void startRestored() {
+    restores.incrementAndGet();
+    synchronized (this) {
+      held.clear();
+      start();
+    }
+    awaitReady();
+    clientEnvironment = layout.client();
+  }
+
+  /** How often the cluster has gone back to a backup. */
+  int restores() {
+    return restores.get();
   }
 
   /** What users run. */
@@ -213,7 +267,10 @@ final class FaultyCluster implements AutoCloseable {
     good.forEach(bytes -> bad.add(bytes.clone()));
     damage.accept(bad);
     overwrite(segments, bad);
-    return () -> overwrite(segments, good);
+    return () -> {
+      overwrite(segments, good);
+      images.putBack(String.valueOf(snapshot.getFileName()));
+    };
   }
 
   private List<Path> files(String end) throws IOException {
@@ -224,12 +281,17 @@ final class FaultyCluster implements AutoCloseable {
 
   private static void overwrite(List<Path> files, List<byte[]> contents) throws IOException {
     for (int file = 0; file < files.size(); file++) {
-      Files.write(
-          files.get(file),
-          contents.get(file),
-          StandardOpenOption.WRITE,
-          StandardOpenOption.TRUNCATE_EXISTING,
-          StandardOpenOption.DSYNC);
+      try {
+        Files.write(
+            files.get(file),
+            contents.get(file),
+            StandardOpenOption.WRITE,
+            StandardOpenOption.TRUNCATE_EXISTING,
+            StandardOpenOption.DSYNC);
+      } catch (NoSuchFileException e) {
+        // A repair has replaced the snapshot.
+        return;
+      }
     }
   }
 

@@ -94,11 +94,8 @@ final class FinalCheck {
               .filter(image -> image.path("name").asText().startsWith(user.name()))
               .toList();
       assertThat(own).as("images of %s", user.name()).hasSizeGreaterThanOrEqualTo(3);
-      own.forEach(
-          image ->
-              terminal.assertExportIsSame(
-                  image.path("imageId").asText(), image.path("region").asText(), user.disk()));
     }
+    cluster.images().assertAllAreTheirDisks(terminal);
   }
 
   private void onlyFilesOfImagesAreLeft() {

@@ -13,11 +13,18 @@ final class JobMonitor {
   private final RunLog log;
   private final Map<String, JsonNode> seen = new HashMap<>();
 
+  private int restores;
+
   JobMonitor(RunLog log) {
     this.log = log;
   }
 
-  void look(JsonNode jobs) {
+  /** Jobs may go back, or be gone, if the number of restores has changed. */
+  void look(JsonNode jobs, int restoresNow) {
+    if (restores != restoresNow) {
+      restores = restoresNow;
+      seen.clear();
+    }
     Map<String, JsonNode> now = new HashMap<>();
     for (JsonNode job : jobs) {
       now.put(job.path("jobId").asText(), job);

@@ -6,4 +6,7 @@ import java.io.IOException;
 @FunctionalInterface
 interface Repair {
   void repair() throws IOException;
+
+  /** Checks that the cluster has recovered from this fault, when all faults are over. */
+  default void verify() {}
 }
