@@ -244,6 +244,15 @@ groups:
             Only {{ $value | humanizePercentage }} of the store of region {{
             $labels.region }} is free
           runbook: docs/operations/alerts.md#sealiftstorefull
+      - alert: SealiftKeysNotBackedUp
+        expr: max by (region) (sealift_keys_unsaved) > 0
+        for: 2h
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            Region {{ $labels.region }} has keys that no backup contains
+          runbook: docs/operations/alerts.md#sealiftkeysnotbackedup
       - alert: SealiftRestoreUnfinished
         expr: max by (step) (sealift_restore_pending) > 0
         for: 30m

@@ -620,6 +620,29 @@ tests:
     alert_rule_test:
       - eval_time: 5m
         alertname: SealiftStoreFull
+  - name: SealiftKeysNotBackedUp
+    interval: 1m
+    input_series:
+      - series: 'sealift_keys_unsaved{region="north",instance="c:1"}'
+        values: '1x130'
+    alert_rule_test:
+      - eval_time: 125m
+        alertname: SealiftKeysNotBackedUp
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              region: "north"
+            exp_annotations:
+              summary: "Region north has keys that no backup contains"
+              runbook: "docs/operations/alerts.md#sealiftkeysnotbackedup"
+  - name: SealiftKeysNotBackedUp is quiet
+    interval: 1m
+    input_series:
+      - series: 'sealift_keys_unsaved{region="north"}'
+        values: '1x65 0x65'
+    alert_rule_test:
+      - eval_time: 125m
+        alertname: SealiftKeysNotBackedUp
   - name: SealiftRestoreUnfinished
     interval: 1m
     input_series:

@@ -81,6 +81,7 @@
 
   const region = (name, agents, free, total, busy, rate) => ({ region: name, agents, storeFreeBytes: free * GIB, storeTotalBytes: total * GIB, storeMissing: false, keyRing: name === OSAKA ? 'OUTDATED' : 'IN_ORDER', damagedSnapshots: 0,
     scrub: { everySeconds: agents ? 30 * 86400 : 0, bytesPerSecond: 50 * MIB, running: agents === 1, lastEndedAt: ago(9 * 86400), nextAt: agents ? ago(-20 * 86400) : undefined, uncheckedSnapshots: agents === 3 ? 2 : 0 },
+    keyRingBackup: agents ? { lastAt: agents === 1 ? undefined : ago(1500), unsavedKeys: agents === 2 ? 0 : 2 } : undefined,
     running: busy, waiting: agents ? 0 : 1, bytesPerSecond: rate * MIB });
   const regions = [region(FRANKFURT, 3, 5120, 12288, 0, 0), region(DUBLIN, 2, 2100, 8192, 1, 118), region(OSAKA, 2, 3800, 8192, 1, 64), region(SINGAPORE, 1, 41.2, 4096, 1, 0), region(VIRGINIA, 2, 1900, 8192, 2, 238), region(ZURICH, 0, 0, 0, 0, 0)];
   const agents = regions.flatMap((each) => Array.from({ length: each.agents }, (agent, i) => ({ agentId: `${each.region}-${i + 1}`, region: each.region, softwareVersion: '1.2.0', slots: 8, freeSlots: 8 - 2 * each.running,

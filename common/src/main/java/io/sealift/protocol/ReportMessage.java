@@ -220,6 +220,7 @@ public sealed interface ReportMessage extends RegionMessage {
    * @param ring empty if the agent finds no ring, or cannot open it
    * @param problem one line: why the agent cannot use its ring at all
    * @param stopping whether the agent does not start because of the problem
+   * @param backup empty if the agent cannot use its ring
    */
   record KeyRingChecked(
       AgentId agentId,
@@ -227,7 +228,8 @@ public sealed interface ReportMessage extends RegionMessage {
       Optional<Instant> givenUpAt,
       Optional<KeyRingFindings> ring,
       Optional<String> problem,
-      boolean stopping)
+      boolean stopping,
+      Optional<BackupCoverage> backup)
       implements ReportMessage {
     private static final int MAX_PROBLEM = 1_000;
 

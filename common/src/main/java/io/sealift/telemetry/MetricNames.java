@@ -145,6 +145,13 @@ public final class MetricNames {
 
   @Metric(
       kind = GAUGE,
+      tags = "region",
+      meaning =
+          "Keys that are newer than the last backup of their key ring, or have a newer version.")
+  public static final String KEYS_UNSAVED = "sealift.keys.unsaved";
+
+  @Metric(
+      kind = GAUGE,
       tags = "step",
       meaning = "Open steps after a restore: the comparison of each region, and the confirmation.")
   public static final String RESTORE_PENDING = "sealift.restore.pending";

@@ -38,6 +38,7 @@ class GoldenMessageTest {
           "store-offered.store",
           "key-ring-checked.givenUpAt",
           "key-ring-checked.ring",
+          "key-ring-checked.backup",
           "key-ring-checked.problem",
           "key-ring-accepted.ringId",
           "key-ring-accepted.givenUpAt",

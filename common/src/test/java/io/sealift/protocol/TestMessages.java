@@ -186,7 +186,8 @@ final class TestMessages {
                     List.of(KEY),
                     List.of(DESCRIBED))),
             Optional.empty(),
-            false));
+            false,
+            Optional.of(new BackupCoverage(Optional.of(NOON), 1))));
   }
 
   static List<DirectiveMessage> control() {

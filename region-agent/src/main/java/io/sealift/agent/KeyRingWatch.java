@@ -5,6 +5,7 @@ import io.sealift.agent.kms.local.KnownKeys;
 import io.sealift.agent.kms.local.RegionKeyRing;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.RandomIdSource;
+import io.sealift.protocol.BackupCoverage;
 import io.sealift.protocol.DirectiveMessage.KeyRingAccepted;
 import io.sealift.protocol.KeyRingFindings;
 import io.sealift.protocol.ReportMessage.KeyRingChecked;
@@ -40,6 +41,7 @@ final class KeyRingWatch implements AutoCloseable {
   private final BooleanSupplier storeIsEmpty;
   private final Schedule timer = new Schedule("key-ring");
   private Optional<String> logged = Optional.empty();
+  private Optional<BackupCoverage> reportedBackup = Optional.empty();
   private long checks;
 
   KeyRingWatch(
@@ -100,10 +102,12 @@ final class KeyRingWatch implements AutoCloseable {
     checks++;
     if (problem.isPresent()
         || hasNews
+        || !report.backup().equals(reportedBackup)
         || !accepted.inOrder()
         || accepted.ringId().isEmpty()
         || checks % QUIET_CHECKS == 0) {
       reporter.accept(report);
+      reportedBackup = report.backup();
     }
     if (!problem.equals(logged)) {
       problem.ifPresentOrElse(
@@ -123,6 +127,7 @@ final class KeyRingWatch implements AutoCloseable {
     KeyRingAccepted accepted = known.ring();
     Optional<KeyRingFindings> found = Optional.empty();
     Optional<String> problem = Optional.empty();
+    Optional<BackupCoverage> backup = Optional.empty();
     try {
       if (!ring.isThere() && mayCreate(accepted)) {
         ring.create(new RandomIdSource());
@@ -130,6 +135,7 @@ final class KeyRingWatch implements AutoCloseable {
       if (ring.isThere()) {
         KeyRingFindings findings = ring.check();
         found = Optional.of(findings);
+        backup = Optional.of(ring.backup());
         problem =
             accepted
                 .ringId()
@@ -147,7 +153,8 @@ final class KeyRingWatch implements AutoCloseable {
         accepted.givenUpAt(),
         found,
         problem,
-        starting && problem.isPresent());
+        starting && problem.isPresent(),
+        backup);
   }
 
   /** Only the region's own ring opens its snapshots, also if the journal knows nothing of them. */
@@ -158,7 +165,7 @@ final class KeyRingWatch implements AutoCloseable {
 
   private String advice(String problem) {
     return problem.formatted(settings.keyRingDirectory(), settings.region())
-        + ": mount the region's key ring there, or restore it from its backup; if it is lost:"
+        + ": mount the region's key ring there, or run sealift restore; if it is lost:"
         + " sealift region accept-key-ring "
         + settings.region();
   }

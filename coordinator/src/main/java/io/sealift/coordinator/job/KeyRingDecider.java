@@ -1,6 +1,7 @@
 package io.sealift.coordinator.job;
 
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.KeyRingBackup;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.KeyRingRecord.Condition;
 import io.sealift.coordinator.state.KeyRingRecord.Problem;
@@ -44,6 +45,10 @@ record KeyRingDecider(Changes changes, AgentRoster roster, KeyReports keys) {
     }
     changes.ensure(new KeyRingRecord(region, ringId, known.givenUpAt(), problem));
     found.ifPresent(ring -> learn(region, ring));
+    found
+        .flatMap(
+            ring -> report.backup().map(backup -> new KeyRingBackup(region, ring.ringId(), backup)))
+        .ifPresent(changes::ensure);
   }
 
   /**

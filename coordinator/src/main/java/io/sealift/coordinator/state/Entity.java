@@ -37,6 +37,7 @@ public sealed interface Entity
         Stack,
         RegionStore,
         KeyRingRecord,
+        KeyRingBackup,
         Restore,
         Scrub,
         Repair,

@@ -6,11 +6,13 @@ import io.micrometer.core.instrument.MultiGauge.Row;
 import io.micrometer.core.instrument.Tags;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.KeyRingBackup;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.KeyRingRecord.Condition;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
+import io.sealift.protocol.BackupCoverage;
 import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.KeyState;
 import io.sealift.telemetry.MetricNames;
@@ -30,6 +32,7 @@ final class RegionGauges {
   private final MultiGauge keys;
   private final MultiGauge keyDeletion;
   private final MultiGauge keyRings;
+  private final MultiGauge unsavedKeys;
 
   RegionGauges(LiveAgents agents, Set<RegionId> regions, MeterRegistry registry) {
     this.agents = agents;
@@ -38,6 +41,7 @@ final class RegionGauges {
     this.slots = MultiGauge.builder(MetricNames.SLOTS).register(registry);
     this.keys = MultiGauge.builder(MetricNames.KEYS).register(registry);
     this.keyRings = MultiGauge.builder(MetricNames.KEY_RING_PROBLEM).register(registry);
+    this.unsavedKeys = MultiGauge.builder(MetricNames.KEYS_UNSAVED).register(registry);
     this.keyDeletion =
         MultiGauge.builder(MetricNames.KEY_DELETION).baseUnit("seconds").register(registry);
   }
@@ -80,7 +84,12 @@ final class RegionGauges {
 
   void refreshKeyRings(ClusterView view) {
     List<Row<?>> rows = new ArrayList<>();
+    List<Row<?>> unsaved = new ArrayList<>();
     for (RegionId region : regions) {
+      int keyCount =
+          view.read(
+              state -> KeyRingBackup.of(state, region).map(BackupCoverage::unsavedKeys).orElse(0));
+      unsaved.add(Row.of(Tags.of("region", region.value()), keyCount));
       Condition condition = view.read(state -> KeyRingRecord.of(state, region).condition());
       for (Condition problem : List.of(Condition.OUTDATED, Condition.MISSING)) {
         rows.add(
@@ -91,6 +100,7 @@ final class RegionGauges {
       }
     }
     keyRings.register(rows, true);
+    unsavedKeys.register(unsaved, true);
   }
 
   static List<KeyDescription> keys(ClusterState state) {

@@ -2,6 +2,8 @@ package io.sealift.coordinator.view;
 
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.copy.RegionId;
+import io.sealift.protocol.BackupCoverage;
+import java.util.Optional;
 
 /**
  * A region as users see it.
@@ -10,6 +12,7 @@ import io.sealift.copy.RegionId;
  * @param storeMissing whether the agents cannot find the region's store, so that no image in the
  *     region can be used
  * @param keyRing whether the agents have the key ring with all keys that the cluster knows
+ * @param keyRingBackup absent until an agent has reported it
  * @param running number of targets that are being created in the region
  * @param waiting number of targets in the region's queue
  * @param bytesPerSecond plain bytes that are being copied to the region
@@ -22,6 +25,7 @@ public record RegionJson(
     long storeTotalBytes,
     boolean storeMissing,
     KeyRingRecord.Condition keyRing,
+    Optional<BackupCoverage> keyRingBackup,
     long running,
     long waiting,
     long bytesPerSecond,

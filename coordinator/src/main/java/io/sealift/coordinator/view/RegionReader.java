@@ -3,6 +3,7 @@ package io.sealift.coordinator.view;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.KeyRingBackup;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.Snapshot;
@@ -58,6 +59,7 @@ public record RegionReader(Set<RegionId> regions, LiveAgents agents, ProgressAgg
         latest.map(AgentRegistered::storeTotalBytes).orElse(0L),
         RegionStore.isMissing(state, region),
         KeyRingRecord.of(state, region).condition(),
+        KeyRingBackup.of(state, region),
         states.stream().filter(TargetState::isRunning).count(),
         states.stream().filter(TargetState.Waiting.class::isInstance).count(),
         here.stream()

@@ -1,6 +1,7 @@
 package io.sealift.coordinator.engine;
 
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.KeyRingBackup;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.Repair;
@@ -17,6 +18,7 @@ import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyRingId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.StoreId;
+import io.sealift.protocol.BackupCoverage;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +46,12 @@ final class TestRecovery {
             Optional.of(
                 new KeyRingRecord.Problem(
                     KeyRingRecord.Condition.OUTDATED, new AgentId("south-1"), "it lacks keys"))));
+    all.put(
+        "key-ring-backup",
+        new KeyRingBackup(
+            TestEntities.SOUTH,
+            new KeyRingId("kr-1"),
+            new BackupCoverage(Optional.of(TestEntities.AT), 1)));
     AccountId account = new AccountId("acme");
     all.put("suspended-access-key", new Suspended.AccessKey(account, "LTAI1"));
     all.put("suspended-share", new Suspended.Share(new ImageId("m-1"), account, TestEntities.AT));

@@ -13,6 +13,7 @@ import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageIndex;
 import io.sealift.coordinator.state.ImageIndex.Stage;
+import io.sealift.coordinator.state.KeyRingBackup;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.KeyRingRecord.Condition;
 import io.sealift.coordinator.state.Operation;
@@ -26,6 +27,7 @@ import io.sealift.copy.ImageId;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyRingId;
 import io.sealift.copy.SealId;
+import io.sealift.protocol.BackupCoverage;
 import io.sealift.protocol.DirectiveMessage.KeyRingAccepted;
 import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.KeyRingFindings;
@@ -41,6 +43,7 @@ import io.sealift.protocol.WrappedKey;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -119,13 +122,25 @@ class KeyRingTest {
   private void report(AgentId agent, KeyRingFindings ring) {
     cluster.report(
         new KeyRingChecked(
-            agent, NORTH, known().givenUpAt(), Optional.of(ring), Optional.empty(), false));
+            agent,
+            NORTH,
+            known().givenUpAt(),
+            Optional.of(ring),
+            Optional.empty(),
+            false,
+            Optional.empty()));
   }
 
   private void refusedToStart() {
     cluster.report(
         new KeyRingChecked(
-            AGENT, NORTH, known().givenUpAt(), Optional.empty(), Optional.of("no ring"), true));
+            AGENT,
+            NORTH,
+            known().givenUpAt(),
+            Optional.empty(),
+            Optional.of("no ring"),
+            true,
+            Optional.empty()));
   }
 
   private KeyRingRecord known() {
@@ -225,7 +240,13 @@ class KeyRingTest {
     accept(Effect.ADD);
     cluster.report(
         new KeyRingChecked(
-            AGENT, NORTH, Optional.empty(), Optional.of(outdated()), Optional.empty(), false));
+            AGENT,
+            NORTH,
+            Optional.empty(),
+            Optional.of(outdated()),
+            Optional.empty(),
+            false,
+            Optional.empty()));
 
     assertStages(Stage.AVAILABLE, Stage.AVAILABLE, Stage.LOST);
     assertThat(known().condition()).as("after a late report").isEqualTo(Condition.IN_ORDER);
@@ -316,5 +337,29 @@ class KeyRingTest {
     assertThat(KeyDirectives.changed(cluster.state, changes.records()))
         .containsExactly(
             new KeyRingAccepted(NORTH, Optional.of(RING), Optional.empty(), true, true));
+  }
+
+  @Test
+  void onlyTheBackupOfTheRegionsOwnRingCounts() {
+    BackupCoverage saved = new BackupCoverage(Optional.of(cluster.now), 0);
+    BackupCoverage never = new BackupCoverage(Optional.empty(), 2);
+
+    Map.of(IN_ORDER, saved, ring(new KeyRingId("kr-2")), never)
+        .forEach(
+            (ring, backup) ->
+                cluster.report(
+                    new KeyRingChecked(
+                        AGENT,
+                        NORTH,
+                        Optional.empty(),
+                        Optional.of(ring),
+                        Optional.empty(),
+                        false,
+                        Optional.of(backup))));
+
+    assertThat(KeyRingBackup.of(cluster.state, NORTH)).contains(saved);
+    refusedToStart();
+    accept(Effect.ADD);
+    assertThat(KeyRingBackup.of(cluster.state, NORTH)).isEmpty();
   }
 }

@@ -12,7 +12,7 @@ import { Doing, leftText, rateText, titleOf, totalOf } from '../jobs/summary.js'
 import { Alert, Empty, failureText, Heading, Icon, Loading, When } from '../parts/basics.js';
 import { usePolled } from '../parts/polled.js';
 import { Table } from '../parts/table.js';
-import { isScarce, RegionTable, troubleOf } from '../regions/regions.js';
+import { hasUnsavedKeys, isScarce, RegionTable, troubleOf } from '../regions/regions.js';
 import { Restore } from './restore.js';
 
 const BUSY_PAUSE = 2000;
@@ -43,10 +43,10 @@ export function Overview({ mayChange, session }) {
     ${session.role === 'ADMINISTRATOR' && html`<${Restore} />`}
     ${found.failure && html`<${Alert}>${failureText(found.failure)}<//>`}
     ${!value && !found.failure && html`<${Loading} />`}
-    ${value && html`<${Content} ...${value} mayChange=${mayChange} />`}`;
+    ${value && html`<${Content} ...${value} mayChange=${mayChange} isAdministrator=${session.role === 'ADMINISTRATOR'} />`}`;
 }
 
-function Content({ running, failures, images, regions, mayChange }) {
+function Content({ running, failures, images, regions, mayChange, isAdministrator }) {
   const sum = (field) => regions.reduce((total, region) => total + region[field], 0);
   return html`${images === 0 && html`<div class="section"><${Empty} title=${t('images.none')}>
       <p>${t(mayChange ? 'images.none.next' : 'none.viewer')}</p>${mayChange && html`<${ImportCommand} />`}<//></div>`}
@@ -55,7 +55,7 @@ function Content({ running, failures, images, regions, mayChange }) {
       <div><dt>${t('regions.rate')}</dt><dd>${rate(sum('bytesPerSecond'))}</dd></div>
       <div><dt>${t('nav.images')}</dt><dd>${images}</dd></div>
       <div><dt>${t('overview.free')}</dt><dd>${bytes(sum('storeFreeBytes'))}</dd></div></dl>`}
-    <${Attention} failures=${failures} regions=${regions} />
+    <${Attention} failures=${failures} regions=${regions} unsaved=${isAdministrator && images > 0 ? regions.filter(hasUnsavedKeys) : []} />
     ${running.jobs.length > 0 && html`<section class="section running"><h2>${t('overview.running')}</h2>
       <${Table} caption=${t('overview.running')} columns=${RUNNING()} rows=${running.jobs} rowKey=${(job) => job.jobId} />
       ${running.total > MOST && html`<p class="hint"><a href=${address('jobs', '', { state: 'RUNNING' })}>${t('more', { n: running.total - MOST })}</a></p>`}</section>`}
@@ -63,11 +63,12 @@ function Content({ running, failures, images, regions, mayChange }) {
 }
 
 /** Problems that need a person. Each line leads to its cause. */
-function Attention({ failures, regions }) {
+function Attention({ failures, regions, unsaved }) {
   const full = regions.filter((region) => region.storeTotalBytes > 0 && isScarce(region));
   const lines = [
     ...regions.filter(troubleOf).map(({ region, ...state }) => ({ id: region, to: address('regions', '', { region }), name: region, why: troubleOf({ region, ...state }) })),
     ...full.map(({ region, storeFreeBytes }) => ({ id: region + ' store', to: address('images', '', { region, order: 'oldest' }), name: region, why: t('overview.full', { bytes: bytes(storeFreeBytes) }) })),
+    ...(unsaved.length === 0 ? [] : [{ id: 'no backup', to: address('regions'), name: unsaved.map(({ region }) => region).join(', '), why: t('backup.needed') }]),
     ...failures.map((job) => ({ id: job.jobId, to: address('jobs', job.jobId), name: titleOf(job), why: failureOf(job), at: job.finishedAt })),
   ];
   if (lines.length === 0) return null;

@@ -37,6 +37,8 @@ export function Regions({ view, narrow, session }) {
     ${shown && shown.length > 0 && html`<${Scrubs} regions=${shown} mayChange=${session.role === 'ADMINISTRATOR'} onChanged=${found.again} />`}`;
 }
 
+export const hasUnsavedKeys = ({ keyRingBackup }) => Boolean(keyRingBackup) && keyRingBackup.unsavedKeys > 0;
+
 export const isScarce = ({ storeFreeBytes, storeTotalBytes }) => storeFreeBytes < storeTotalBytes * SCARCE;
 
 /** What is wrong with a region. Empty if nothing is. */
@@ -48,7 +50,7 @@ export function troubleOf(region) {
 }
 
 /** Regions, one line each. With `isShort`, the page explains their problems elsewhere. */
-export const RegionTable = ({ regions, isShort }) => html`<${Table} caption=${t('nav.regions')} columns=${REGIONS()} rows=${regions} rowKey=${({ region }) => region}
+export const RegionTable = ({ regions, isShort }) => html`<${Table} caption=${t('nav.regions')} columns=${isShort ? REGIONS() : [...REGIONS(), BACKUP()]} rows=${regions} rowKey=${({ region }) => region}
   below=${(region) => !isShort && troubleOf(region) && html`<${Alert}>${troubleOf(region)}<//>`} />`;
 
 const REGIONS = () => [
@@ -59,6 +61,13 @@ const REGIONS = () => [
   { id: 'waiting', label: t('regions.waiting'), align: 'end', isLabelled: true, cell: ({ waiting }) => waiting },
   { id: 'rate', label: t('regions.rate'), align: 'end', cell: ({ bytesPerSecond }) => rateText(bytesPerSecond) },
 ];
+
+const BACKUP = () => ({ id: 'backup', label: t('backup'), isLabelled: true, cell: ({ keyRingBackup }) => keyRingBackup && html`<${Backup} ...${keyRingBackup} />` });
+
+function Backup({ lastAt, unsavedKeys }) {
+  if (!lastAt) return html`<span class="bad">${t('backup.never')}</span>`;
+  return html`<${When} at=${lastAt} /> ${unsavedKeys > 0 && html`<span class="bad">${t('backup.unsaved', { n: unsavedKeys })}</span>`}`;
+}
 
 function Store({ of: region }) {
   const { storeFreeBytes: free, storeTotalBytes: total } = region;

@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 
@@ -48,8 +48,12 @@ record KeyRingPart(RegionId region, Path directory, Path store) implements Part 
               rotation ->
                   rotation.madeAt().forEach(at -> holds.put(key.keyId() + "@" + at, until)));
     }
-    return series.write(
-        new BackupContents(name(), marks, holds, ring.files()), rest -> {}, passphrase, now);
+    BackupSeries.Written written =
+        series.write(
+            new BackupContents(name(), marks, holds, ring.files()), rest -> {}, passphrase, now);
+    ring.noteBackup(directory, written.backup().at());
+    Owners.inheritAll(directory);
+    return written;
   }
 
   /** A damaged store must not prevent the backup of its keys. */
@@ -72,46 +76,53 @@ record KeyRingPart(RegionId region, Path directory, Path store) implements Part 
           ExitCode.REFUSED,
           "%s belongs to another cluster than the store in %s".formatted(chosen.file(), store));
     }
+    Map<Backup, KeyRingCopy> copies = copies(series, chosen, KeyRingCopy.of(contents.files()), run);
     Owners.createDirectory(directory);
+    boolean isQuiet = true;
     try {
-      KeyRingCopy.Restored first = KeyRingCopy.of(contents.files()).restoreTo(directory, run.now());
-      first.problems().forEach(problem -> run.report().failed(name(), ExitCode.REFUSED, problem));
-      boolean changed = report(chosen, first, run);
-      for (Backup other : others(series, chosen)) {
-        changed |= add(other, run);
-      }
-      if (!changed && first.problems().isEmpty()) {
-        run.report().unchanged(name(), "nothing is missing");
+      for (Map.Entry<Backup, KeyRingCopy> copy : copies.entrySet()) {
+        Instant at = copy.getKey().at();
+        KeyRingCopy.Restored restored = copy.getValue().restoreTo(directory, run.now());
+        restored
+            .changes()
+            .forEach(
+                change -> run.report().changed(name(), "%s (backup of %s)".formatted(change, at)));
+        isQuiet &= restored.changes().isEmpty();
+        if (!restored.problems().isEmpty()) {
+          throw new CommandFailure(ExitCode.REFUSED, String.join("; ", restored.problems()));
+        }
+        copy.getValue().noteFirstBackup(directory, at);
       }
     } finally {
       Owners.inheritAll(directory);
     }
-  }
-
-  /** Returns the newest backup, and each one with a key that its successor lacks. */
-  private static List<Backup> others(BackupSeries series, Backup chosen) throws IOException {
-    List<Backup> all = series.list();
-    return all.stream()
-        .filter(backup -> !backup.equals(chosen) && (backup.kept() || backup.equals(all.get(0))))
-        .toList();
-  }
-
-  private boolean add(Backup backup, RestoreRun run) throws IOException {
-    try {
-      Map<String, byte[]> files = backup.verified(run.passphrase()).files();
-      return report(backup, KeyRingCopy.of(files).restoreTo(directory, run.now()), run);
-    } catch (Passphrase.DamagedException e) {
-      run.report().unchanged(name(), "skipped " + e.getMessage());
-      return false;
+    if (isQuiet) {
+      run.report().unchanged(name(), "nothing is missing");
     }
   }
 
-  private boolean report(Backup backup, KeyRingCopy.Restored restored, RestoreRun run) {
-    restored
-        .changes()
-        .forEach(
-            change ->
-                run.report().changed(name(), "%s (backup of %s)".formatted(change, backup.at())));
-    return !restored.changes().isEmpty();
+  /**
+   * Returns the backups of the chosen ring that can add keys: the newest one, and the kept ones.
+   * The newest is the first, because it knows which keys were destroyed.
+   */
+  private Map<Backup, KeyRingCopy> copies(
+      BackupSeries series, Backup chosen, KeyRingCopy wanted, RestoreRun run) throws IOException {
+    Map<Backup, KeyRingCopy> copies = new LinkedHashMap<>();
+    for (Backup backup : series.list()) {
+      if (copies.isEmpty() || backup.kept() || backup.equals(chosen)) {
+        try {
+          KeyRingCopy copy =
+              backup.equals(chosen)
+                  ? wanted
+                  : KeyRingCopy.of(backup.verified(run.passphrase()).files());
+          if (copy.ringId().equals(wanted.ringId())) {
+            copies.put(backup, copy);
+          }
+        } catch (Passphrase.DamagedException e) {
+          run.report().unchanged(name(), "skipped " + e.getMessage());
+        }
+      }
+    }
+    return copies;
   }
 }

@@ -10,6 +10,7 @@ import io.sealift.cli.terminal.Printout;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -92,7 +93,37 @@ public final class StatusCommand extends ClientCommand {
     for (JsonNode region : regions) {
       keyRingWarning(region).ifPresent(printout::line);
     }
+    if (session.path("role").asText().equals("ADMINISTRATOR")) {
+      printBackupWarnings(regions, printout);
+    }
     return ExitCode.DONE;
+  }
+
+  private void printBackupWarnings(JsonNode regions, Printout printout) {
+    List<String> never = new ArrayList<>();
+    String advice =
+        "Run on its machine: %s backup DIR --passphrase-file FILE".formatted(spec().root().name());
+    for (JsonNode region : regions) {
+      JsonNode backup = region.path("keyRingBackup");
+      int unsaved = backup.path("unsavedKeys").asInt();
+      if (unsaved > 0 && backup.hasNonNull("lastAt")) {
+        printout.line(
+            "Warning: region %s has %d %s newer than the last backup of its key ring (%s). %s"
+                .formatted(
+                    region.path("region").asText(),
+                    unsaved,
+                    unsaved == 1 ? "key" : "keys",
+                    Amounts.age(Instant.parse(backup.path("lastAt").asText()), Instant.now()),
+                    advice));
+      } else if (unsaved > 0) {
+        never.add(region.path("region").asText());
+      }
+    }
+    if (!never.isEmpty()) {
+      printout.line(
+          "Warning: no backup of the key ring of %s. %s"
+              .formatted(String.join(", ", never), advice));
+    }
   }
 
   private static Optional<String> keyRingWarning(JsonNode region) {

@@ -37,7 +37,11 @@ class BackupPageIT {
               .path("jobId")
               .asText();
 
+      awaitUnsavedKeys(terminal, "2", "2");
+      assertThat(terminal.run("status").out())
+          .contains("no backup of the key ring of north, south");
       PageCommands.of(PAGE, "Back up one machine").forEach(this::run);
+      awaitUnsavedKeys(terminal, "0", "0");
 
       assertThat(terminal.get("/v1/jobs/" + job).path("state").asText()).isEqualTo("RUNNING");
       terminal.here("job", "limit", job, "--max-rate", "none");
@@ -52,7 +56,10 @@ class BackupPageIT {
               () -> cluster.resolve("regions/north/store/snapshots").toFile().list().length == 1);
     }
     keepOnlyStores(cluster);
+    restoreAndCheck(terminal, disk);
+  }
 
+  private void restoreAndCheck(Terminal terminal, Path disk) throws IOException {
     List<String> restore = PageCommands.of(PAGE, "Restore one machine");
     assertThat(restore).hasSize(3);
     run(restore.get(0));
@@ -90,7 +97,21 @@ class BackupPageIT {
                       directory.resolve("passphrase").toString())
                   .findValuesAsText("changed"))
           .containsOnly("false");
+      terminal.here("key", "create", "--region", "south");
+      awaitUnsavedKeys(terminal, "0", "1");
+      assertThat(terminal.run("status").out())
+          .contains("region south has 1 key newer than the last backup")
+          .doesNotContain("no backup");
     }
+  }
+
+  private static void awaitUnsavedKeys(Terminal terminal, String... byRegion) {
+    Awaitility.await()
+        .atMost(SealiftProcess.PATIENCE)
+        .untilAsserted(
+            () ->
+                assertThat(terminal.get("/v1/regions").findValuesAsText("unsavedKeys"))
+                    .containsExactly(byRegion));
   }
 
   private static Stream<JsonNode> images(Terminal terminal) {

@@ -1,6 +1,7 @@
 package io.sealift.agent.kms.local;
 
 import io.sealift.agent.kms.KmsException;
+import io.sealift.copy.KeyRingId;
 import io.sealift.copy.RegionId;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
@@ -72,6 +73,22 @@ public final class KeyRingCopy {
   /** The content of the files, by name. Together they give all keys of the region. */
   public Map<String, byte[]> files() {
     return Map.of(RING, sealed.clone(), PASSWORD, text(passwords));
+  }
+
+  /** Tells the agents that a backup of this time holds this copy. */
+  public void noteBackup(Path directory, Instant at) throws IOException {
+    BackupNote.of(ring, at).write(directory);
+  }
+
+  /** The same, unless the agents know of a backup of this ring. */
+  public void noteFirstBackup(Path directory, Instant at) throws IOException {
+    if (BackupNote.read(directory, ring).isEmpty()) {
+      noteBackup(directory, at);
+    }
+  }
+
+  public KeyRingId ringId() {
+    return ring.ringId();
   }
 
   public RegionId region() {

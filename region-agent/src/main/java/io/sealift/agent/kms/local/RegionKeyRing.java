@@ -8,6 +8,7 @@ import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.KeyRingId;
 import io.sealift.copy.RegionId;
+import io.sealift.protocol.BackupCoverage;
 import io.sealift.protocol.KeyRingFindings;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -80,6 +81,15 @@ public final class RegionKeyRing {
     ExpectedRing expected = known.expected();
     KeyRing ring = ofRegion(directory.read());
     return expected.findings(expected.accepts(ring) ? current() : ring);
+  }
+
+  /**
+   * Compares the ring with its last backup.
+   *
+   * @throws KmsException if there is no ring, or no password opens it
+   */
+  public BackupCoverage backup() throws KmsException {
+    return BackupNote.coverage(path, directory.read());
   }
 
   /** Returns the region's ring, after the changes that are due. */

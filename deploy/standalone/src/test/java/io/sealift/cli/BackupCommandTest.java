@@ -1,0 +1,134 @@
+package io.sealift.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.kms.local.KeyRingCopy;
+import io.sealift.agent.kms.local.KnownKeys;
+import io.sealift.agent.kms.local.RegionKeyRing;
+import io.sealift.copy.RandomIdSource;
+import io.sealift.copy.RegionId;
+import io.sealift.file.Directories;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Backups of a site that has only an agent. They need neither Kafka nor an access key. */
+class BackupCommandTest {
+  private static final String PASSPHRASE = "a long passphrase\n";
+
+  @TempDir private Path home;
+  private Path keys;
+
+  @BeforeEach
+  void anAgentWithAKeyRing() throws Exception {
+    keys = home.resolve("keys");
+    createRing();
+  }
+
+  private void createRing() throws IOException, KmsException {
+    Directories.delete(keys);
+    new RegionKeyRing(
+            keys,
+            new KnownKeys(new RegionId("south")),
+            Clock.systemUTC(),
+            Clock.systemUTC(),
+            new SecureRandom())
+        .create(new RandomIdSource());
+  }
+
+  private CliRun run(String passphrase, String command, String... more) {
+    Map<String, String> container =
+        Map.of(
+            "SEALIFT_AGENT_REGION",
+            "south",
+            "SEALIFT_AGENT_ID",
+            "south-1",
+            "SEALIFT_KAFKA_BOOTSTRAP_SERVERS",
+            "localhost:1",
+            "SEALIFT_AGENT_STORE_DIRECTORY",
+            home.resolve("store").toString(),
+            "SEALIFT_AGENT_KEY_RING_DIRECTORY",
+            keys.toString());
+    Stream<String> usual =
+        Stream.of(command, home.resolve("backups").toString(), "--passphrase-file", "-");
+    return CliRun.withInput(
+        container, passphrase, Stream.concat(usual, Stream.of(more)).toArray(String[]::new));
+  }
+
+  @Test
+  void aLostKeyRingComesBackOnlyWithThePassphrase() throws Exception {
+    KeyRingCopy ring = KeyRingCopy.read(keys);
+    String password = Files.readString(keys.resolve("password")).strip();
+    assertThat(run(PASSPHRASE, "backup").out()).startsWith("key-ring-south: saved");
+    Directories.delete(keys);
+
+    CliRun wrong = run("another passphrase", "restore");
+    assertThat(wrong.exitCode()).isEqualTo(1);
+    assertThat(wrong.err().lines()).singleElement().asString().endsWith("the passphrase is wrong");
+    assertThat(keys).doesNotExist();
+
+    assertThat(run(PASSPHRASE, "restore").exitCode()).isZero();
+    assertThat(KeyRingCopy.read(keys).keys()).isEqualTo(ring.keys());
+    assertThat(run(PASSPHRASE, "restore").out().lines())
+        .containsExactly("key-ring-south: nothing is missing");
+    assertThat(home.resolve("backups/key-ring-south").toFile().listFiles())
+        .singleElement()
+        .satisfies(
+            file -> {
+              assertThat(Files.readString(file.toPath(), StandardCharsets.ISO_8859_1))
+                  .doesNotContain(password, "south");
+              assertThat(Directories.isOpenToOthers(file.toPath())).isFalse();
+            });
+  }
+
+  @Test
+  void anotherKeyRingIsNeitherReplacedNorSavedOverTheOldOne() throws Exception {
+    run(PASSPHRASE, "backup");
+    createRing();
+    KeyRingCopy other = KeyRingCopy.read(keys);
+
+    CliRun restore = run(PASSPHRASE, "restore");
+
+    assertThat(restore.exitCode()).isEqualTo(4);
+    assertThat(restore.err()).contains("holds another key ring");
+    assertThat(KeyRingCopy.read(keys).keys()).isEqualTo(other.keys());
+    assertThat(run(PASSPHRASE, "backup").err()).contains("belong to another cluster");
+  }
+
+  @Test
+  void anOlderBackupReplacesADamagedOne() throws Exception {
+    run(PASSPHRASE, "backup");
+    run(PASSPHRASE, "backup");
+    List<String> times =
+        run(PASSPHRASE, "restore", "--list", "--json").json().findValuesAsText("at");
+    Files.writeString(
+        home.resolve("backups/key-ring-south/%s.backup".formatted(times.get(0).replace(':', '-'))),
+        "garbage");
+    Directories.delete(keys);
+
+    assertThat(run(PASSPHRASE, "restore").err()).contains("--at " + times.get(1));
+    assertThat(run(PASSPHRASE, "restore", "--at", times.get(1)).out())
+        .contains("restored (backup of " + times.get(1));
+  }
+
+  @Test
+  void badInputGetsOneLineAndChangesNothing() {
+    assertThat(run("short", "backup").err().lines())
+        .containsExactly(
+            "sealift: --passphrase-file: the first line must be a text of at least 12 characters");
+    assertThat(run(PASSPHRASE, "backup", "--dir", home.resolve("typo").toString()).err())
+        .startsWith("sealift: nothing to back up");
+    assertThat(run(PASSPHRASE, "restore").exitCode()).isEqualTo(3);
+    assertThat(home.toFile().list()).containsExactly("keys");
+  }
+}

@@ -1,0 +1,166 @@
+package io.sealift.agent.kms.local;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.agent.kms.KmsException;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.KeyId;
+import io.sealift.copy.KeyRingId;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.TaskId;
+import io.sealift.file.AtomicFile;
+import io.sealift.protocol.BackupCoverage;
+import io.sealift.protocol.KeyDescription;
+import io.sealift.protocol.KeyState;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A restore of a key ring onto what the directory holds. */
+class KeyRingCopyTest {
+  private static final RegionId REGION = new RegionId("north");
+  private static final KeyId KEY = new KeyId("key-a");
+  private static final KeyId LATER = new KeyId("key-b");
+  private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
+
+  @TempDir private Path home;
+  private final SecureRandom random = new SecureRandom();
+  private KeyRingDirectory directory;
+
+  @BeforeEach
+  void aRingWithOneKey() throws KmsException {
+    directory = new KeyRingDirectory(home, random);
+    directory.create(new KeyRing(new KeyRingId("kr-1"), REGION, List.of(entry(KEY)), List.of()));
+  }
+
+  private byte[] material() {
+    byte[] bytes = new byte[32];
+    random.nextBytes(bytes);
+    return bytes;
+  }
+
+  private KeyRing.Entry entry(KeyId id) {
+    return new KeyRing.Entry(
+        LocalKey.ofCustomer(id, new AccountId("acme"), "", NOW), List.of(material()));
+  }
+
+  private void rotate() throws KmsException {
+    directory.change(
+        ring ->
+            ring.with(ring.require(KEY).changed(ring.require(KEY).key().rotated(NOW), material())));
+  }
+
+  private void putBack(KeyRingCopy copy) throws IOException {
+    for (Map.Entry<String, byte[]> file : copy.files().entrySet()) {
+      AtomicFile.writePrivate(home.resolve(file.getKey()), file.getValue());
+    }
+    directory = new KeyRingDirectory(home, random);
+  }
+
+  private byte[] file() throws IOException {
+    return Files.readAllBytes(home.resolve("keys.sealed"));
+  }
+
+  @Test
+  void aNewerRingIsNotTouchedAndADestroyedKeyStaysDestroyed() throws Exception {
+    KeyRingCopy backup = KeyRingCopy.read(home);
+    directory.change(ring -> ring.with(entry(LATER)).destroying(KEY));
+    byte[] newer = file();
+
+    assertThat(backup.restoreTo(home, NOW))
+        .isEqualTo(new KeyRingCopy.Restored(List.of(), List.of()));
+    assertThat(file()).isEqualTo(newer);
+  }
+
+  @Test
+  void anOlderRingGetsTheMissingKeysAndVersionsAndKeepsItsOwnChanges() throws Exception {
+    KeyRingCopy older = KeyRingCopy.read(home);
+    rotate();
+    KeyRing newest = directory.change(ring -> ring.with(entry(LATER)));
+    KeyRingCopy backup = KeyRingCopy.read(home);
+    putBack(older);
+    directory.change(
+        ring ->
+            ring.with(
+                new KeyRing.Entry(
+                    ring.require(KEY).key().disabled().changedBy(new TaskId("t-1")),
+                    ring.require(KEY).material())));
+
+    assertThat(backup.restoreTo(home, NOW).changes())
+        .containsExactly("brought back version 2 of key key-a, key key-b");
+
+    KeyRing restored = new KeyRingDirectory(home, random).read();
+    assertThat(restored.keys())
+        .extracting(KeyRing.Entry::material)
+        .usingRecursiveComparison()
+        .isEqualTo(newest.keys().stream().map(KeyRing.Entry::material).toList());
+    assertThat(restored.require(KEY).key().state()).isEqualTo(KeyState.DISABLED);
+    assertThat(backup.restoreTo(home, NOW).changes()).isEmpty();
+  }
+
+  @Test
+  void aVersionThatDiffersIsKeptAndNamed() throws Exception {
+    KeyRingCopy older = KeyRingCopy.read(home);
+    rotate();
+    KeyRingCopy backup = KeyRingCopy.read(home);
+    putBack(older);
+    rotate();
+    byte[] forked = file();
+
+    assertThat(backup.restoreTo(home, NOW).problems())
+        .singleElement()
+        .asString()
+        .startsWith("version 2 of key key-a differs");
+    assertThat(file()).isEqualTo(forked);
+  }
+
+  @Test
+  void aLostPasswordComesBackForTheNewerRing() throws Exception {
+    KeyRingCopy backup = KeyRingCopy.read(home);
+    rotate();
+    Files.delete(home.resolve("password"));
+
+    assertThat(backup.restoreTo(home, NOW).changes()).containsExactly("restored its password");
+    assertThat(KeyRingCopy.read(home).keys())
+        .extracting(KeyDescription::version)
+        .containsExactly(2);
+  }
+
+  @Test
+  void aRingThatDoesNotOpenIsKeptBesideTheRestoredOne() throws Exception {
+    KeyRingCopy backup = KeyRingCopy.read(home);
+    Files.writeString(home.resolve("keys.sealed"), "damaged");
+
+    assertThat(backup.restoreTo(home, NOW).changes()).endsWith("restored");
+    assertThat(home.resolve("keys.sealed.unreadable-" + NOW.getEpochSecond()))
+        .hasContent("damaged");
+    assertThat(KeyRingCopy.read(home).keys()).isEqualTo(backup.keys());
+  }
+
+  @Test
+  void aNewVersionOrKeyIsUnsavedUntilTheNextBackup() throws Exception {
+    assertThat(BackupNote.coverage(home, directory.read()))
+        .isEqualTo(new BackupCoverage(Optional.empty(), 1));
+    KeyRingCopy.read(home).noteBackup(home, NOW);
+    assertThat(BackupNote.coverage(home, directory.read()))
+        .isEqualTo(new BackupCoverage(Optional.of(NOW), 0));
+
+    rotate();
+    KeyRing ring = directory.change(newest -> newest.with(entry(LATER)));
+
+    assertThat(BackupNote.coverage(home, ring)).isEqualTo(new BackupCoverage(Optional.of(NOW), 2));
+    assertThat(
+            BackupNote.coverage(
+                    home, new KeyRing(new KeyRingId("kr-2"), REGION, ring.keys(), List.of()))
+                .lastAt())
+        .isEmpty();
+  }
+}
