@@ -1,31 +1,26 @@
 package io.sealift.coordinator.job;
 
-import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RebuildTally;
 import io.sealift.coordinator.state.RegionKey;
-import io.sealift.copy.AccountId;
 import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.ReportMessage.ManifestPage;
-import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Locale;
 import java.util.Optional;
 
 /** Compares the keys of a region's key ring with the keys in the journal, during a rebuild. */
-record KeyComparison(Changes changes, Instant now) {
+record KeyComparison(Changes changes) {
   /** Compares the keys of one page, and returns the rebuild's tally with the differences. */
-  RebuildTally page(Operation.Rebuild rebuild, ManifestPage page) {
-    RebuildTally tally = rebuild.tally();
+  RebuildTally page(RebuildTally before, ManifestPage page) {
+    RebuildTally tally = before;
     for (KeyDescription key : page.keys()) {
       if (key.region().equals(page.head().region())) {
-        tally = key(rebuild, tally, key);
+        tally = key(tally, key);
       }
     }
     return tally;
   }
 
-  private RebuildTally key(Operation.Rebuild rebuild, RebuildTally tally, KeyDescription key) {
+  private RebuildTally key(RebuildTally tally, KeyDescription key) {
     // Agents report the region's own keys by themselves.
     if (key.owner().isEmpty()) {
       return tally;
@@ -33,39 +28,23 @@ record KeyComparison(Changes changes, Instant now) {
     Optional<RegionKey> known = changes.state().key(key.keyId());
     if (known.isPresent()) {
       return KeyReports.isSame(known.get().description(), key)
-          ? known(rebuild, tally, known.get(), key)
+          ? known(tally, known.get(), key)
           : tally;
     }
-    AccountId owner = key.owner().get();
-    if (rebuild.effect() == Operation.Effect.ADD) {
-      changes.put(new RegionKey(key));
-      return missing(owner, tally.withKey());
-    }
+    changes.put(new RegionKey(key));
     String line =
-        "key %s of account %s, %s"
-            .formatted(key.keyId(), owner, key.state().name().toLowerCase(Locale.ROOT));
-    return tally.has(line) ? tally : missing(owner, tally.withKey().withLine(line));
-  }
-
-  /**
-   * Reports an owner of keys that the journal does not have, so that an administrator can create
-   * the account.
-   */
-  private RebuildTally missing(AccountId owner, RebuildTally tally) {
-    return changes.state().find(Account.KIND + owner).isPresent()
-        ? tally
-        : tally.withLine("account %s owns keys but does not exist: create it".formatted(owner));
+        "key %s of account %s was added; it is %s"
+            .formatted(key.keyId(), key.owner().get(), key.state().words());
+    // Another attempt reports all keys again, and a dry run has not kept them.
+    return tally.has(line) ? tally : tally.withKey().withLine(line);
   }
 
   /**
    * Takes the newer versions and changes of a known key. The ring follows the journal by itself.
    */
-  private RebuildTally known(
-      Operation.Rebuild rebuild, RebuildTally tally, RegionKey known, KeyDescription key) {
+  private RebuildTally known(RebuildTally tally, RegionKey known, KeyDescription key) {
     RegionKey joined = KeyReports.joined(changes.state(), known, key);
-    if (rebuild.effect() == Operation.Effect.ADD) {
-      changes.ensure(joined);
-    }
+    changes.ensure(joined);
     KeyDescription after = joined.description();
     String name = "key %s of account %s".formatted(key.keyId(), key.owner().orElseThrow());
     RebuildTally told = tally;

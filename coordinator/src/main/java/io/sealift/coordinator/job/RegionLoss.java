@@ -28,11 +28,7 @@ record RegionLoss(Changes changes, TargetLifecycle lifecycle, IdSource ids, Inst
     Stream<String> lines(String verb) {
       return images.stream()
           .limit(MAX_LINES)
-          .map(
-              image ->
-                  "image %s (%s) of account %s %s lost"
-                      .formatted(
-                          image.imageId(), image.attributes().name(), image.account(), verb));
+          .map(image -> "%s %s lost".formatted(image.words(), verb));
     }
 
     String words(String verb) {

@@ -33,7 +33,7 @@ final class StoreComparison {
   private final Operation operation;
   private final SnapshotHealth health;
   private final CatalogAdditions additions;
-  private final Instant now;
+
   private RebuildTally tally;
 
   StoreComparison(
@@ -50,7 +50,7 @@ final class StoreComparison {
             operation.region(),
             now,
             line -> tally = tally().withNote(line));
-    this.now = now;
+
     this.tally = ((Operation.Rebuild) operation.kind()).tally();
   }
 
@@ -67,9 +67,7 @@ final class StoreComparison {
         .filter(key -> key.region().equals(operation.region()))
         .flatMap(key -> key.owner().stream())
         .forEach(additions::account);
-    tally =
-        new KeyComparison(changes, now)
-            .page(((Operation.Rebuild) operation.kind()).with(tally), page);
+    tally = new KeyComparison(changes).page(tally, page);
     Map<SnapshotId, Runnable> inOrder = new TreeMap<>();
     page.snapshots().forEach(found -> inOrder.put(found.snapshotId(), () -> found(found)));
     page.problems().forEach(problem -> inOrder.put(problem.snapshotId(), () -> problem(problem)));

@@ -94,6 +94,8 @@ class ArchitectureTest {
         .containsOnly(
             "AccountRules.changeKey", // Accounts, until it finds an administrator.
             "EngineTime.after", // Tasks, once at a takeover.
+            "KeyDirectives.all", // Keys, once at a takeover.
+            "KeyDirectives.changed", // Regions, at each step of a restore.
             "StoreDecider.accept"); // Regions, once for each new one.
   }
 
