@@ -53,7 +53,7 @@ final class Machine implements AutoCloseable {
   void run(List<String> lines) throws IOException {
     // In a subshell, so that a failure does not end the machine. Its input is not the next command.
     commands.write("(set -e; cd\n%s\n) </dev/null\n".formatted(String.join("\n", lines)));
-    commands.write("echo; echo \"" + DONE + "$?\"\n");
+    commands.write("code=$?; echo; echo \"" + DONE + "$code\"\n");
     commands.flush();
     List<String> said = new ArrayList<>();
     for (String line = output.readLine(); line != null; line = output.readLine()) {

@@ -123,8 +123,9 @@ class TwoSitesIT {
     run(
         "north.example",
         List.of(
-            "for ((tries = 0; tries < 60; tries++)); do sealift image copy later --to south --wait"
-                + " && break; sleep 2; done",
+            "for ((tries = 0; tries < 60; tries++)); do sealift image list | grep later && break;"
+                + " sleep 2; done",
+            "timeout 180 sealift image copy later --to south --wait",
             "for name in web later; do sealift image export $name --region south --output"
                 + " $name.back; cmp $name.back /mnt/web.raw; done",
             "systemctl start sealift-backup"));
@@ -185,7 +186,9 @@ class TwoSitesIT {
       Matcher copied = COPY_TO_OTHER.matcher(command);
       Matcher remote = RUN_ON_OTHER.matcher(command);
       if (copied.matches()) {
-        here.run(List.of("cp -rp %s /mnt/copied".formatted(copied.group(1))));
+        waiting.add("cp -rp %s /mnt/copied".formatted(copied.group(1)));
+        here.run(waiting);
+        waiting.clear();
         run(copied.group(2), List.of("mv /mnt/copied " + copied.group(3)));
       } else if (remote.matches()) {
         run(remote.group(1), List.of(remote.group(2)));
