@@ -184,10 +184,11 @@ record JobControl(
 
   /** Returns the snapshot that a job tried to repair, if no other job has tried since then. */
   private SnapshotId broken(CopyJob job) {
-    return changes.state().all(Repair.class, Repair.KIND).stream()
-        .filter(repair -> repair.jobId().equals(job.jobId()))
+    return changes
+        .state()
+        .references()
+        .repairBy(job.jobId())
         .map(Repair::snapshotId)
-        .findFirst()
         .orElseThrow(
             () ->
                 RefusedException.conflict(

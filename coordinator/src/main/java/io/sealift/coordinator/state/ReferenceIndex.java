@@ -2,6 +2,7 @@ package io.sealift.coordinator.state;
 
 import io.sealift.copy.AccountId;
 import io.sealift.copy.ComparableId;
+import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyReference;
@@ -105,6 +106,8 @@ public final class ReferenceIndex {
         && operation.state() == Operation.State.RUNNING
         && operation.kind() instanceof Operation.Export export) {
       List.of(operation.account(), new Exported(export.imageId())).forEach(each);
+    } else if (entity instanceof Repair repair) {
+      each.accept(repair.jobId());
     } else {
       memberships(entity, each);
     }
@@ -198,6 +201,11 @@ public final class ReferenceIndex {
   /** Whether a running job reads from the region or writes to it. */
   public boolean isBusy(RegionId region) {
     return referrers.containsKey(region) || referrers.containsKey(new Source(region));
+  }
+
+  /** Returns the repair of which this job is the last try. */
+  public Optional<Repair> repairBy(CopyJobId job) {
+    return referring(Repair.class, job).findFirst();
   }
 
   public boolean isExported(ImageId image) {

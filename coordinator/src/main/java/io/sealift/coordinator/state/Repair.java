@@ -36,15 +36,11 @@ public record Repair(SnapshotId snapshotId, CopyJobId jobId, List<SnapshotId> so
         .filter(target -> !target.state().isEnd());
   }
 
-  /**
-   * Returns the snapshot that an unfinished snapshot will replace: its base. Empty unless a repair
-   * creates it.
-   */
+  /** Returns the snapshot that an unfinished one will replace. Empty unless a repair creates it. */
   public static Optional<Snapshot> replacedBy(ClusterState state, Snapshot unfinished) {
     return state
-        .job(unfinished.jobId())
-        .filter(job -> job.kind() == CopyJob.Kind.REPAIR)
-        .flatMap(job -> unfinished.base())
-        .flatMap(state::snapshot);
+        .references()
+        .repairBy(unfinished.jobId())
+        .flatMap(repair -> state.snapshot(repair.snapshotId()));
   }
 }

@@ -15,6 +15,7 @@ import io.sealift.protocol.CopyRequest;
 import io.sealift.protocol.DirectiveMessage;
 import io.sealift.protocol.PreparedSnapshot;
 import io.sealift.protocol.ReportMessage;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -170,6 +171,11 @@ final class Cluster {
     return coordinators.stream()
         .flatMap(coordinator -> coordinator.ownState().stream())
         .findFirst();
+  }
+
+  /** Gives the clocks of all coordinators the same error. */
+  void setClocks(Duration error) {
+    coordinators.forEach(coordinator -> coordinator.setClock(error.toMillis()));
   }
 
   boolean faulty() {

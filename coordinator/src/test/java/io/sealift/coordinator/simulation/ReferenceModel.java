@@ -236,7 +236,12 @@ final class ReferenceModel {
     job.sourceImage()
         .flatMap(id -> view.find(Image.class, Image.KIND + id))
         .ifPresent(
-            image -> require(image.status() == Image.Status.AVAILABLE, "R7: no source", job));
+            image ->
+                require(
+                    image.status() == Image.Status.AVAILABLE
+                        || image.status() == Image.Status.DAMAGED,
+                    "R7: no source",
+                    job));
   }
 
   private void remember(Snapshot snapshot) {
@@ -260,7 +265,8 @@ final class ReferenceModel {
     require(
         before.isEmpty()
             || before.get().status() != Snapshot.Status.AVAILABLE
-            || before.get().equals(after),
+            || before.get().equals(after)
+            || audit.rotten.contains(after.snapshotId()),
         "R4: an available snapshot changed",
         after);
   }

@@ -16,9 +16,11 @@ import io.sealift.protocol.SegmentFileName;
 import io.sealift.protocol.SegmentReceipt;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -28,6 +30,9 @@ final class StoreAudit {
   private final Cluster cluster;
   private final ClusterState view;
   private final Map<SnapshotId, NavigableMap<Integer, String>> plain;
+
+  /** The snapshots in which a bit has flipped. */
+  final Set<SnapshotId> rotten = new HashSet<>();
 
   StoreAudit(
       Cluster cluster, ClusterState view, Map<SnapshotId, NavigableMap<Integer, String>> plain) {
@@ -92,6 +97,9 @@ final class StoreAudit {
 
   /** Every block of an available snapshot is there, and nothing is that should not be. */
   void requireWhole(SnapshotId id) {
+    if (rotten.contains(id)) {
+      return;
+    }
     Snapshot snapshot = snapshot(id);
     require(snapshot.status() == Snapshot.Status.AVAILABLE, "R5: not available", snapshot);
     SimulatedStore.Directory directory = directory(snapshot);
@@ -123,6 +131,11 @@ final class StoreAudit {
     cluster.size.regions().stream()
         .filter(region -> !region.equals(snapshot.region()))
         .forEach(region -> requireForeign(region, prepared));
+  }
+
+  void requireSameBytes(SnapshotId old, SnapshotId made) {
+    require(Objects.equals(plain.get(old), plain.get(made)), "a repair has other blocks", made);
+    requireWhole(made);
   }
 
   private void requireForeign(RegionId region, PreparedSnapshot prepared) {

@@ -1,0 +1,165 @@
+package io.sealift.coordinator.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.Garbage;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Scrub;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TargetState;
+import io.sealift.copy.ImageId;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.SnapshotCheck;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Flips bits in the files of available snapshots, while all other faults go on. Each region scrubs
+ * its store all the time. Confined to one thread.
+ */
+final class BitRot {
+  private final Cluster cluster;
+  private final Scheduler scheduler;
+  private final ClusterState view;
+  private final Map<ImageId, Image> finished = new HashMap<>();
+  private int repairs;
+
+  BitRot(Cluster cluster) {
+    this.cluster = cluster;
+    this.scheduler = cluster.scheduler;
+    this.view = cluster.model.view;
+    cluster.observer = this::check;
+    Map<String, Optional<Entity>> scrubs = new TreeMap<>();
+    for (RegionId region : cluster.size.regions()) {
+      Scrub scrub = new Scrub(region, 20, 1 << 20, Optional.empty(), Optional.empty());
+      scrubs.put(scrub.key(), Optional.of(scrub));
+    }
+    cluster.restore(scrubs);
+    scheduler.every(3_000, this::flip);
+  }
+
+  /** Runs the cluster until all damage is known, and repaired where a healthy copy exists. */
+  void run() {
+    cluster.runUntilDone(this::unfinished);
+    snapshots()
+        .filter(snapshot -> !isRotten(snapshot.snapshotId()))
+        .forEach(snapshot -> cluster.model.audit.requireWhole(snapshot.snapshotId()));
+  }
+
+  /** How many disks were swapped. */
+  int repairs() {
+    return repairs;
+  }
+
+  private Stream<Snapshot> snapshots() {
+    return cluster.model.all(Snapshot.class, Snapshot.KIND);
+  }
+
+  private boolean isRotten(SnapshotId id) {
+    return cluster.model.audit.rotten.contains(id);
+  }
+
+  private void flip() {
+    if (!cluster.faulty()) {
+      // Wrong clocks have created snapshots in the future, and paused repairs until then.
+      cluster.setClocks(Duration.ofDays(12));
+      cluster.model.openTargets().forEach(this::cancelIfStuck);
+      return;
+    }
+    List<Snapshot> intact =
+        snapshots()
+            .filter(snapshot -> snapshot.status() == Snapshot.Status.AVAILABLE)
+            .filter(snapshot -> snapshot.committed().orElseThrow().plainBytes() > 0)
+            .toList();
+    if (!intact.isEmpty()) {
+      Snapshot victim = scheduler.pick(intact);
+      scheduler.note("a bit flips in " + victim.snapshotId());
+      SimulatedStore.Directory directory =
+          Objects.requireNonNull(
+              cluster.region(victim.region()).store.directories.get(victim.snapshotId()));
+      directory.files.computeIfPresent(
+          scheduler.pick(directory.manifest.orElseThrow().segments()),
+          (name, file) ->
+              new SimulatedStore.Content(
+                  file.dataKey(), "noise", file.salt(), false, file.writtenAt()));
+      cluster.model.audit.rotten.add(victim.snapshotId());
+    }
+  }
+
+  /** A paused copy cannot be resumed while its source is damaged. */
+  private void cancelIfStuck(TargetCopy target) {
+    boolean isDamaged =
+        view.job(target.jobId()).orElseThrow().sourceSnapshots().stream()
+            .anyMatch(id -> view.snapshot(id).flatMap(Snapshot::damage).isPresent());
+    if (isDamaged && target.state() instanceof TargetState.Paused) {
+      cluster.command(
+          target.account(),
+          new Command.ControlJob(
+              target.jobId(), Optional.of(target.region()), Command.Action.CANCEL));
+    }
+  }
+
+  private void check(Map<String, Optional<Entity>> records) {
+    for (Optional<Entity> record : records.values()) {
+      if (record.orElse(null) instanceof Snapshot snapshot && snapshot.damage().isPresent()) {
+        assertThat(isRotten(snapshot.snapshotId())).as("%s has a flipped bit", snapshot).isTrue();
+      } else if (record.orElse(null) instanceof Image image && image.isFinished()) {
+        Optional.ofNullable(finished.put(image.imageId(), image))
+            .ifPresent(before -> checkSwaps(before, image));
+      } else if (record.orElse(null) instanceof Garbage garbage) {
+        assertThat(
+                view.images().madeOf(garbage.snapshotId()).stream()
+                    .flatMap(id -> view.image(id).stream()))
+            .as("images that lose a disk")
+            .noneMatch(Image::isFinished);
+      }
+    }
+  }
+
+  private void checkSwaps(Image before, Image after) {
+    assertThat(after.withSnapshots(before.status(), before.snapshots())).isEqualTo(before);
+    for (int disk = 0; disk < before.snapshots().size(); disk++) {
+      SnapshotId old = before.snapshots().get(disk);
+      SnapshotId made = after.snapshots().get(disk);
+      if (!old.equals(made)) {
+        repairs++;
+        assertThat(isRotten(old)).as("the replaced %s has a flipped bit", old).isTrue();
+        cluster.model.audit.requireSameBytes(old, made);
+      }
+    }
+  }
+
+  private List<String> unfinished() {
+    return Stream.concat(
+            cluster.model.unfinished().stream()
+                .filter(work -> !work.contains(SnapshotCheck.SCRUB.value())),
+            snapshots().filter(this::needsWork).map(Snapshot::toString))
+        .toList();
+  }
+
+  private boolean needsWork(Snapshot snapshot) {
+    if (!isRotten(snapshot.snapshotId()) || view.unusable(snapshot.keyReference()).isPresent()) {
+      return false;
+    }
+    return snapshot.status() == Snapshot.Status.AVAILABLE
+        || snapshots()
+            .anyMatch(
+                other ->
+                    other.status() == Snapshot.Status.AVAILABLE
+                        && other.origin().equals(snapshot.origin())
+                        && other.account().equals(snapshot.account())
+                        && !isRotten(other.snapshotId())
+                        && view.unusable(other.keyReference()).isEmpty());
+  }
+}
