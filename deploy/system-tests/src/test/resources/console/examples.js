@@ -120,6 +120,8 @@
   function answer({ pathname, searchParams }, body) {
     if (pathname in lists) return lists[pathname](searchParams, body);
     const [, , kind, name, part] = pathname.split('/');
+    if (kind === 'regions') return {};
+    if (part === 'repair') return { jobIds: [jobs[0].jobId] };
     if (kind === 'images') return [...images, shared].find(({ imageId }) => imageId === name);
     const found = jobs.find(({ jobId }) => jobId === name);
     return found && part === 'timeline' ? timeline(found) : found;

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Garbage;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Scrub;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
@@ -29,6 +31,8 @@ import java.util.stream.Stream;
  * its store all the time. Confined to one thread.
  */
 final class BitRot {
+  private static final Duration LATER = Duration.ofDays(12);
+
   private final Cluster cluster;
   private final Scheduler scheduler;
   private final ClusterState view;
@@ -73,14 +77,16 @@ final class BitRot {
   private void flip() {
     if (!cluster.faulty()) {
       // Wrong clocks have created snapshots in the future, and paused repairs until then.
-      cluster.setClocks(Duration.ofDays(12));
+      cluster.setClocks(LATER);
       cluster.model.openTargets().forEach(this::cancelIfStuck);
       return;
     }
+    boolean sparesLastCopy = scheduler.chance(90);
     List<Snapshot> intact =
         snapshots()
             .filter(snapshot -> snapshot.status() == Snapshot.Status.AVAILABLE)
             .filter(snapshot -> snapshot.committed().orElseThrow().plainBytes() > 0)
+            .filter(snapshot -> !sparesLastCopy || hasHealthyCopy(snapshot))
             .toList();
     if (!intact.isEmpty()) {
       Snapshot victim = scheduler.pick(intact);
@@ -152,14 +158,27 @@ final class BitRot {
     if (!isRotten(snapshot.snapshotId()) || view.unusable(snapshot.keyReference()).isPresent()) {
       return false;
     }
+    // A cancel that arrives after the clocks were set pauses the repair for a day.
+    boolean isPaused =
+        Repair.of(view, snapshot.snapshotId())
+            .flatMap(repair -> view.job(repair.jobId()))
+            .filter(job -> job.state() == CopyJob.State.CANCELLED)
+            .flatMap(CopyJob::finishedAt)
+            .filter(scheduler.now().plus(LATER.minusDays(1))::isBefore)
+            .isPresent();
     return snapshot.status() == Snapshot.Status.AVAILABLE
-        || snapshots()
-            .anyMatch(
-                other ->
-                    other.status() == Snapshot.Status.AVAILABLE
-                        && other.origin().equals(snapshot.origin())
-                        && other.account().equals(snapshot.account())
-                        && !isRotten(other.snapshotId())
-                        && view.unusable(other.keyReference()).isEmpty());
+        || (hasHealthyCopy(snapshot) && !isPaused);
+  }
+
+  private boolean hasHealthyCopy(Snapshot snapshot) {
+    return snapshots()
+        .filter(other -> !other.equals(snapshot))
+        .anyMatch(
+            other ->
+                other.status() == Snapshot.Status.AVAILABLE
+                    && other.origin().equals(snapshot.origin())
+                    && other.account().equals(snapshot.account())
+                    && !isRotten(other.snapshotId())
+                    && view.unusable(other.keyReference()).isEmpty());
   }
 }

@@ -235,13 +235,7 @@ final class ReferenceModel {
   private void checkSource(CopyJob job) {
     job.sourceImage()
         .flatMap(id -> view.find(Image.class, Image.KIND + id))
-        .ifPresent(
-            image ->
-                require(
-                    image.status() == Image.Status.AVAILABLE
-                        || image.status() == Image.Status.DAMAGED,
-                    "R7: no source",
-                    job));
+        .ifPresent(image -> require(image.isFinished(), "R7: no source", job));
   }
 
   private void remember(Snapshot snapshot) {

@@ -23,6 +23,6 @@ class RepairSimulationTest {
       repairs += rot.repairs();
     }
 
-    assertThat(repairs).isPositive();
+    assertThat(repairs).as("repairs").isPositive();
   }
 }

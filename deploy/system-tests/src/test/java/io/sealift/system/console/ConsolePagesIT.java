@@ -245,4 +245,28 @@ class ConsolePagesIT {
     assertThat(user.heading("Keys")).isVisible();
     assertThat(user.page().locator("nav a").first()).isHidden();
   }
+
+  @Test
+  void anAdministratorChangesTheScrubOfARegion() throws Exception {
+    ConsoleUser user = at("#/regions?region=eu-frankfurt");
+    assertThat(user.row("scrub-eu-frankfurt")).containsText("30 days");
+    user.examine("scrub");
+
+    user.act(user.row("scrub-eu-frankfurt"), "Change");
+    user.page().locator("#scrub-days").fill("7");
+    user.confirm();
+
+    assertThat(user.page().locator("dialog")).hasCount(0);
+    assertThat(user.page().evaluate("sent[0].scrubEverySeconds")).isEqualTo(604_800);
+  }
+
+  @Test
+  void theRepairOfADamagedImageLeadsToItsJob() throws Exception {
+    ConsoleUser user = at("#/images/m-7dq2v5k8c1x4n6s9t3ga");
+    user.examine("image-repair");
+
+    user.button("Repair").click();
+
+    assertThat(user.page()).hasURL(Pattern.compile("#/jobs/j-"));
+  }
 }
