@@ -132,12 +132,12 @@ class CorruptSourceIT {
 
     ClusterClient.Run export = assertTimeout(AT_ONCE, () -> client.export(bad, NORTH, output));
 
-    assertThat(export.exitCode()).as("%s", export).isEqualTo(1);
-    assertThat(export.err().lines())
-        .singleElement()
-        .asString()
+    // The agent refuses the block. Or the check is faster, and the coordinator refuses the next
+    // try.
+    assertThat(export.exitCode()).as("%s", export).isIn(1, 4);
+    assertThat(export.err())
         .contains("block %d of segment %d".formatted(DISK.blocksPerSegment() - 1, BAD_SEGMENT))
-        .contains("SOURCE_CORRUPT");
+        .containsAnyOf("SOURCE_CORRUPT", "DAMAGED");
     assertThat(output).doesNotExist();
     awaitStatus(bad, "DAMAGED");
   }
