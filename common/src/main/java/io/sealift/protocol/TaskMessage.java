@@ -54,6 +54,8 @@ public sealed interface TaskMessage {
    * @param grantTicket absent if the segment is copied unchanged
    * @param base an older version of the disk in this region. Its equal blocks are not transferred.
    *     If it cannot be used, the whole segment is transferred
+   * @param repairsBase whether the base has the same plain bytes as the source. If its segment is
+   *     intact, the source is not asked
    */
   record CopySegment(
       TaskHead head,
@@ -65,7 +67,8 @@ public sealed interface TaskMessage {
       String pullTicket,
       @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> grantTicket,
       Transfer transfer,
-      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SnapshotId> base)
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SnapshotId> base,
+      boolean repairsBase)
       implements TaskMessage {
     /** Returns the same task, for which all blocks are transferred. */
     public CopySegment withoutBase() {
@@ -79,7 +82,8 @@ public sealed interface TaskMessage {
           pullTicket,
           grantTicket,
           transfer,
-          Optional.empty());
+          Optional.empty(),
+          false);
     }
 
     // Omits the tickets, which must not be logged.

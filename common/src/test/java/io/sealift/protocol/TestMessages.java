@@ -82,7 +82,8 @@ final class TestMessages {
             "k.pull.s",
             Optional.of("k.grant.s"),
             Transfer.AUTO,
-            Optional.of(new SnapshotId("s-older"))),
+            Optional.of(new SnapshotId("s-older")),
+            false),
         new TaskMessage.CommitTarget(
             HEAD,
             CopyMode.VERBATIM,

@@ -51,6 +51,7 @@ import io.sealift.kafka.AgentListener;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.AgentRegistry;
 import io.sealift.protocol.Endpoint;
+import io.sealift.protocol.ReportMessage;
 import io.sealift.protocol.ReportMessage.StoreInventory;
 import io.sealift.protocol.SourceSnapshot;
 import io.sealift.schedule.Schedule;
@@ -133,7 +134,15 @@ final class AgentServices implements AutoCloseable {
     this.certificate = ServerCertificate.create(settings.agentId(), clock);
     this.blockClient = new BlockClient(signer, BlockClient.Timeouts.DEFAULT, telemetry.registry());
     SourceClient client = new SourceClient(signer, grantKeys, certificate.keyManagers());
-    CommittedSnapshots snapshots = new CommittedSnapshots(settings.region(), store, kms);
+    CommittedSnapshots snapshots =
+        new CommittedSnapshots(
+            settings.region(),
+            store,
+            kms,
+            (snapshot, segment) ->
+                reporter.hint(
+                    new ReportMessage.DamageSuspected(
+                        settings.agentId(), settings.region(), snapshot, segment)));
     this.exchange = exchange(settings);
     RandomIdSource ids = new RandomIdSource();
     AttemptTools tools =

@@ -9,6 +9,7 @@ import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.DirectiveMessage.JobDirectives;
+import io.sealift.protocol.ReportMessage;
 import io.sealift.protocol.ReportMessage.SegmentSealed;
 import io.sealift.protocol.SegmentReceipt;
 import io.sealift.protocol.SnapshotPlan;
@@ -308,6 +309,38 @@ class OlderVersionTest {
 
     assertThat(transferred(CopyMode.RESEALED, imported("s-new", disk), COPY, disk))
         .isGreaterThan(disk.length / 2);
+    assertEqual(COPY, disk);
+  }
+
+  private byte[] withOneBadBlockInTheOlderVersion() throws Exception {
+    byte[] disk = disk(new Random(5));
+    cluster.imported(cluster.south, OLD.value(), geometry(disk), disk);
+    SealedCopyTest.flip(
+        TestCluster.file(
+            cluster.south, OLD, 1, cluster.south.services.store().files(OLD, 1).get(0).attempt()),
+        BLOCK + 10);
+    return disk;
+  }
+
+  @Test
+  void aCopyThatMeetsDamageInItsOlderVersionHasItChecked() throws Exception {
+    byte[] disk = withOneBadBlockInTheOlderVersion();
+
+    transferred(CopyMode.RESEALED, imported("s-new", disk), COPY, disk);
+
+    assertThat(cluster.south.reporter.hints(ReportMessage.DamageSuspected.class))
+        .singleElement()
+        .matches(suspicion -> suspicion.snapshotId().equals(OLD) && suspicion.segment() == 1);
+  }
+
+  @Test
+  void aRepairTransfersNothingForIntactSegments() throws Exception {
+    byte[] disk = withOneBadBlockInTheOlderVersion();
+    cluster.repairsBase = true;
+
+    long bytes = transferred(CopyMode.RESEALED, imported("s-new", disk), COPY, disk);
+
+    assertThat(bytes).as("one head and one block").isEqualTo(2 * BLOCK);
     assertEqual(COPY, disk);
   }
 }

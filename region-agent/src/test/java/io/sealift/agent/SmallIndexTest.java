@@ -38,7 +38,9 @@ class SmallIndexTest {
     try (TestCluster cluster = new TestCluster(directory)) {
       TestRegion north = cluster.north;
       cluster.imported(north, OLD.value(), GEOMETRY, old);
-      var snapshots = new CommittedSnapshots(north.region, north.services.store(), north.kms);
+      var snapshots =
+          new CommittedSnapshots(
+              north.region, north.services.store(), north.kms, (snapshot, segment) -> {});
       var use = new PageIndexes.Use(OLD, new SealId("c-1"), new CopyJobId("j-1"));
       try (BaseDisk base = BaseDisk.open(snapshots, Optional.of(OLD), GEOMETRY)) {
         long[] places =

@@ -60,6 +60,8 @@ final class TestCluster implements AutoCloseable {
   final TicketSigner signer = new TicketSigner("k1");
 
   /** The older version that copies may use. */
+  boolean repairsBase;
+
   Optional<SnapshotId> base = Optional.empty();
 
   Transfer transfer = Transfer.PLAIN;
@@ -257,7 +259,8 @@ final class TestCluster implements AutoCloseable {
         pullTicket(source, target),
         Optional.of(grantTicket(source, target)),
         transfer,
-        base);
+        base,
+        repairsBase);
   }
 
   void commit(

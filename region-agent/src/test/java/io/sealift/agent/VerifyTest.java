@@ -120,6 +120,18 @@ class VerifyTest {
   }
 
   @Test
+  void aFileThatTheFileSystemCannotReadIsDamage() throws Exception {
+    Path segment = segment(1);
+    Files.delete(segment);
+    Files.createSymbolicLink(segment, segment);
+    assertThat(problems()).singleElement().matches(SnapshotProblem::damage);
+
+    Files.delete(manifest);
+    Files.createDirectory(manifest);
+    assertThat(problems()).singleElement().matches(SnapshotProblem::damage);
+  }
+
+  @Test
   void anUnmountedStoreIsNoDamage() throws Exception {
     Files.move(north.directory.resolve("store"), north.directory.resolve("away"));
 

@@ -14,6 +14,7 @@ import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.FailureCode;
+import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.FoundSnapshot;
@@ -21,15 +22,12 @@ import io.sealift.protocol.MessageFormatException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * Adds a snapshot that only its manifest knows, with its image and its owner. The other disks of
  * the image are lost until they are found, too.
  *
  * <p>An agent wrote the report, so nothing here changes an object of another region or account.
- *
- * @param notes takes one line for each image, snapshot without an image, and account that is added
  */
 record CatalogAdditions(
     Changes changes,
@@ -37,7 +35,16 @@ record CatalogAdditions(
     SnapshotHealth health,
     RegionId region,
     Instant now,
-    Consumer<String> notes) {
+    Report report) {
+
+  /** Takes the results for the administrator. */
+  interface Report {
+    /** Takes one line for each image, snapshot without an image, and account. */
+    void added(String line);
+
+    /** Takes an image after a newer snapshot has replaced one of its disks. */
+    void repaired(Image image, Snapshot old);
+  }
 
   /** Adds the snapshot, or returns why it must not be added. */
   Optional<String> add(FoundSnapshot found) {
@@ -72,7 +79,7 @@ record CatalogAdditions(
             });
     entry.image().ifPresent(image -> place(snapshot, entry, image));
     if (state().images().madeOf(snapshot.snapshotId()).isEmpty()) {
-      notes.accept(
+      report.added(
           "snapshot %s of account %s was added".formatted(snapshot.snapshotId(), entry.owner()));
     }
     return Optional.empty();
@@ -82,7 +89,7 @@ record CatalogAdditions(
   void account(AccountId id) {
     if (state().account(id).isEmpty()) {
       changes.put(new Account(id, Account.Role.OPERATOR, List.of(), now));
-      notes.accept(
+      report.added(
           "account %s was added; give it a key with: sealift account key-create %s"
               .formatted(id, id));
     }
@@ -131,7 +138,7 @@ record CatalogAdditions(
           .findFirst()
           .flatMap(state()::snapshot)
           .filter(current -> current.origin().equals(snapshot.origin()))
-          .ifPresent(current -> keepNewer(current, snapshot));
+          .ifPresent(current -> keepNewer(described.imageId(), current, snapshot));
     } else if (described.disks().stream().allMatch(disk -> isFree(disk, entry))
         && endsOlderRound(known)) {
       addImage(snapshot, described);
@@ -139,9 +146,10 @@ record CatalogAdditions(
   }
 
   /** Two snapshots have the same place if one of them has repaired the other. */
-  private void keepNewer(Snapshot current, Snapshot found) {
+  private void keepNewer(ImageId image, Snapshot current, Snapshot found) {
     if (current.isLost() || current.createdAt().isBefore(found.createdAt())) {
       health.replace(current.snapshotId(), found.snapshotId());
+      report.repaired(state().image(image).orElseThrow(), current);
     }
     if (current.isLost()) {
       lifecycle.discard(region, current.snapshotId());
@@ -191,7 +199,7 @@ record CatalogAdditions(
           new ImageProfile(
               image.imageId(), ImageProfile.Standing.CURRENT, described.traits(), List.of()));
     }
-    notes.accept(image.words() + " was added");
+    report.added(image.words() + " was added");
   }
 
   private Snapshot notFound(CatalogEntry.Disk disk, Snapshot sibling) {

@@ -27,7 +27,9 @@ import java.util.TreeMap;
  * become available, unknown snapshots are added, and missing ones are lost. No file is deleted.
  * Confined to the engine's thread.
  */
-final class StoreComparison {
+final class StoreComparison implements CatalogAdditions.Report {
+  private static final String LOST = " is lost: the store does not have it";
+
   private final Changes changes;
   private final TargetLifecycle lifecycle;
   private final Operation operation;
@@ -43,13 +45,7 @@ final class StoreComparison {
     this.operation = operation;
     this.health = new SnapshotHealth(changes, ids, now);
     this.additions =
-        new CatalogAdditions(
-            changes,
-            lifecycle,
-            health,
-            operation.region(),
-            now,
-            line -> tally = tally().withNote(line));
+        new CatalogAdditions(changes, lifecycle, health, operation.region(), now, this);
 
     this.tally = ((Operation.Rebuild) operation.kind()).tally();
   }
@@ -126,7 +122,12 @@ final class StoreComparison {
     } else {
       tally = tally.withKnown();
       if (known.get().isLost()) {
-        health.intact(known.get());
+        known
+            .get()
+            .damage()
+            .ifPresentOrElse(
+                harm -> health.damaged(known.get(), harm.reason()),
+                () -> health.intact(known.get()));
         tally = tally.withNote("lost %s was found".formatted(words(known.get())));
       }
     }
@@ -159,13 +160,13 @@ final class StoreComparison {
       skip(problem);
     } else if (known.get().status() == Snapshot.Status.CREATING) {
       tally = tally.withKnown();
-    } else if (code == FailureCode.SOURCE_GONE) {
-      lose(known.get());
     } else if (known.get().isLost()) {
       skip(problem);
     } else {
       tally = tally.withKnown();
-      if (code == FailureCode.SOURCE_CORRUPT) {
+      if (code == FailureCode.SOURCE_GONE) {
+        damage(known.get(), "its manifest is missing");
+      } else if (code == FailureCode.SOURCE_CORRUPT) {
         damage(known.get(), problem.reason());
       }
     }
@@ -185,18 +186,50 @@ final class StoreComparison {
   }
 
   private void lose(Snapshot snapshot) {
-    if (!snapshot.isLost()
-        && !((Operation.Rebuild) operation.kind()).newer().contains(snapshot.snapshotId())) {
-      health.lost(snapshot);
-      tally =
-          tally
-              .withLost()
-              .withLine("%s is lost: the store does not have it".formatted(words(snapshot)));
+    // A damaged snapshot is repaired by itself, and a lost one is not. After a restore, its owner
+    // may have deleted it.
+    boolean awaitsRepair =
+        snapshot.status() == Snapshot.Status.DAMAGED && !Restore.holds(state(), snapshot.region());
+    if (snapshot.isLost() || awaitsRepair || isNewer(snapshot)) {
+      return;
+    }
+    health.lost(snapshot);
+    if (wasRepaired(snapshot)) {
+      lifecycle.discard(snapshot.region(), snapshot.snapshotId());
+    } else {
+      tally = tally.withLost(1).withLine(words(snapshot) + LOST);
+    }
+  }
+
+  /** Whether a repair has taken the snapshot's place. It has kept the snapshot's job. */
+  private boolean wasRepaired(Snapshot snapshot) {
+    return state().images().madeOf(snapshot.snapshotId()).isEmpty()
+        && state()
+            .health()
+            .equalTo(snapshot)
+            .anyMatch(other -> isHere(other) && other.jobId().equals(snapshot.jobId()));
+  }
+
+  @Override
+  public void added(String line) {
+    tally = tally.withNote(line);
+  }
+
+  @Override
+  public void repaired(Image image, Snapshot old) {
+    if (old.isLost() && old.committed().isPresent() && tally.has(image.words() + LOST)) {
+      tally = tally.withLost(-1);
+    }
+    if (image.status() != Image.Status.LOST) {
+      tally = tally.withoutLine(image.words() + LOST);
+    }
+    if (old.committed().isPresent()) {
+      tally = tally.withNote(image.words() + " has a repaired disk");
     }
   }
 
   private void damage(Snapshot snapshot, String reason) {
-    if (snapshot.status() == Snapshot.Status.AVAILABLE) {
+    if (snapshot.status() == Snapshot.Status.AVAILABLE && !isNewer(snapshot)) {
       health.damaged(snapshot, reason);
       tally = tally.withLine("%s is damaged: %s".formatted(words(snapshot), reason));
     }
@@ -208,6 +241,11 @@ final class StoreComparison {
       lifecycle.giveUp(target, code, reason);
       tally = tally.withLine("job %s failed: %s".formatted(target.jobId(), reason));
     }
+  }
+
+  /** Whether the snapshot may have been finished after the agent looked at it. */
+  private boolean isNewer(Snapshot snapshot) {
+    return ((Operation.Rebuild) operation.kind()).newer().contains(snapshot.snapshotId());
   }
 
   private boolean isHere(Snapshot snapshot) {

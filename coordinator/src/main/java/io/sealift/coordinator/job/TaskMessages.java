@@ -7,6 +7,7 @@ import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.ImportSource;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RateLimit;
+import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.copy.SnapshotId;
@@ -129,10 +130,9 @@ public record TaskMessages(ClusterState state, TaskTickets tickets) {
         target.mode() == CopyMode.RESEALED
             ? Optional.of(tickets.grant(task, source))
             : Optional.empty(),
-        target.transfer(),
-
-        // A file of the older version may have caused the hang.
-        snapshot.base().filter(base -> target.transfer() != Transfer.FULL && !task.hasStalled()));
+        target.transfer(), // A file of the older version may have caused the hang.
+        snapshot.base().filter(base -> target.transfer() != Transfer.FULL && !task.hasStalled()),
+        Repair.replacedBy(state, snapshot).isPresent());
   }
 
   private Duration limitedTime(CopyTask task, long segmentBytes) {

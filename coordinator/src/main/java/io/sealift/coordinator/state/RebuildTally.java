@@ -62,13 +62,25 @@ public record RebuildTally(
     return new RebuildTally(after, keys, added, known + 1, lost, leftAlone, lines, unlisted);
   }
 
-  public RebuildTally withLost() {
-    return new RebuildTally(after, keys, added, known, lost + 1, leftAlone, lines, unlisted);
+  public RebuildTally withLost(int more) {
+    return new RebuildTally(after, keys, added, known, lost + more, leftAlone, lines, unlisted);
   }
 
   public RebuildTally withLeftAlone(SnapshotId snapshot, String reason) {
     return new RebuildTally(after, keys, added, known, lost, leftAlone + 1, lines, unlisted)
         .withLine("snapshot %s was skipped: %s".formatted(snapshot, reason));
+  }
+
+  public RebuildTally withoutLine(String line) {
+    return new RebuildTally(
+        after,
+        keys,
+        added,
+        known,
+        lost,
+        leftAlone,
+        lines.stream().filter(other -> !other.equals(line)).toList(),
+        unlisted);
   }
 
   public boolean has(String line) {

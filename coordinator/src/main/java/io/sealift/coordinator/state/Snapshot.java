@@ -26,7 +26,8 @@ import java.util.Optional;
  *     SealedSegment}s
  * @param origin the imported snapshot that all copies descend from. Snapshots with the same origin
  *     have the same plain bytes
- * @param damage set while the status is {@code DAMAGED}
+ * @param damage set while the status is {@code DAMAGED}. A lost snapshot keeps it, in case it is
+ *     found
  */
 public record Snapshot(
     SnapshotId snapshotId,
@@ -124,7 +125,7 @@ public record Snapshot(
   }
 
   public Snapshot lost() {
-    return with(name, prepared, base, Status.LOST, Optional.empty());
+    return with(name, prepared, base, Status.LOST, damage);
   }
 
   public Snapshot damaged(Damage found) {

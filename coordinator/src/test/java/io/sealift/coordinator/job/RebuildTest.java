@@ -220,17 +220,44 @@ class RebuildTest {
   void anImageIsLostWhileTheStoreDoesNotHaveIt() {
     Image image = stores.imported(ACME);
     SnapshotId disk = image.snapshots().get(0);
-    FoundSnapshot manifest = stores.manifests.remove(disk);
+    FoundSnapshot manifest = manifest(disk);
+    stores.delete(disk);
     cluster.pass(Duration.ofSeconds(1));
 
     assertThat(lines(rebuild(NORTH, Effect.ADD)))
         .containsExactly(image.words() + " is lost: the store does not have it");
     assertThat(now(image)).contains(image.with(Image.Status.LOST));
 
-    stores.manifests.put(disk, manifest);
+    stores.putBack(NORTH, manifest);
     assertThat(lines(rebuild(NORTH, Effect.ADD)))
         .containsExactly("lost " + image.words() + " was found");
     assertThat(now(image)).contains(image);
+  }
+
+  @Test
+  void aMissingManifestMakesItsImageDamagedAndItStaysSoWithoutItsFiles() {
+    Image image = stores.imported(ACME);
+    stores.manifests.remove(image.snapshots().get(0));
+
+    assertThat(lines(rebuild(NORTH, Effect.ADD)))
+        .containsExactly(image.words() + " is damaged: its manifest is missing");
+    stores.delete(image.snapshots().get(0));
+    rebuild(NORTH, Effect.ADD);
+
+    assertThat(now(image)).contains(image.with(Image.Status.DAMAGED));
+  }
+
+  @Test
+  void aDamagedImageThatWasLostIsDamagedWhenItIsFound() {
+    Image image = stores.imported(ACME);
+    Snapshot disk = cluster.state.snapshot(image.snapshots().get(0)).orElseThrow();
+    cluster.state.apply(
+        disk.key(), disk.damaged(new Snapshot.Damage("a flipped bit", cluster.now)).lost());
+    cluster.state.apply(image.key(), image.with(Image.Status.LOST));
+
+    rebuild(NORTH, Effect.ADD);
+
+    assertThat(now(image)).contains(image.with(Image.Status.DAMAGED));
   }
 
   @Test

@@ -18,6 +18,7 @@ import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.SealedSegment;
 import io.sealift.coordinator.state.Suspended;
@@ -37,6 +38,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** After the restore of an older backup, the stores are the truth and old rights are suspended. */
 class RestoreTest {
@@ -48,6 +51,7 @@ class RestoreTest {
 
   @BeforeEach
   void start() {
+    cluster.drawn = 500;
     for (AccountId id : List.of(ACME, BOLD)) {
       Account account =
           new Account(
@@ -157,18 +161,25 @@ class RestoreTest {
     assertThat(cluster.state.account("late")).isPresent();
   }
 
-  @Test
-  void anImageThatWasRepairedAfterTheBackupHasItsNewDisk() {
+  @ParameterizedTest
+  @ValueSource(ints = {0, -400})
+  void anImageThatWasRepairedAfterTheBackupHasItsNewDiskInAnyOrderOfIds(int jump) {
     Image image = stores.imported(ACME);
     copying(image, to(SOUTH));
     stores.work();
     backUp();
+    cluster.drawn += jump;
     Image repaired = stores.repaired(image);
 
     restoreAndCompare();
 
     assertThat(cluster.state.image(image.imageId())).contains(repaired);
     assertThat(cluster.state.snapshot(image.snapshots().get(0))).isEmpty();
+    Operation comparison =
+        cluster.operation(Restore.of(cluster.state).orElseThrow().comparisonOf(NORTH));
+    assertThat(((Operation.Rebuild) comparison.kind()).tally().lines())
+        .containsExactly(image.words() + " has a repaired disk");
+    assertThat(comparison.result().orElseThrow()).contains(" 0 lost");
   }
 
   @Test

@@ -68,7 +68,7 @@ final class TestCluster {
   Changes last = new Changes(state, now);
   final Policy policy;
   private JobDecider decider;
-  private int drawn;
+  int drawn;
 
   TestCluster() {
     this(Policy.defaults(Set.of(NORTH, SOUTH, WEST)));

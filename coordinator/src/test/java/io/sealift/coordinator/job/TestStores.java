@@ -86,6 +86,11 @@ final class TestStores {
     manifests.remove(id);
   }
 
+  void putBack(RegionId region, FoundSnapshot found) {
+    directories.put(found.snapshotId(), region);
+    manifests.put(found.snapshotId(), found);
+  }
+
   boolean has(Image image) {
     return manifests.keySet().containsAll(image.snapshots());
   }

@@ -6,10 +6,7 @@ import io.sealift.copy.AgentId;
 import io.sealift.copy.AttemptId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
-import io.sealift.copy.RegionId;
-import io.sealift.copy.SnapshotId;
 import io.sealift.copy.TraceParent;
-import io.sealift.protocol.ReportMessage;
 import io.sealift.protocol.ReportMessage.AttemptFailed;
 import io.sealift.protocol.ReportMessage.AttemptReport;
 import io.sealift.protocol.ReportMessage.RunningAttempt;
@@ -36,17 +33,6 @@ public final class AttemptContext implements StopSignal {
     /** Returns the same dependencies, with reports that belong to this trace. */
     public Dependencies in(TraceParent trace) {
       return new Dependencies(agentId, directives, tickets, reporter.in(trace), stopping);
-    }
-
-    /**
-     * Asks the engine to check a segment of this region's store, if damage may be why reading it
-     * failed.
-     */
-    public void readFailed(
-        RegionId region, SnapshotId snapshot, int segment, FailureException cause) {
-      if (cause.code().mayBeDamage()) {
-        reporter.hint(new ReportMessage.DamageSuspected(agentId, region, snapshot, segment));
-      }
     }
   }
 
@@ -106,10 +92,6 @@ public final class AttemptContext implements StopSignal {
 
   public RateLimiter rateLimiter() {
     return dependencies.directives().rateLimiter(head.jobId());
-  }
-
-  void readFailed(SnapshotId snapshot, int segment, FailureException cause) {
-    dependencies.readFailed(head.region(), snapshot, segment, cause);
   }
 
   void done(long plainBytes) {

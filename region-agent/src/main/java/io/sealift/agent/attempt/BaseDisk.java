@@ -41,6 +41,7 @@ public final class BaseDisk implements AutoCloseable {
   private @Nullable StoredSegment segment;
   private int segmentNumber = -1;
   private long openedBlock = -1;
+  private int suspected = -1;
 
   private BaseDisk(
       CommittedSnapshots snapshots, Optional<SnapshotId> base, SnapshotGeometry geometry) {
@@ -72,13 +73,17 @@ public final class BaseDisk implements AutoCloseable {
           found.close();
         }
       } catch (FailureException e) {
-        skipped(e);
+        skipped(base, 0, e);
       }
     }
     return opened;
   }
 
-  private static void skipped(FailureException cause) {
+  private void skipped(SnapshotId base, int number, FailureException cause) {
+    if (number != suspected) {
+      suspected = number;
+      snapshots.readFailed(base, number, cause);
+    }
     LOGGER
         .atInfo()
         .addKeyValue("reason", cause.getMessage())
@@ -261,7 +266,7 @@ public final class BaseDisk implements AutoCloseable {
       }
       return stored.head().storedLength(block);
     } catch (StoreException e) {
-      skipped(e);
+      skipped(base.manifest().snapshotId(), number, e);
       return 0;
     }
   }

@@ -104,12 +104,19 @@ record CopySegment(AttemptTools tools) {
         BlockBuffers.Loan buffers = tools.buffers().borrow(wanted.geometry().blockSizeBytes());
         BaseDisk base = BaseDisk.open(tools.snapshots(), task.base(), wanted.geometry())) {
       timer.lap(StageTimer.Stage.KEY_SERVICE);
+      Work work = new Work(context, task.transfer(), pull, base, file, buffers, timer);
+      Optional<SegmentReceipt> intact =
+          task.repairsBase() && task.mode() == CopyMode.RESEALED
+              ? fromBase(work, wanted.receipt(), target)
+              : Optional.empty();
+      if (intact.isPresent()) {
+        return new Copied(intact.get(), 0);
+      }
       if (base.isOpen()
           || tools.links().mayCompress(task.transfer(), region, context.rateLimiter())
           || link.isLong()) {
         pull.headFirst();
       }
-      Work work = new Work(context, task.transfer(), pull, base, file, buffers, timer);
       SegmentReceipt receipt =
           task.mode() == CopyMode.VERBATIM
               ? verbatim(work, region, target)
@@ -193,6 +200,43 @@ record CopySegment(AttemptTools tools) {
       SegmentReceipt receipt = sealer.receipt(work.context().attempt());
       tools.metrics().bytes("resealed").increment((double) receipt.plainBytes());
       return receipt;
+    }
+  }
+
+  /**
+   * Reseals the base's segment, so that a repair transfers nothing for it. Empty if a block does
+   * not open. The file is then written again, with another salt.
+   */
+  private Optional<SegmentReceipt> fromBase(Work work, SegmentReceipt wanted, Sealed target)
+      throws FailureException {
+    BlockBuffers.Loan buffers = work.buffers();
+    int segment = wanted.segment();
+    long done = 0;
+    try (SegmentSealer sealer =
+        new SegmentSealer(target.key(), target.content(), segment, tools.salt())) {
+      for (int block = 0; block < target.content().geometry().blocksIn(segment); block++) {
+        work.context().check();
+        int length = work.base().copyBlock(segment, block, buffers.plain());
+        if (length > 0) {
+          long offset = sealer.nextOffset();
+          sealer.seal(block, buffers.plain(), 0, length, buffers.cipher(), 0);
+          work.write(ByteBuffer.wrap(buffers.cipher(), 0, length), offset);
+          done += length;
+          if (done > wanted.plainBytes()) {
+            throw new FailureException(
+                FailureCode.SOURCE_CORRUPT,
+                "segment %d of the source has less data than the damaged snapshot"
+                    .formatted(segment));
+          }
+        }
+      }
+      if (done < wanted.plainBytes()) {
+        return Optional.empty();
+      }
+      work.write(ByteBuffer.wrap(sealer.finishHead()), 0);
+      work.context().done(done);
+      tools.metrics().bytes("resealed").increment((double) done);
+      return Optional.of(sealer.receipt(work.context().attempt()));
     }
   }
 

@@ -55,12 +55,12 @@ record ReadManifests(AttemptTools tools) {
         if (!tools.store().isMounted()) {
           throw e;
         }
-        pages.add(problem(snapshot, e, Optional.empty()));
+        pages.add(problem(snapshot, codeOf(e), e, Optional.empty()));
       } catch (KmsException e) {
         if (e.code().retryable()) {
           throw e;
         }
-        pages.add(problem(snapshot, e, tools.snapshots().keyOf(snapshot)));
+        pages.add(problem(snapshot, e.code(), e, tools.snapshots().keyOf(snapshot)));
       }
     }
     return pages.end();
@@ -121,21 +121,28 @@ record ReadManifests(AttemptTools tools) {
       }
       return Optional.empty();
     } catch (StoreException e) {
-      if (e.code() != FailureCode.SOURCE_CORRUPT) {
+      if (e.code() == FailureCode.SOURCE_GONE || !tools.store().isMounted()) {
         throw e;
       }
-      return Optional.of(String.valueOf(e.getMessage()));
+      return Optional.of(String.valueOf(e.getMessage())).filter(reason -> e.isDamage());
     }
   }
 
+  private static FailureCode codeOf(StoreException cause) {
+    if (cause.code() == FailureCode.SOURCE_GONE) {
+      return FailureCode.SOURCE_GONE;
+    }
+    return cause.isDamage() ? FailureCode.SOURCE_CORRUPT : FailureCode.STORE_FAILED;
+  }
+
   private static ManifestProblem problem(
-      SnapshotId snapshot, FailureException cause, Optional<KeyId> key) {
+      SnapshotId snapshot, FailureCode code, FailureException cause, Optional<KeyId> key) {
     String reason = String.valueOf(cause.getMessage());
     LOGGER
         .atWarn()
         .addKeyValue("snapshotId", snapshot)
         .addKeyValue("reason", reason)
         .log("snapshot skipped");
-    return new ManifestProblem(snapshot, cause.code(), reason, key);
+    return new ManifestProblem(snapshot, code, reason, key);
   }
 }

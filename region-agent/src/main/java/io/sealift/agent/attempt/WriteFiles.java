@@ -44,7 +44,7 @@ record WriteFiles(AttemptTools tools) {
     for (int disk = 0; disk < plan.snapshots().size(); disk++) {
       String name = plan.fileName(disk);
       String mark = context.attempt().value();
-      try (OpenedSnapshot opened = open(context, plan.snapshots().get(disk));
+      try (OpenedSnapshot opened = open(plan.snapshots().get(disk));
           ExportedFile file = exchange.create(plan.account(), plan.bucket(), name, mark)) {
         plainBytes =
             format == ImageFormat.RAW
@@ -61,11 +61,11 @@ record WriteFiles(AttemptTools tools) {
         context.head(), context.attempt(), context.agentId(), names, plainBytes);
   }
 
-  private OpenedSnapshot open(AttemptContext context, SnapshotId snapshot) throws FailureException {
+  private OpenedSnapshot open(SnapshotId snapshot) throws FailureException {
     try {
       return tools.snapshots().open(snapshot);
     } catch (FailureException e) {
-      context.readFailed(snapshot, 0, e);
+      tools.snapshots().readFailed(snapshot, 0, e);
       throw e;
     }
   }
@@ -147,7 +147,7 @@ record WriteFiles(AttemptTools tools) {
           }
         }
       } catch (StoreException e) {
-        context.readFailed(opened.manifest().snapshotId(), receipt.segment(), e);
+        tools.snapshots().readFailed(opened.manifest().snapshotId(), receipt.segment(), e);
         throw e;
       }
     }

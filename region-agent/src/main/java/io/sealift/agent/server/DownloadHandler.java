@@ -1,6 +1,5 @@
 package io.sealift.agent.server;
 
-import io.sealift.agent.attempt.AttemptContext;
 import io.sealift.agent.attempt.AttemptTools;
 import io.sealift.agent.attempt.BlockBuffers;
 import io.sealift.agent.envelope.SegmentHead;
@@ -42,11 +41,11 @@ import java.util.concurrent.TimeoutException;
 final class DownloadHandler {
   private static final long WRITE_PATIENCE_SECONDS = 60;
   private final AttemptTools tools;
-  private final AttemptContext.Dependencies dependencies;
+
   private final BrokenTransfers broken = new BrokenTransfers();
 
-  DownloadHandler(AttemptTools tools, AttemptContext.Dependencies dependencies) {
-    this.dependencies = dependencies;
+  DownloadHandler(AttemptTools tools) {
+
     this.tools = tools;
   }
 
@@ -62,7 +61,7 @@ final class DownloadHandler {
           tools.snapshots().on(KeyWork.of("download", Optional.empty()).in(transfer.trace()));
       download(new Answer(response, transfer, cipher), snapshots, snapshot, segment);
     } catch (FailureException e) {
-      dependencies.readFailed(tools.region(), snapshot, segment, e);
+      tools.snapshots().readFailed(snapshot, segment, e);
       if (e.code() == FailureCode.SOURCE_CORRUPT && response.headWritten()) {
         broken.note(snapshot, segment, String.valueOf(e.getMessage()));
       }

@@ -65,7 +65,7 @@ public final class UserTransfers implements AutoCloseable {
     this.announcements = new AnnouncementHandler(gate, tools, keyPair, announced);
     this.uploaded = new UploadedSegment(tools);
     this.uploads = new UploadHandler(tools, dependencies, uploaded);
-    this.downloads = new DownloadHandler(tools, dependencies);
+    this.downloads = new DownloadHandler(tools);
     this.pageSearch = new PageSearch(tools, PageIndexes.ofBytes(memory.searchIndexes()));
     this.threads = new TransferThreads(memory.userTransfers());
   }

@@ -14,6 +14,7 @@ import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoredFile;
 import io.sealift.agent.store.Sweeper;
 import io.sealift.copy.FailureCode;
+import io.sealift.copy.FailureException;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
@@ -33,17 +34,26 @@ public final class CommittedSnapshots implements Sweeper.NamedFiles {
   private final RegionId region;
   private final RegionStore store;
   private final Kms kms;
+  private final Suspicions suspicions;
   private final ManifestCache manifests;
+
+  /** Asks the engine to check a segment of this region's store. Must not block. */
+  @FunctionalInterface
+  public interface Suspicions {
+    void add(SnapshotId snapshot, int segment);
+  }
 
   /**
    * The snapshots of a store. {@code kms} must be the region's key service, which unwraps their
    * data keys.
    */
-  public CommittedSnapshots(RegionId region, RegionStore store, Kms kms) {
-    this(region, store, kms, new ManifestCache());
+  public CommittedSnapshots(RegionId region, RegionStore store, Kms kms, Suspicions suspicions) {
+    this(region, store, kms, suspicions, new ManifestCache());
   }
 
-  private CommittedSnapshots(RegionId region, RegionStore store, Kms kms, ManifestCache manifests) {
+  private CommittedSnapshots(
+      RegionId region, RegionStore store, Kms kms, Suspicions suspicions, ManifestCache manifests) {
+    this.suspicions = suspicions;
     this.region = region;
     this.store = store;
     this.kms = kms;
@@ -52,7 +62,14 @@ public final class CommittedSnapshots implements Sweeper.NamedFiles {
 
   /** Returns the same snapshots. Uses of their data keys are recorded as part of this work. */
   public CommittedSnapshots on(KeyWork work) {
-    return new CommittedSnapshots(region, store, kms.on(work), manifests);
+    return new CommittedSnapshots(region, store, kms.on(work), suspicions, manifests);
+  }
+
+  /** Has a segment checked, if damage may be why reading it failed. */
+  public void readFailed(SnapshotId snapshot, int segment, FailureException cause) {
+    if (cause.code().mayBeDamage() || (cause instanceof StoreException store && store.isDamage())) {
+      suspicions.add(snapshot, segment);
+    }
   }
 
   /**

@@ -8,10 +8,21 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
+import java.util.List;
 import java.util.Locale;
 
 /** The store refused an operation or failed, or a snapshot in it is missing or damaged. */
 public final class StoreException extends FailureException {
+  /** The C library's messages for a bad sector, and for a corrupt file or directory. */
+  private static final List<String> DISK_ERRORS =
+      List.of(
+          "input/output error",
+          "structure needs cleaning",
+          "bad message",
+          "is a directory",
+          "not a directory",
+          "too many levels of symbolic links");
+
   public StoreException(FailureCode code, String message) {
     super(code, message);
   }
@@ -45,23 +56,22 @@ public final class StoreException extends FailureException {
       return new StoreException(
           FailureCode.SOURCE_CORRUPT, segment + " is missing from the region's store", cause);
     }
-    boolean badSector = isBadSector(cause);
-    if (badSector || cause instanceof EOFException || cause instanceof AccessDeniedException) {
+    boolean diskError = isDiskError(cause);
+    if (diskError || cause instanceof EOFException || cause instanceof AccessDeniedException) {
       return new StoreException(
           FailureCode.SOURCE_CORRUPT,
           "%s cannot be read from the region's store: %s"
-              .formatted(segment, badSector ? "the disk reports an error" : reason(cause)),
+              .formatted(segment, diskError ? "the disk reports an error" : reason(cause)),
           cause);
     }
     return of("read " + segment, cause);
   }
 
   /**
-   * Whether a snapshot's file is missing, altered or on a bad sector. Wrong permissions are no
-   * damage.
+   * Whether a snapshot's file is missing, altered or unreadable. Wrong permissions are no damage.
    */
   public boolean isDamage() {
-    if (getCause() instanceof IOException cause && isBadSector(cause)) {
+    if (getCause() instanceof IOException cause && isDiskError(cause)) {
       return true;
     }
     return code().mayBeDamage() && !(getCause() instanceof AccessDeniedException);
@@ -73,11 +83,11 @@ public final class StoreException extends FailureException {
     return message.contains("no space left") || message.contains("quota exceeded");
   }
 
-  // The JDK has no exception type for EIO either.
-  private static boolean isBadSector(IOException cause) {
-    return String.valueOf(cause.getMessage())
-        .toLowerCase(Locale.ROOT)
-        .contains("input/output error");
+  // The JDK has no exception types for these either. Errors of a network or of this process are not
+  // among them.
+  private static boolean isDiskError(IOException cause) {
+    String message = String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);
+    return DISK_ERRORS.stream().anyMatch(message::contains);
   }
 
   // Users must not see paths, and the message of most exceptions contains one.

@@ -95,7 +95,8 @@ public final class AgentCopy implements Case {
               tickets.pull(),
               Optional.of(tickets.grant()),
               Transfer.PLAIN,
-              Optional.empty()));
+              Optional.empty(),
+              false));
     }
     Stopwatch watch = Stopwatch.start();
     topic.perform(tasks, SegmentSealed.class);
