@@ -111,7 +111,8 @@ public record JournalTopic(KafkaSettings settings) {
   }
 
   /**
-   * Whether a coordinator owns the engine or stands by. Waits up to 10 s for stopped ones to leave.
+   * Whether a coordinator owns the engine or is a standby. Waits up to 10 s for stopped ones to
+   * leave.
    */
   public boolean hasCoordinators() throws IOException, InterruptedException {
     long start = System.nanoTime();

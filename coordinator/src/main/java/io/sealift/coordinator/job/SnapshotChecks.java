@@ -47,7 +47,7 @@ record SnapshotChecks(Changes changes, IdSource ids, Instant now) {
     return snapshot.committed().isPresent() && Unusable.ofAccess(state, snapshot).isEmpty();
   }
 
-  /** Has the sources of a copy checked, after its task has failed in a way that damage explains. */
+  /** Starts checks of a copy's sources, after a failure that damage could explain. */
   void suspectSources(TargetCopy target, CopyTask task) {
     if (task.work() instanceof CopyTask.Segment work) {
       suspectSource(work.snapshotId(), work.segment());
@@ -63,9 +63,7 @@ record SnapshotChecks(Changes changes, IdSource ids, Instant now) {
         .ifPresent(source -> suspect(source.region(), source.snapshotId(), segment));
   }
 
-  /**
-   * Has a snapshot's manifest and one of its segments checked at once, also if the scrub is off.
-   */
+  /** Starts a check of a snapshot's manifest and one segment, even if the scrub is off. */
   void suspect(RegionId region, SnapshotId id, int segment) {
     Optional<CommittedSnapshot> committed =
         state()

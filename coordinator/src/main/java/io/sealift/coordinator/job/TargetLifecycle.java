@@ -249,7 +249,6 @@ final class TargetLifecycle {
    * holds for a snapshot that may have been finished after a restored backup.
    */
   void discard(RegionId region, SnapshotId snapshotId) {
-
     state()
         .snapshot(snapshotId)
         .flatMap(snapshot -> Repair.running(state(), snapshot))

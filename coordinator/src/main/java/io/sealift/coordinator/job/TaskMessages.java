@@ -130,7 +130,8 @@ public record TaskMessages(ClusterState state, TaskTickets tickets) {
         target.mode() == CopyMode.RESEALED
             ? Optional.of(tickets.grant(task, source))
             : Optional.empty(),
-        target.transfer(), // A file of the older version may have caused the hang.
+        target.transfer(),
+        // After a stall, the older version is left out: one of its files may have caused it.
         snapshot.base().filter(base -> target.transfer() != Transfer.FULL && !task.hasStalled()),
         Repair.replacedBy(state, snapshot).isPresent());
   }

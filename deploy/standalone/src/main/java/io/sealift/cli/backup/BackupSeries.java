@@ -166,7 +166,7 @@ record BackupSeries(Path root, String part) {
    * Deletes old backups. It counts the days that have a backup, so a wrong clock or a long pause
    * deletes nothing more.
    *
-   * @param days the last backup of so many days stays, besides the newest and the kept ones
+   * @param days the number of days that keep their last backup; the newest and kept ones also stay
    */
   void prune(int days, Instant now) throws IOException {
     Set<Instant> seen = new HashSet<>();

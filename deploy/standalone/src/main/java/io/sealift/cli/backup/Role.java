@@ -19,7 +19,7 @@ enum Role {
 
   private final String command;
 
-  /** Only this role has the setting, and the package's file leaves it open. */
+  /** A setting of this role only. The package's file does not set it. */
   private final String setting;
 
   Role(String command, String setting) {
