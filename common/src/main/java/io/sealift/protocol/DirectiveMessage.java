@@ -3,6 +3,7 @@ package io.sealift.protocol;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.sealift.copy.ClusterId;
 import io.sealift.copy.CopyJobId;
+import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyRingId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.Right;
@@ -87,13 +88,18 @@ public sealed interface DirectiveMessage {
    * @param inOrder whether the journal knows of no problem with the ring
    * @param mayDestroy whether agents may destroy keys. False while a restore waits for its
    *     confirmation
+   * @param mayRotate whether keys may get new versions. False while the store may name versions
+   *     that neither the journal nor the ring has
+   * @param needed the keys that the store names, and that the journal does not know in that version
    */
   record KeyRingAccepted(
       RegionId region,
       Optional<KeyRingId> ringId,
       Optional<Instant> givenUpAt,
       boolean inOrder,
-      boolean mayDestroy)
+      boolean mayDestroy,
+      boolean mayRotate,
+      List<KeyId> needed)
       implements DirectiveMessage {
     @Override
     public String key() {

@@ -10,7 +10,8 @@ import java.util.List;
  *
  * @param missing the keys that lack versions in the ring
  * @param destroyed the keys that the ring destroyed after their waiting period
- * @param newer the region's own keys, and the keys that the ring has in a newer form
+ * @param newer the region's own keys, the keys that the ring has in a newer form, and those that
+ *     only the ring and the store know
  */
 public record KeyRingFindings(
     KeyRingId ringId, List<MissingKey> missing, List<KeyId> destroyed, List<KeyDescription> newer) {

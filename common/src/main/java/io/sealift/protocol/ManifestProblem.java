@@ -10,11 +10,22 @@ import java.util.Optional;
  *
  * @param code {@code SOURCE_GONE} if it has no manifest, {@code SOURCE_CORRUPT} if its manifest is
  *     damaged. With any other code, the snapshot may be intact
- * @param keyId the key that the manifest names, if that key is the problem
+ * @param keyId the key that the manifest names, if that key is the problem. Not authenticated
+ * @param keyVersion the version of that key that the manifest names
  */
 public record ManifestProblem(
-    SnapshotId snapshotId, FailureCode code, String reason, Optional<KeyId> keyId) {
+    SnapshotId snapshotId,
+    FailureCode code,
+    String reason,
+    Optional<KeyId> keyId,
+    Optional<Integer> keyVersion) {
   public ManifestProblem {
     reason = ForeignText.of(reason);
+  }
+
+  /** Creates a problem that names no version. */
+  public ManifestProblem(
+      SnapshotId snapshotId, FailureCode code, String reason, Optional<KeyId> keyId) {
+    this(snapshotId, code, reason, keyId, Optional.empty());
   }
 }

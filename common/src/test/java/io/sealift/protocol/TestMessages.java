@@ -174,7 +174,8 @@ final class TestMessages {
                     new SnapshotId("s-t2"),
                     FailureCode.KEY_DISABLED,
                     "the key is disabled",
-                    Optional.of(KEY)))),
+                    Optional.of(KEY),
+                    Optional.of(2)))),
         new ReportMessage.ManifestsRead(HEAD, ATTEMPT, AGENT, Optional.of(SNAPSHOT)),
         new ReportMessage.KeyRingChecked(
             AGENT,
@@ -200,7 +201,13 @@ final class TestMessages {
         new DirectiveMessage.TicketKey("c1", "MCowBQYDK2VwAyEA", NOON),
         new DirectiveMessage.StoreAccepted(SOUTH, new StoreId("st-70"), new ClusterId("cl-1")),
         new DirectiveMessage.KeyRingAccepted(
-            SOUTH, Optional.of(new KeyRingId("kr-1")), Optional.of(NOON), true, false),
+            SOUTH,
+            Optional.of(new KeyRingId("kr-1")),
+            Optional.of(NOON),
+            true,
+            false,
+            true,
+            List.of(KEY)),
         new DirectiveMessage.KeyKnown(DESCRIBED.withoutText(), List.of(1), Optional.of(NOON)),
         new DirectiveMessage.RightWithdrawn(Right.accessKey("ak-1")));
   }

@@ -10,6 +10,7 @@ import io.sealift.coordinator.state.KeyProfile;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.Operation.KeyChange;
 import io.sealift.coordinator.state.RegionKey;
+import io.sealift.coordinator.state.Restore;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.IdSource;
 import io.sealift.copy.KeyId;
@@ -70,6 +71,12 @@ record KeyCommands(ClusterState state, Set<RegionId> regions, IdSource ids) {
     if (change.action() == KeyAction.ROTATE) {
       requireRing(key.region());
       requireRoom(key);
+      if (Restore.holds(state, key.region())) {
+        throw RefusedException.conflict(
+            "region",
+            "region %s is being compared with its store after a restore; try again when this is done"
+                .formatted(key.region()));
+      }
     }
     return new Wanted(
         key.region(),
@@ -128,7 +135,7 @@ record KeyCommands(ClusterState state, Set<RegionId> regions, IdSource ids) {
     if (condition != KeyRingRecord.Condition.IN_ORDER) {
       throw RefusedException.conflict(
           "region",
-          "the key ring of region %s is %s: put the newest one back; if it is lost: sealift region accept-key-ring %s"
+          "the key ring of region %s is %s: put the newest one back, or run sealift restore; if it is lost: sealift region accept-key-ring %s"
               .formatted(region, condition.name().toLowerCase(Locale.ROOT), region));
     }
   }

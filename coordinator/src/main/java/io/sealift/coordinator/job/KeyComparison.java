@@ -31,7 +31,9 @@ record KeyComparison(Changes changes) {
           ? known(tally, known.get(), key)
           : tally;
     }
-    changes.put(new RegionKey(key));
+    RegionKey added = new RegionKey(key);
+    changes.put(added);
+    new NeededKeys(changes, key.region()).added(added);
     String line =
         "key %s of account %s was added; it is %s"
             .formatted(key.keyId(), key.owner().get(), key.state().words());

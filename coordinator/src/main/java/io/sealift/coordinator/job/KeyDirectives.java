@@ -5,6 +5,8 @@ import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.StoreKeys;
+import io.sealift.copy.KeyId;
 import io.sealift.protocol.DirectiveMessage;
 import io.sealift.protocol.DirectiveMessage.KeyKnown;
 import io.sealift.protocol.DirectiveMessage.KeyRingAccepted;
@@ -70,14 +72,17 @@ public final class KeyDirectives {
               KeyRingRecord.of(state, key.description().region()).givenUpAt()));
     }
     for (KeyRingRecord ring : rings) {
+      List<KeyId> needed = ring.storeKeys().needed().stream().map(StoreKeys.Needed::keyId).toList();
       boolean mayDestroy = !Restore.isUnconfirmed(state) && !Restore.holds(state, ring.region());
       directives.add(
           new KeyRingAccepted(
               ring.region(),
               ring.ringId(),
               ring.givenUpAt(),
-              ring.problem().isEmpty(),
-              mayDestroy));
+              ring.condition() == KeyRingRecord.Condition.IN_ORDER,
+              mayDestroy,
+              needed.isEmpty() && !Restore.holds(state, ring.region()),
+              needed));
     }
     return directives;
   }

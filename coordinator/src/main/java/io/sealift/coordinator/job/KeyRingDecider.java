@@ -43,7 +43,8 @@ record KeyRingDecider(Changes changes, AgentRoster roster, KeyReports keys) {
       problem = problem(report, found);
       found.ifPresent(ring -> lacking(region, ring.missing()));
     }
-    changes.ensure(new KeyRingRecord(region, ringId, known.givenUpAt(), problem));
+    changes.ensure(
+        new KeyRingRecord(region, ringId, known.givenUpAt(), problem, known.storeKeys()));
     found.ifPresent(ring -> learn(region, ring));
     found
         .flatMap(
@@ -118,5 +119,6 @@ record KeyRingDecider(Changes changes, AgentRoster roster, KeyReports keys) {
                 key.region().equals(region)
                     && (key.owner().isEmpty() || !Restore.holds(state, region)))
         .forEach(keys::learn);
+    new NeededKeys(changes, region).checked(ring);
   }
 }

@@ -8,6 +8,7 @@ import io.sealift.coordinator.state.KeyRingRecord.Condition;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Operation.Effect;
 import io.sealift.coordinator.state.RegionKey;
+import io.sealift.coordinator.state.StoreKeys;
 import io.sealift.coordinator.state.Unusable;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.FailureCode;
@@ -47,9 +48,14 @@ record KeyRingReplacement(Changes changes, TargetLifecycle lifecycle, IdSource i
             .filter(key -> !key.isDestroyed() && (whole || !key.missingVersions().isEmpty()))
             .toList();
     keys.forEach(key -> giveUp(key, whole));
+    new NeededKeys(changes, region).giveUp(now);
     changes.put(
         new KeyRingRecord(
-            region, ring.ringId().filter(id -> !whole), Optional.of(now), Optional.empty()));
+            region,
+            ring.ringId().filter(id -> !whole),
+            Optional.of(now),
+            Optional.empty(),
+            KeyRingRecord.of(state, region).storeKeys()));
     boolean done = effect == Effect.ADD;
     if (!done) {
       changes.undo(before);
@@ -63,22 +69,27 @@ record KeyRingReplacement(Changes changes, TargetLifecycle lifecycle, IdSource i
                     .filter(key -> !key.isOfRegion())
                     .flatMap(key -> lines(key, whole, verb))
                     .limit(RegionLoss.MAX_LINES),
+                ring.storeKeys().needed().stream().map(needed -> line(needed, verb)),
                 losses.lines(verb))
             .flatMap(Function.identity())
             .toList();
     String result =
-        "region %s %s %s; %s"
+        "region %s %s %s; %s%s"
             .formatted(
                 region,
                 done ? "gave up" : "would give up",
                 whole ? "its key ring" : "the keys that its key ring lacks",
-                losses.words(done ? "are" : "would be"));
+                losses.words(done ? "are" : "would be"),
+                ring.storeKeys().needed().isEmpty()
+                    ? ""
+                    : ", besides those that only the store has");
     return loss.report(account, region, new Operation.KeyRingReplacement(effect, lines), result);
   }
 
   private void giveUp(RegionKey key, boolean whole) {
     if (isGone(key, whole)) {
       changes.remove(key.key());
+      new NeededKeys(changes, key.description().region()).gone(key.description().keyId());
       KeyReports.forgetNames(changes, key.description().keyId());
     } else {
       changes.put(key.givenUp());
@@ -97,5 +108,10 @@ record KeyRingReplacement(Changes changes, TargetLifecycle lifecycle, IdSource i
         ? Stream.of(line)
         : key.missingVersions().stream()
             .map(version -> "version %d of %s".formatted(version, line));
+  }
+
+  private static String line(StoreKeys.Needed needed, String verb) {
+    return "version %d of key %s %s lost, with the snapshots in the store that name it, such as %s"
+        .formatted(needed.version(), needed.keyId(), verb, needed.snapshotId());
   }
 }

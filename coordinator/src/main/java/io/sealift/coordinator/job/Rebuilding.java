@@ -62,7 +62,7 @@ final class Rebuilding {
       Changes changes, TargetLifecycle lifecycle, RegionId region, IdSource ids, Instant now) {
     ClusterState state = changes.state();
     UnreadSnapshots unread = UnreadSnapshots.of(state, region);
-    if (unread.keys().stream().anyMatch(key -> isUsable(state, key))
+    if ((unread.due() || unread.keys().stream().anyMatch(key -> isUsable(state, key)))
         && mayDelete(state, region)
         && state.garbage().count(region) == 0) {
       changes.remove(unread.key());

@@ -173,7 +173,12 @@ final class StoreComparison implements CatalogAdditions.Report {
   }
 
   private void skip(ManifestProblem problem) {
-    tally = tally.withLeftAlone(problem.snapshotId(), problem.reason());
+    String advice =
+        new NeededKeys(changes, operation.region()).skipped(problem)
+            ? "; put the newest key ring back, or run: sealift region accept-key-ring "
+                + operation.region()
+            : "";
+    tally = tally.withLeftAlone(problem.snapshotId(), problem.reason() + advice);
     // If a usable key does not open the snapshot, its manifest is damaged. Another rebuild would
     // not help.
     problem

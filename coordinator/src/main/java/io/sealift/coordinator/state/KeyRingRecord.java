@@ -13,20 +13,22 @@ import java.util.Optional;
  * @param ringId empty until an agent reports a ring, and again after the ring was given up
  * @param givenUpAt when an administrator last gave up the ring, or some of its keys
  * @param problem set while an agent lacks the ring, or some of its keys
+ * @param storeKeys the keys that only the store names
  */
 @JsonTypeName("key-ring")
 public record KeyRingRecord(
     RegionId region,
     Optional<KeyRingId> ringId,
     Optional<Instant> givenUpAt,
-    Optional<Problem> problem)
+    Optional<Problem> problem,
+    StoreKeys storeKeys)
     implements Entity {
   public static final String KIND = "key-ring/";
 
   /** The state of a region's key ring. */
   public enum Condition {
     IN_ORDER,
-    /** The ring lacks keys or versions that the cluster knows. It gets no new ones. */
+    /** The ring lacks keys or versions that the journal or the store names. It gets no new ones. */
     OUTDATED,
     /** The agents find no ring, find another one, or cannot open it. */
     MISSING
@@ -49,10 +51,18 @@ public record KeyRingRecord(
     return state
         .find(KeyRingRecord.class, KIND + region)
         .orElseGet(
-            () -> new KeyRingRecord(region, Optional.empty(), Optional.empty(), Optional.empty()));
+            () ->
+                new KeyRingRecord(
+                    region, Optional.empty(), Optional.empty(), Optional.empty(), StoreKeys.NONE));
   }
 
   public Condition condition() {
-    return problem.map(Problem::condition).orElse(Condition.IN_ORDER);
+    return problem
+        .map(Problem::condition)
+        .orElse(storeKeys.needed().isEmpty() ? Condition.IN_ORDER : Condition.OUTDATED);
+  }
+
+  public KeyRingRecord with(StoreKeys changed) {
+    return new KeyRingRecord(region, ringId, givenUpAt, problem, changed);
   }
 }

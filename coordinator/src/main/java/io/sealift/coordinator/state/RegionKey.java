@@ -5,8 +5,10 @@ import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.Right;
 import io.sealift.protocol.KeyDescription;
+import io.sealift.protocol.KeyRotation;
 import io.sealift.protocol.KeyState;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -122,5 +124,32 @@ public record RegionKey(
 
   public boolean isShownTo(AccountId account) {
     return !isDestroyed() && (isOfRegion() || description.owner().equals(Optional.of(account)));
+  }
+
+  /** Returns the key after the versions above its newest one, up to {@code last}, were given up. */
+  public RegionKey lostUpTo(int last, Instant now) {
+    int first = description.version() + 1;
+    KeyRotation before = description.rotation().orElse(KeyRotation.NONE);
+    List<Instant> times = new ArrayList<>(before.madeAt());
+    List<Integer> lost = new ArrayList<>(lostVersions);
+    for (int version = first; version <= last; version++) {
+      times.add(now);
+      lost.add(version);
+    }
+    KeyDescription key = description;
+    return new RegionKey(
+        new KeyDescription(
+            key.keyId(),
+            key.region(),
+            key.owner(),
+            key.state(),
+            times.size() + 1,
+            key.description(),
+            key.createdAt(),
+            key.deletionAt(),
+            Optional.of(new KeyRotation(times, before.intervalSeconds(), before.nextAt())),
+            key.revision()),
+        missingVersions,
+        lost);
   }
 }

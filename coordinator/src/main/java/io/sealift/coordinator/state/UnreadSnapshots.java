@@ -8,8 +8,10 @@ import java.util.stream.Stream;
 /**
  * A region's store has snapshots that a rebuild could not read, because their keys could not be
  * used. The region is rebuilt again as soon as one of these keys can.
+ *
+ * @param due whether the key ring has a needed key that only a rebuild can add to the journal
  */
-public record UnreadSnapshots(RegionId region, List<KeyId> keys) implements Entity {
+public record UnreadSnapshots(RegionId region, List<KeyId> keys, boolean due) implements Entity {
   public static final String KIND = "unread-snapshots/";
 
   /** The limit is needed because an agent could report keys that do not exist. */
@@ -23,7 +25,7 @@ public record UnreadSnapshots(RegionId region, List<KeyId> keys) implements Enti
   public static UnreadSnapshots of(ClusterState state, RegionId region) {
     return state
         .find(UnreadSnapshots.class, KIND + region)
-        .orElseGet(() -> new UnreadSnapshots(region, List.of()));
+        .orElseGet(() -> new UnreadSnapshots(region, List.of(), false));
   }
 
   @Override
@@ -32,6 +34,6 @@ public record UnreadSnapshots(RegionId region, List<KeyId> keys) implements Enti
   }
 
   public UnreadSnapshots with(KeyId key) {
-    return new UnreadSnapshots(region, Stream.concat(keys.stream(), Stream.of(key)).toList());
+    return new UnreadSnapshots(region, Stream.concat(keys.stream(), Stream.of(key)).toList(), due);
   }
 }

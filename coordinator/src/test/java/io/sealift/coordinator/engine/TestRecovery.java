@@ -7,6 +7,7 @@ import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Scrub;
+import io.sealift.coordinator.state.StoreKeys;
 import io.sealift.coordinator.state.Suspended;
 import io.sealift.coordinator.state.UnreadSnapshots;
 import io.sealift.copy.AccountId;
@@ -45,7 +46,10 @@ final class TestRecovery {
             Optional.of(TestEntities.AT),
             Optional.of(
                 new KeyRingRecord.Problem(
-                    KeyRingRecord.Condition.OUTDATED, new AgentId("south-1"), "it lacks keys"))));
+                    KeyRingRecord.Condition.OUTDATED, new AgentId("south-1"), "it lacks keys")),
+            new StoreKeys(
+                List.of(new StoreKeys.Needed(new KeyId("key-1"), 2, new SnapshotId("s-1"))),
+                List.of(new KeyId("key-2")))));
     all.put(
         "key-ring-backup",
         new KeyRingBackup(
@@ -70,7 +74,8 @@ final class TestRecovery {
         "repair",
         new Repair(new SnapshotId("s-1"), new CopyJobId("j-1"), List.of(new SnapshotId("s-2")), 1));
     all.put(
-        "unread-snapshots", new UnreadSnapshots(TestEntities.SOUTH, List.of(new KeyId("key-1"))));
+        "unread-snapshots",
+        new UnreadSnapshots(TestEntities.SOUTH, List.of(new KeyId("key-1")), false));
     return all;
   }
 }

@@ -331,12 +331,15 @@ class KeyRingTest {
     Changes changes = new Changes(cluster.state, cluster.now);
     changes.put(new Restore(cluster.now, List.of(NORTH), false));
     assertThat(KeyDirectives.all(cluster.state))
-        .endsWith(new KeyRingAccepted(NORTH, Optional.of(RING), Optional.empty(), true, false));
+        .endsWith(
+            new KeyRingAccepted(
+                NORTH, Optional.of(RING), Optional.empty(), true, false, true, List.of()));
 
     changes.remove(Restore.KEY);
     assertThat(KeyDirectives.changed(cluster.state, changes.records()))
         .containsExactly(
-            new KeyRingAccepted(NORTH, Optional.of(RING), Optional.empty(), true, true));
+            new KeyRingAccepted(
+                NORTH, Optional.of(RING), Optional.empty(), true, true, true, List.of()));
   }
 
   @Test

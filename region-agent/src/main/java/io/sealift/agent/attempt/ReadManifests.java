@@ -18,6 +18,7 @@ import io.sealift.protocol.ReportMessage.ManifestsRead;
 import io.sealift.protocol.SegmentReceipt;
 import io.sealift.protocol.SnapshotPlan;
 import io.sealift.protocol.TaskMessage;
+import io.sealift.protocol.WrappedKey;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -136,13 +137,14 @@ record ReadManifests(AttemptTools tools) {
   }
 
   private static ManifestProblem problem(
-      SnapshotId snapshot, FailureCode code, FailureException cause, Optional<KeyId> key) {
+      SnapshotId snapshot, FailureCode code, FailureException cause, Optional<WrappedKey> key) {
     String reason = String.valueOf(cause.getMessage());
     LOGGER
         .atWarn()
         .addKeyValue("snapshotId", snapshot)
         .addKeyValue("reason", reason)
         .log("snapshot skipped");
-    return new ManifestProblem(snapshot, code, reason, key);
+    return new ManifestProblem(
+        snapshot, code, reason, key.map(WrappedKey::keyId), key.map(WrappedKey::keyVersion));
   }
 }

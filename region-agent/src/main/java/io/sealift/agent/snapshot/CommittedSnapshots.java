@@ -15,11 +15,11 @@ import io.sealift.agent.store.StoredFile;
 import io.sealift.agent.store.Sweeper;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
-import io.sealift.copy.KeyId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.SegmentFileName;
 import io.sealift.protocol.SegmentReceipt;
+import io.sealift.protocol.WrappedKey;
 import io.sealift.signature.Hashes;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -253,9 +253,9 @@ public final class CommittedSnapshots implements Sweeper.NamedFiles {
   }
 
   /** Returns the key that the snapshot's manifest names. Empty if the manifest cannot be read. */
-  public Optional<KeyId> keyOf(SnapshotId snapshot) {
+  public Optional<WrappedKey> keyOf(SnapshotId snapshot) {
     try {
-      return Optional.of(read(snapshot).claims().wrappedKey().keyId());
+      return Optional.of(read(snapshot).claims().wrappedKey());
     } catch (StoreException e) {
       return Optional.empty();
     }

@@ -104,7 +104,13 @@ public final class BenchAgent implements AutoCloseable {
     List<DirectiveMessage> directives =
         List.of(
             new DirectiveMessage.KeyRingAccepted(
-                region, Optional.of(ring.check().ringId()), Optional.empty(), true, false),
+                region,
+                Optional.of(ring.check().ringId()),
+                Optional.empty(),
+                true,
+                false,
+                true,
+                List.of()),
             new StoreAccepted(region, identity.storeId(), identity.clusterId().orElse(CLUSTER)));
     try (KafkaProducer<String, byte[]> producer =
         new KafkaProducer<>(settings.kafka().producer())) {

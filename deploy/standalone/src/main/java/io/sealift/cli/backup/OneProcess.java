@@ -65,6 +65,9 @@ record OneProcess(ClusterFiles files, KafkaOptions options, List<String> savedRe
             + " up"
             + directory
             + (kafka.isExternal() ? " --kafka " + kafka.settings().bootstrapServers() : ""));
+    if (!confirm) {
+      steps.add("# If it runs, and a region has no agent, stop it first.");
+    }
     if (confirm) {
       steps.add(program + " confirm-restore" + directory);
       steps.add(

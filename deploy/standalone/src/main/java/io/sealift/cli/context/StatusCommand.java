@@ -129,7 +129,9 @@ public final class StatusCommand extends ClientCommand {
   private static Optional<String> keyRingWarning(JsonNode region) {
     String name = region.path("region").asText();
     String advice =
-        "Put the newest one back. If it is lost: sealift region accept-key-ring " + name;
+        "Put the newest one back, or run sealift restore. Then start agents that have stopped (or"
+            + " sealift up) again. If it is lost: sealift region accept-key-ring "
+            + name;
     return switch (region.path("keyRing").asText()) {
       case "MISSING" ->
           Optional.of("Warning: the key ring of region %s is missing. %s".formatted(name, advice));

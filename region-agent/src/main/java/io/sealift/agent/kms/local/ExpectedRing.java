@@ -60,13 +60,24 @@ record ExpectedRing(KeyRingAccepted accepted, List<KeyKnown> keys) {
                         .stream());
     // The journal shows a destroyed key with all versions lost.
     List<KeyId> destroyed =
-        keys.stream()
-            .filter(known -> known.lostVersions().size() < known.description().version())
-            .map(known -> known.description().keyId())
+        Stream.concat(
+                keys.stream()
+                    .filter(known -> known.lostVersions().size() < known.description().version())
+                    .map(known -> known.description().keyId()),
+                accepted.needed().stream())
+            .distinct()
             .filter(id -> ring.find(id).isEmpty() && ring.destroyed().contains(id))
             .toList();
+    Stream<KeyDescription> found =
+        accepted.needed().stream()
+            .filter(id -> keys.stream().noneMatch(known -> known.description().keyId().equals(id)))
+            .flatMap(id -> ring.find(id).stream())
+            .map(entry -> entry.key().describe(ring.region()));
     return new KeyRingFindings(
-        ring.ringId(), missing(ring), destroyed, Stream.concat(ownKeys(ring), newer).toList());
+        ring.ringId(),
+        missing(ring),
+        destroyed,
+        Stream.concat(ownKeys(ring), Stream.concat(found, newer)).toList());
   }
 
   private static Stream<KeyDescription> ownKeys(KeyRing ring) {

@@ -76,7 +76,13 @@ public final class LocalKms implements Kms {
     ring.create(ids);
     known.heard(
         new DirectiveMessage.KeyRingAccepted(
-            region, Optional.of(ring.check().ringId()), Optional.empty(), true, false));
+            region,
+            Optional.of(ring.check().ringId()),
+            Optional.empty(),
+            true,
+            false,
+            true,
+            List.of()));
     return ring;
   }
 

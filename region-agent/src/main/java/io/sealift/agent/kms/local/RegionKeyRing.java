@@ -111,6 +111,14 @@ public final class RegionKeyRing {
           if (versions(after) > versions(before) && !expected.missing(before).isEmpty()) {
             throw outdated();
           }
+          boolean rotated =
+              versions(after) > versions(before) && after.keys().size() == before.keys().size();
+          if (rotated && !expected.accepted().mayRotate()) {
+            // The task is tried again, because it may have overtaken the directive that allows it.
+            throw new KmsException(
+                FailureCode.KEY_SERVICE_UNAVAILABLE,
+                "the store of region %s may need a newer key ring".formatted(region()));
+          }
           return after;
         });
   }
@@ -142,7 +150,7 @@ public final class RegionKeyRing {
           "%s does not hold the key ring of region %s".formatted(path, region()));
     }
     KeyRing ring = expected.withoutExpired(expected.withStates(found), certain.instant());
-    if (!expected.missing(ring).isEmpty()) {
+    if (!expected.missing(ring).isEmpty() || !expected.accepted().mayRotate()) {
       return ring;
     }
     Instant now = clock.instant();

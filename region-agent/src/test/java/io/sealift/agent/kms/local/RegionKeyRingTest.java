@@ -75,7 +75,9 @@ class RegionKeyRingTest {
   }
 
   private void mayDestroy(boolean may) {
-    known.heard(new KeyRingAccepted(REGION, Optional.of(ringId), Optional.empty(), true, may));
+    known.heard(
+        new KeyRingAccepted(
+            REGION, Optional.of(ringId), Optional.empty(), true, may, true, List.of()));
   }
 
   private void journal(KeyDescription key, Integer... lost) {
@@ -260,5 +262,31 @@ class RegionKeyRingTest {
     assertThat(ring.check().destroyed()).containsExactly(KEY);
     assertThat(ring.check().missing()).isEmpty();
     assertRefused(() -> change(KeyAction.CREATE, KEY), "was deleted");
+  }
+
+  @Test
+  void noKeyGetsAVersionWhileTheStoreMayNeedANewerRing() throws Exception {
+    journal(change(KeyAction.SET_ROTATION, KEY));
+    storeNeeds();
+    clock.advance(Duration.ofDays(8));
+
+    assertRefused(() -> change(KeyAction.ROTATE, KEY), "may need a newer key ring");
+    assertThat(wrap(KeyReference.of(KEY)).keyVersion()).isEqualTo(1);
+  }
+
+  @Test
+  void aRingReportsTheKeysThatOnlyTheStoreKnows() throws Exception {
+    KeyDescription later = change(KeyAction.CREATE, LATER);
+    assertThat(ring.check().newer()).doesNotContain(later);
+
+    storeNeeds(LATER);
+
+    assertThat(ring.check().newer()).contains(later);
+  }
+
+  private void storeNeeds(KeyId... keys) {
+    known.heard(
+        new KeyRingAccepted(
+            REGION, Optional.of(ringId), Optional.empty(), false, true, false, List.of(keys)));
   }
 }
