@@ -51,7 +51,7 @@ import io.sealift.kafka.AgentListener;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.AgentRegistry;
 import io.sealift.protocol.Endpoint;
-import io.sealift.protocol.ReportMessage;
+import io.sealift.protocol.ReportMessage.DamageSuspected;
 import io.sealift.protocol.ReportMessage.StoreInventory;
 import io.sealift.protocol.SourceSnapshot;
 import io.sealift.schedule.Schedule;
@@ -104,6 +104,7 @@ final class AgentServices implements AutoCloseable {
   private final KeyCache<PackedBlocks.KeyUse> usedKeys = new KeyCache<>(steady);
   private final AttemptRunner runner;
 
+  private final CommittedSnapshots.Suspicions suspicions;
   private final Sweeper sweeper;
   private final Optional<ImportExportDirectory> exchange;
   private final UserTransfers transfers;
@@ -134,15 +135,11 @@ final class AgentServices implements AutoCloseable {
     this.certificate = ServerCertificate.create(settings.agentId(), clock);
     this.blockClient = new BlockClient(signer, BlockClient.Timeouts.DEFAULT, telemetry.registry());
     SourceClient client = new SourceClient(signer, grantKeys, certificate.keyManagers());
+    this.suspicions =
+        (id, segment) ->
+            reporter.hint(new DamageSuspected(settings.agentId(), settings.region(), id, segment));
     CommittedSnapshots snapshots =
-        new CommittedSnapshots(
-            settings.region(),
-            store,
-            kms,
-            (snapshot, segment) ->
-                reporter.hint(
-                    new ReportMessage.DamageSuspected(
-                        settings.agentId(), settings.region(), snapshot, segment)));
+        new CommittedSnapshots(settings.region(), store, kms, suspicions);
     this.exchange = exchange(settings);
     RandomIdSource ids = new RandomIdSource();
     AttemptTools tools =
@@ -186,6 +183,11 @@ final class AgentServices implements AutoCloseable {
         new ControlServer(vertx, certificate, gate, tools, transfers, blockEndpoint);
     this.controlEndpoint = endpoint(controlServer.listen(settings.bindHost(), ports.control()));
     this.management = management(telemetry, ready);
+  }
+
+  void watch(Duration stallTimeout) {
+    store.watch(stallTimeout, suspicions::add);
+    runner.running().watch(stallTimeout);
   }
 
   private Sweeper sweeper(CommittedSnapshots snapshots, Reporter reporter) {

@@ -220,8 +220,7 @@ public final class RegionAgent implements AutoCloseable {
     awaitStoreAndKeyRing();
     heartbeat.start();
     Duration second = RunningAttempts.WATCH_INTERVAL;
-    stalls.repeat(
-        second, second, () -> services.runner().running().watch(settings.limits().stallTimeout()));
+    stalls.repeat(second, second, () -> services.watch(settings.limits().stallTimeout()));
     tasks.start();
     services.startHousekeeping(this::storeLost);
     ready.set(true);

@@ -52,8 +52,8 @@ record ReadManifests(AttemptTools tools) {
       try {
         pages.add(read(context, snapshot, keys));
       } catch (StoreException e) {
-        // An unmounted store says nothing about its snapshots.
-        if (!tools.store().isMounted()) {
+        // A store that hangs or is not mounted says nothing about its snapshots.
+        if (e.code() == FailureCode.STALLED || !tools.store().isMounted()) {
           throw e;
         }
         pages.add(problem(snapshot, codeOf(e), e, Optional.empty()));
@@ -122,7 +122,9 @@ record ReadManifests(AttemptTools tools) {
       }
       return Optional.empty();
     } catch (StoreException e) {
-      if (e.code() == FailureCode.SOURCE_GONE || !tools.store().isMounted()) {
+      if (e.code() == FailureCode.SOURCE_GONE
+          || e.code() == FailureCode.STALLED
+          || !tools.store().isMounted()) {
         throw e;
       }
       return Optional.of(String.valueOf(e.getMessage())).filter(reason -> e.isDamage());

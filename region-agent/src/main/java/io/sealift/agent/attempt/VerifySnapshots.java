@@ -6,6 +6,7 @@ import io.sealift.agent.snapshot.OpenedSnapshot;
 import io.sealift.agent.snapshot.StoredSegment;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.transfer.RateLimiter;
+import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.ReportMessage.SnapshotsVerified;
@@ -65,7 +66,7 @@ final class VerifySnapshots {
         }
       }
     } catch (StoreException e) {
-      problem(id, e.isDamage(), String.valueOf(e.getMessage()));
+      problem(id, e, "");
     } catch (KmsException e) {
       if (e.code().retryable()) {
         throw e;
@@ -86,7 +87,7 @@ final class VerifySnapshots {
         }
       }
     } catch (StoreException e) {
-      problem(id, e.isDamage(), String.valueOf(e.getMessage()));
+      problem(id, e, "");
     }
   }
 
@@ -101,7 +102,7 @@ final class VerifySnapshots {
       context.done(plainBytes);
     } catch (StoreException e) {
       boolean altered = e.getCause() instanceof EnvelopeException;
-      problem(id, e.isDamage(), (altered ? "" : "block %d: ".formatted(block)) + e.getMessage());
+      problem(id, e, altered ? "" : "block %d: ".formatted(block));
     }
   }
 
@@ -112,6 +113,14 @@ final class VerifySnapshots {
     } catch (StoreException e) {
       return read.get();
     }
+  }
+
+  private void problem(SnapshotId id, StoreException cause, String place) throws StoreException {
+    // The whole store may hang, which says nothing about the snapshot.
+    if (cause.code() == FailureCode.STALLED) {
+      throw cause;
+    }
+    problem(id, cause.isDamage(), place + cause.getMessage());
   }
 
   /** Each snapshot has its own part of the report, so that none looks intact for lack of room. */

@@ -15,10 +15,12 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.ObjIntConsumer;
 
 /**
  * Stores a region's snapshots in a directory. A snapshot consists of segment files, which are named
@@ -42,6 +44,7 @@ public final class RegionStore {
   private final Path root;
   private final Optional<StoreId> storeId;
   private final DiskReserve disk;
+  private final HungReads reads = new HungReads();
 
   /** Opens a store that may fill its disk. Creates the directory if it does not exist. */
   public RegionStore(Path root) throws StoreException {
@@ -115,12 +118,12 @@ public final class RegionStore {
    * cannot be read.
    */
   public StoredFile open(SnapshotId snapshot, SegmentFileName file) throws StoreException {
-    String segment = "segment %d of snapshot %s".formatted(file.segment(), snapshot);
+    HungReads.Watched segment = reads.segment(snapshot, file.segment());
     try {
-      return new StoredFile(segment, path(snapshot, file));
+      return segment.read(() -> new StoredFile(segment, path(snapshot, file)));
     } catch (IOException e) {
       requireMounted();
-      throw StoreException.ofSegment(segment, e);
+      throw StoreException.ofSegment(segment.name(), e);
     }
   }
 
@@ -231,15 +234,43 @@ public final class RegionStore {
   public Optional<byte[]> manifest(SnapshotId snapshot) throws StoreException {
     Path path = directory(snapshot).resolve(MANIFEST);
     try {
-      if (Files.size(path) > MAX_MANIFEST_BYTES) {
-        throw new IOException("it is longer than %d bytes".formatted(MAX_MANIFEST_BYTES));
-      }
-      return Optional.of(Files.readAllBytes(path));
+      return Optional.of(reads.manifest(snapshot).read(() -> readManifest(path)));
     } catch (NoSuchFileException e) {
       requireMounted();
       return Optional.empty();
     } catch (IOException e) {
       throw StoreException.of("read the manifest of snapshot " + snapshot, e);
+    }
+  }
+
+  private static byte[] readManifest(Path path) throws IOException {
+    if (Files.size(path) > MAX_MANIFEST_BYTES) {
+      throw new IOException("it is longer than %d bytes".formatted(MAX_MANIFEST_BYTES));
+    }
+    return Files.readAllBytes(path);
+  }
+
+  /**
+   * Looks for reads that hang. Call it once a second; it never waits for the disk. While such a
+   * read lasts, reads of the snapshot's manifest or segments fail at once: with {@code
+   * SOURCE_CORRUPT} if the store works, and otherwise, if there are several, with {@code STALLED}.
+   *
+   * @param limit after which an attempt is given up, at least 2 s. A read is damage after half of
+   *     it
+   * @param suspect gets the snapshot and segment of such a read, once. Must not block
+   */
+  public void watch(Duration limit, ObjIntConsumer<SnapshotId> suspect) {
+    reads.watch(limit, this::probe, suspect);
+  }
+
+  /** Writes, because a cache could answer a read for a dead disk or server. */
+  private void probe() throws IOException, StoreException {
+    requireMounted();
+    Path file = Files.createTempFile(root, "probe-", ".tmp");
+    try {
+      Directories.sync(root);
+    } finally {
+      Files.deleteIfExists(file);
     }
   }
 

@@ -12,16 +12,13 @@ import org.slf4j.LoggerFactory;
 /** A segment file opened for reading. Safe for use by many threads. */
 public final class StoredFile implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(StoredFile.class);
-  private final String segment;
+  private final HungReads.Watched file;
   private final Path path;
   private final FileChannel channel;
   private final long lengthBytes;
 
-  /**
-   * @param segment the segment's name in messages
-   */
-  StoredFile(String segment, Path path) throws IOException {
-    this.segment = segment;
+  StoredFile(HungReads.Watched file, Path path) throws IOException {
+    this.file = file;
     this.path = path;
     this.channel = FileChannel.open(path, StandardOpenOption.READ);
     this.lengthBytes = channel.size();
@@ -36,14 +33,15 @@ public final class StoredFile implements AutoCloseable {
     long at = position;
     try {
       while (target.hasRemaining()) {
-        int count = channel.read(target, at);
+        long from = at;
+        int count = file.read(() -> channel.read(target, from));
         if (count < 0) {
           throw new EOFException("the file ends at byte " + at);
         }
         at += count;
       }
     } catch (IOException e) {
-      throw StoreException.ofSegment(segment, e);
+      throw StoreException.ofSegment(file.name(), e);
     }
   }
 

@@ -13,7 +13,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A named pipe stands for a file on a dead NFS server: opening it does not return. */
+/** A named pipe stands for a file on a failing disk: opening it does not return. */
 class StallIT {
   @TempDir Path work;
 
@@ -25,16 +25,20 @@ class StallIT {
       String source = client.importImage(NORTH, "web", disk);
       String older = client.submit(ClusterClient.copy(source, NORTH, SOUTH));
       client.awaitSucceeded(older);
+      String olderImage = client.imageOf(older, SOUTH);
       cluster.stopAgent(SOUTH, 1);
       cluster.stallTimeout = Duration.ofSeconds(5);
       cluster.startAgent(SOUTH, 1, Duration.ZERO);
       // Each of the agent's slots will hang.
       SnapshotFiles files = cluster.files(SOUTH, client.snapshotOf(older, SOUTH));
-      List<Path> pipes =
+      List<Path> segments =
           files.segments().keySet().stream().map(files.directory()::resolve).toList();
-      for (Path pipe : pipes) {
-        Files.delete(pipe);
-        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+      // The pipe has a name outside the store, because the repair deletes the others.
+      Path pipe = work.resolve("pipe");
+      assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+      for (Path segment : segments) {
+        Files.delete(segment);
+        Files.createLink(segment, pipe);
       }
 
       String job = client.submit(ClusterClient.copy(source, NORTH, SOUTH));
@@ -45,10 +49,13 @@ class StallIT {
       Path copied = client.exportImage(client.imageOf(job, SOUTH), SOUTH, work.resolve("copy.raw"));
       assertThat(Files.mismatch(disk, copied)).isEqualTo(-1);
       assertThat(stuck(cluster)).isPositive();
-      for (Path pipe : pipes) {
-        new RandomAccessFile(pipe.toFile(), "rw").close();
-        Files.delete(pipe);
-      }
+      // The older version counts as damaged, and its repair replaces it.
+      Awaitility.await()
+          .atMost(ClusterClient.PATIENCE)
+          .until(() -> Files.notExists(files.directory()));
+      Path repaired = client.exportImage(olderImage, SOUTH, work.resolve("older.raw"));
+      assertThat(Files.mismatch(disk, repaired)).isEqualTo(-1);
+      new RandomAccessFile(pipe.toFile(), "rw").close();
       Awaitility.await().atMost(ClusterClient.PATIENCE).until(() -> stuck(cluster) == 0);
     }
   }
