@@ -22,12 +22,15 @@ import io.sealift.protocol.MessageFormatException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Adds a snapshot that only its manifest knows, with its image and its owner. The other disks of
  * the image are lost until they are found, too.
  *
  * <p>An agent wrote the report, so nothing here changes an object of another region or account.
+ *
+ * @param notes takes one line for each image, snapshot without an image, and account
  */
 record CatalogAdditions(
     Changes changes,
@@ -35,16 +38,7 @@ record CatalogAdditions(
     SnapshotHealth health,
     RegionId region,
     Instant now,
-    Report report) {
-
-  /** Takes the results for the administrator. */
-  interface Report {
-    /** Takes one line for each image, snapshot without an image, and account. */
-    void added(String line);
-
-    /** Takes an image after a newer snapshot has replaced one of its disks. */
-    void repaired(Image image, Snapshot old);
-  }
+    Consumer<String> notes) {
 
   /** Adds the snapshot, or returns why it must not be added. */
   Optional<String> add(FoundSnapshot found) {
@@ -79,7 +73,7 @@ record CatalogAdditions(
             });
     entry.image().ifPresent(image -> place(snapshot, entry, image));
     if (state().images().madeOf(snapshot.snapshotId()).isEmpty()) {
-      report.added(
+      notes.accept(
           "snapshot %s of account %s was added".formatted(snapshot.snapshotId(), entry.owner()));
     }
     return Optional.empty();
@@ -89,7 +83,7 @@ record CatalogAdditions(
   void account(AccountId id) {
     if (state().account(id).isEmpty()) {
       changes.put(new Account(id, Account.Role.OPERATOR, List.of(), now));
-      report.added(
+      notes.accept(
           "account %s was added; give it a key with: sealift account key-create %s"
               .formatted(id, id));
     }
@@ -149,7 +143,9 @@ record CatalogAdditions(
   private void keepNewer(ImageId image, Snapshot current, Snapshot found) {
     if (current.isLost() || current.createdAt().isBefore(found.createdAt())) {
       health.replace(current.snapshotId(), found.snapshotId());
-      report.repaired(state().image(image).orElseThrow(), current);
+      if (current.committed().isPresent()) {
+        notes.accept(state().image(image).orElseThrow().words() + " has a repaired disk");
+      }
     }
     if (current.isLost()) {
       lifecycle.discard(region, current.snapshotId());
@@ -199,7 +195,7 @@ record CatalogAdditions(
           new ImageProfile(
               image.imageId(), ImageProfile.Standing.CURRENT, described.traits(), List.of()));
     }
-    report.added(image.words() + " was added");
+    notes.accept(image.words() + " was added");
   }
 
   private Snapshot notFound(CatalogEntry.Disk disk, Snapshot sibling) {

@@ -104,7 +104,7 @@ record JobEvents(IdSource ids) {
             "added",
             tally.added(),
             "lost",
-            tally.lost(),
+            tally.lost().count(),
             "skipped",
             tally.leftAlone()));
   }

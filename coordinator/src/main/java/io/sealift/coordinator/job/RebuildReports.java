@@ -3,6 +3,7 @@ package io.sealift.coordinator.job;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RebuildTally;
+import io.sealift.coordinator.state.Restore;
 import io.sealift.copy.IdSource;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.ReportMessage.ManifestPage;
@@ -38,6 +39,12 @@ record RebuildReports(
     Operation ended = compare(asked.get(), StoreComparison::end);
     changes.put(ended.succeeded(words((Operation.Rebuild) ended.kind()), now));
     changes.remove(task.get().key());
+    Operation.Rebuild rebuild = (Operation.Rebuild) ended.kind();
+    if (rebuild.effect() == Operation.Effect.ADD
+        && (rebuild.tally().added() > 0 || Restore.holds(changes.state(), ended.region()))) {
+      // The journal may have forgotten damage, and a rebuild reads no blocks.
+      new Scrubs(changes, ids, now).startNow(ended.region());
+    }
     new Restoring(changes, policy, lifecycle, ids, now).compared(ended);
   }
 
@@ -68,7 +75,7 @@ record RebuildReports(
             rebuild.effect() == Operation.Effect.ADD ? "" : "dry run, nothing was changed; ",
             tally.added(),
             tally.known(),
-            tally.lost(),
+            tally.lost().count(),
             tally.leftAlone(),
             tally.keys(),
             tally.unlisted() == 0 ? "" : "; %d lines are not shown".formatted(tally.unlisted()));

@@ -14,7 +14,9 @@ import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
+import io.sealift.copy.FailureCode;
 import io.sealift.copy.IdSource;
+import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.Transfer;
@@ -146,7 +148,20 @@ record Repairs(
   }
 
   private Optional<TargetRights.Loss> keyLoss(Snapshot broken) {
-    return new TargetRights(state(), policy).ofKey(broken.account(), broken.keyReference());
+    KeyReference key = broken.keyReference();
+    return new TargetRights(state(), policy)
+        .ofKey(broken.account(), key)
+        .or(
+            () ->
+                state()
+                    .key(key)
+                    .filter(known -> !known.missingVersions().isEmpty())
+                    .map(
+                        known ->
+                            new TargetRights.Loss(
+                                FailureCode.KEY_NOT_FOUND,
+                                "the key ring of region %s is outdated"
+                                    .formatted(broken.region()))));
   }
 
   /**

@@ -68,11 +68,20 @@ record Scrubs(Changes changes, IdSource ids, Instant now) {
     if (scrub.pass().isPresent()) {
       step(scrub, scrub.pass().get());
     } else if (scrub.dueAt(state()).filter(due -> isDue(scrub, due)).isPresent()) {
-      Snapshot oldest = state().health().oldest(region).orElseThrow();
-      Scrub.Pass pass = new Scrub.Pass(now, Scrub.Position.of(oldest, 0), 0);
-      changes.put(scrub.at(pass));
-      step(scrub, pass);
+      startNow(region);
+      advance(region);
     }
+  }
+
+  /** Starts a new pass, unless the scrub is off or the region is empty. */
+  void startNow(RegionId region) {
+    Scrub scrub = Scrub.of(state(), region);
+    state()
+        .health()
+        .oldest(region)
+        .filter(oldest -> scrub.everySeconds() > 0)
+        .ifPresent(
+            oldest -> changes.put(scrub.at(new Scrub.Pass(now, Scrub.Position.of(oldest, 0), 0))));
   }
 
   /** A pass that started in the future had a wrong clock. It must not delay the next one. */

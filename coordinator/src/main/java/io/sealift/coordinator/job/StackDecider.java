@@ -13,6 +13,7 @@ import io.sealift.coordinator.rules.StackRules;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Stack;
 import io.sealift.coordinator.state.Stack.Rollback;
 import io.sealift.coordinator.state.TargetCopy;
@@ -150,10 +151,17 @@ record StackDecider(Changes changes, Policy policy, JobFactory jobs, TargetLifec
     return Stream.concat(
             state().stacks().dueBefore(changes.time()),
             state().stacks().deletedBefore(changes.time().minus(Policy.STACK_RETENTION)))
-        .filter(stack -> !isSkipped.test(stack.key()))
+        .filter(stack -> !isSkipped.test(stack.key()) && !isHeld(stack))
         .limit(Policy.STACKS_AT_ONCE)
         .map(stack -> Decision.repeated(stack.key(), () -> expire(stack)))
         .toList();
+  }
+
+  /** After a restore, the stack's copies may have succeeded long ago. */
+  private boolean isHeld(Stack stack) {
+    return state().job(stack.jobId()).stream()
+        .flatMap(job -> job.targets().stream())
+        .anyMatch(region -> Restore.holds(state(), region));
   }
 
   private void expire(Stack stack) {

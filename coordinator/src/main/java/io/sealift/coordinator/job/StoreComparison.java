@@ -27,9 +27,7 @@ import java.util.TreeMap;
  * become available, unknown snapshots are added, and missing ones are lost. No file is deleted.
  * Confined to the engine's thread.
  */
-final class StoreComparison implements CatalogAdditions.Report {
-  private static final String LOST = " is lost: the store does not have it";
-
+final class StoreComparison {
   private final Changes changes;
   private final TargetLifecycle lifecycle;
   private final Operation operation;
@@ -45,7 +43,13 @@ final class StoreComparison implements CatalogAdditions.Report {
     this.operation = operation;
     this.health = new SnapshotHealth(changes, ids, now);
     this.additions =
-        new CatalogAdditions(changes, lifecycle, health, operation.region(), now, this);
+        new CatalogAdditions(
+            changes,
+            lifecycle,
+            health,
+            operation.region(),
+            now,
+            line -> tally = tally().withNote(line));
 
     this.tally = ((Operation.Rebuild) operation.kind()).tally();
   }
@@ -80,6 +84,20 @@ final class StoreComparison implements CatalogAdditions.Report {
   /** The store has no further snapshots. */
   void end() {
     absent(uncompared());
+    int count = tally.lost().count();
+    for (SnapshotId id : tally.lost().unreported()) {
+      Optional<Snapshot> lost = state().snapshot(id).filter(snapshot -> !wasRepaired(snapshot));
+      if (lost.isPresent()) {
+        tally = tally.withLine(words(lost.get()) + " is lost: the store does not have it");
+      } else {
+        state()
+            .snapshot(id)
+            .filter(Snapshot::isLost)
+            .ifPresent(old -> lifecycle.discard(old.region(), id));
+        count--;
+      }
+    }
+    tally = tally.withLost(new RebuildTally.Lost(count, List.of()));
   }
 
   /** Returns the journal's snapshots after the last compared one, of all regions. */
@@ -199,11 +217,7 @@ final class StoreComparison implements CatalogAdditions.Report {
       return;
     }
     health.lost(snapshot);
-    if (wasRepaired(snapshot)) {
-      lifecycle.discard(snapshot.region(), snapshot.snapshotId());
-    } else {
-      tally = tally.withLost(1).withLine(words(snapshot) + LOST);
-    }
+    tally = tally.withLost(tally.lost().with(snapshot.snapshotId()));
   }
 
   /** Whether a repair has taken the snapshot's place. It has kept the snapshot's job. */
@@ -213,24 +227,6 @@ final class StoreComparison implements CatalogAdditions.Report {
             .health()
             .equalTo(snapshot)
             .anyMatch(other -> isHere(other) && other.jobId().equals(snapshot.jobId()));
-  }
-
-  @Override
-  public void added(String line) {
-    tally = tally.withNote(line);
-  }
-
-  @Override
-  public void repaired(Image image, Snapshot old) {
-    if (old.isLost() && old.committed().isPresent() && tally.has(image.words() + LOST)) {
-      tally = tally.withLost(-1);
-    }
-    if (image.status() != Image.Status.LOST) {
-      tally = tally.withoutLine(image.words() + LOST);
-    }
-    if (old.committed().isPresent()) {
-      tally = tally.withNote(image.words() + " has a repaired disk");
-    }
   }
 
   private void damage(Snapshot snapshot, String reason) {

@@ -168,6 +168,8 @@ final class TargetLifecycle {
           "source snapshot %s was damaged, and is repaired now".formatted(broken.snapshotId()));
     }
     discard(broken.region(), broken.snapshotId());
+    // Also the files of a lost snapshot, if there are any: nobody needs them now.
+    changes.ensure(new Garbage(broken.region(), broken.snapshotId()));
   }
 
   /**

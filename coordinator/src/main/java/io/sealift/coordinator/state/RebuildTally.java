@@ -5,6 +5,7 @@ import io.sealift.copy.SnapshotId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Progress of rebuilding a region. Agents report snapshots in the order of their ids. Snapshots up
@@ -23,12 +24,12 @@ public record RebuildTally(
     int keys,
     int added,
     int known,
-    int lost,
+    Lost lost,
     int leftAlone,
     List<String> lines,
     int unlisted) {
   public static final RebuildTally NONE =
-      new RebuildTally(Optional.empty(), 0, 0, 0, 0, 0, List.of(), 0);
+      new RebuildTally(Optional.empty(), 0, 0, 0, new Lost(0, List.of()), 0, List.of(), 0);
 
   // The whole tally is journaled again with each page of the report, so it must stay small.
   private static final int MAX_LINES = 1_000;
@@ -62,25 +63,13 @@ public record RebuildTally(
     return new RebuildTally(after, keys, added, known + 1, lost, leftAlone, lines, unlisted);
   }
 
-  public RebuildTally withLost(int more) {
-    return new RebuildTally(after, keys, added, known, lost + more, leftAlone, lines, unlisted);
+  public RebuildTally withLost(Lost other) {
+    return new RebuildTally(after, keys, added, known, other, leftAlone, lines, unlisted);
   }
 
   public RebuildTally withLeftAlone(SnapshotId snapshot, String reason) {
     return new RebuildTally(after, keys, added, known, lost, leftAlone + 1, lines, unlisted)
         .withLine("snapshot %s was skipped: %s".formatted(snapshot, reason));
-  }
-
-  public RebuildTally withoutLine(String line) {
-    return new RebuildTally(
-        after,
-        keys,
-        added,
-        known,
-        lost,
-        leftAlone,
-        lines.stream().filter(other -> !other.equals(line)).toList(),
-        unlisted);
   }
 
   public boolean has(String line) {
@@ -105,5 +94,21 @@ public record RebuildTally(
     List<String> more = new ArrayList<>(lines);
     more.add(line);
     return new RebuildTally(after, keys, added, known, lost, leftAlone, more, unlisted);
+  }
+
+  /**
+   * The snapshots that the store does not have.
+   *
+   * @param unreported the first of them. They get their lines at the end, unless a repair has
+   *     replaced them
+   */
+  public record Lost(int count, List<SnapshotId> unreported) {
+    public Lost {
+      unreported = unreported.stream().limit(MAX_LINES).toList();
+    }
+
+    public Lost with(SnapshotId snapshot) {
+      return new Lost(count + 1, Stream.concat(unreported.stream(), Stream.of(snapshot)).toList());
+    }
   }
 }

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.view;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.BackupCoverage;
@@ -18,6 +19,7 @@ import java.util.Optional;
  * @param bytesPerSecond plain bytes that are being copied to the region
  * @param damagedSnapshots of the caller's account; for administrators, of all accounts
  */
+@JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record RegionJson(
     RegionId region,
     int agents,

@@ -75,6 +75,8 @@ final class RegionsTest extends WithApi {
     JsonNode region = api.get("/v1/regions").json().path("regions").path(0);
     assertThat(region.path("bytesPerSecond").asLong()).isPositive();
     JsonNode others = api.get(ApiFixture.BOB_KEY, "/v1/regions").json().path("regions");
-    assertThat(others.findValuesAsText("bytesPerSecond")).allMatch("0"::equals);
+    assertThat(others)
+        .hasSize(2)
+        .allMatch(other -> other.path("bytesPerSecond").asText().equals("0"));
   }
 }

@@ -130,7 +130,7 @@ final class TransferRoutesTest extends WithApi {
     api.cluster.image("one", ALICE, Image.Status.CREATING, KeyReference.STORAGE);
     Reply reply = api.post("/v1/images/m-one/download", "");
     assertThat(reply.status()).isEqualTo(409);
-    assertThat(reply.message()).isEqualTo("imageId: the image is CREATING, not AVAILABLE");
+    assertThat(reply.message()).isEqualTo("imageId: image m-one is not available but CREATING");
   }
 
   private TransferTicket verified(String text) throws Exception {

@@ -15,7 +15,6 @@ import io.sealift.coordinator.state.ImportSource;
 import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.KeyProfile;
 import io.sealift.coordinator.state.Operation;
-import io.sealift.coordinator.state.RebuildTally;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.ResourceGroup;
 import io.sealift.coordinator.state.SealedSegment;
@@ -349,12 +348,7 @@ final class TestEntities {
         "export",
         new Operation.Export(
             IMAGE, new ExportPlan(ACCOUNT, "disks", "web_m-1", "raw", List.of(TARGET))));
-    kinds.put(
-        "rebuild",
-        new Operation.Rebuild(
-            Operation.Effect.TELL,
-            new RebuildTally(Optional.of(TARGET), 1, 2, 3, 5, 1, List.of("what is left alone"), 4),
-            List.of(SOURCE)));
+    kinds.put("rebuild", TestRecovery.REBUILD);
     kinds.put("store-replacement", new Operation.StoreReplacement(List.of("image m-1 is lost")));
     kinds.put(
         "key-ring-replacement",

@@ -3,6 +3,8 @@ package io.sealift.coordinator.engine;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.KeyRingBackup;
 import io.sealift.coordinator.state.KeyRingRecord;
+import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.RebuildTally;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Restore;
@@ -27,6 +29,22 @@ import java.util.Optional;
 
 /** The records about stores, restores and repairs, by the name of their golden files. */
 final class TestRecovery {
+  private static final List<SnapshotId> SOME = List.of(new SnapshotId("s-1"));
+
+  static final Operation.Rebuild REBUILD =
+      new Operation.Rebuild(
+          Operation.Effect.ADD,
+          new RebuildTally(
+              Optional.of(TestEntities.TARGET),
+              1,
+              2,
+              3,
+              new RebuildTally.Lost(5, SOME),
+              1,
+              List.of("what is left alone"),
+              4),
+          SOME);
+
   private TestRecovery() {}
 
   static Map<String, Entity> all() {

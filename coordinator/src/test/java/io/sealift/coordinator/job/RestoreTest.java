@@ -9,19 +9,16 @@ import static io.sealift.coordinator.job.TestCluster.copy;
 import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.coordinator.command.AccountCommand;
-import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
 import io.sealift.coordinator.command.CatalogCommand.Retention;
 import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.command.StackCommand;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.CopyJob;
-import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.SealedSegment;
-import io.sealift.coordinator.state.Suspended;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.AccountId;
@@ -29,6 +26,7 @@ import io.sealift.copy.CopyJobId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.RegionId;
+import io.sealift.protocol.CopyRequest;
 import io.sealift.protocol.CopyTargetRequest;
 import io.sealift.protocol.ManifestProblem;
 import io.sealift.protocol.TaskMessage;
@@ -41,13 +39,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** After the restore of an older backup, the stores are the truth and old rights are suspended. */
+/** After the restore of an older backup, the stores are the truth. */
 class RestoreTest {
-  private static final AccountId ADMIN = Account.FIRST_ADMINISTRATOR;
 
   private final TestCluster cluster = new TestCluster();
   private final TestStores stores = new TestStores(cluster);
-  private Map<String, Entity> backup = Map.of();
 
   @BeforeEach
   void start() {
@@ -68,20 +64,8 @@ class RestoreTest {
     List.of(regions).forEach(region -> cluster.agents(region, 4, 4));
   }
 
-  private void backUp() {
-    backup = cluster.state.entities();
-  }
-
-  private void restore() {
-    stores.replaceJournal(backup);
-    RestoreMark mark = new RestoreMark();
-    backup.forEach((key, entity) -> mark.read(key, Optional.of(entity)));
-    mark.records(new Account.StoredAccessKey("ak-new", "sealed", true), cluster.now)
-        .forEach((key, entity) -> cluster.state.apply(key, entity.orElse(null)));
-  }
-
   private void restoreAndCompare() {
-    restore();
+    stores.restore();
     agents(NORTH, SOUTH, WEST);
     stores.work();
   }
@@ -105,26 +89,11 @@ class RestoreTest {
     return cluster.state.image(image.imageId()).orElseThrow().status();
   }
 
-  private void share(Image image, List<String> add, List<String> remove) {
-    cluster.done(
-        ACME,
-        new CatalogCommand.ShareImage(
-            image.region().value(), image.imageId().value(), add, remove));
-  }
-
-  private List<String> enabledKeys() {
-    return cluster.state.all(Account.class, Account.KIND).stream()
-        .flatMap(account -> account.accessKeys().stream())
-        .filter(Account.StoredAccessKey::enabled)
-        .map(Account.StoredAccessKey::id)
-        .toList();
-  }
-
   @Test
   void aCopyThatWasFinishedAfterTheBackupIsAvailableAlsoWithoutItsSource() {
     Image source = stores.imported(ACME);
     TargetCopy target = copying(source, to(SOUTH));
-    backUp();
+    stores.backUp();
     stores.work();
     Image moved = cluster.image(target);
     delete(source);
@@ -140,7 +109,7 @@ class RestoreTest {
   @Test
   void anImportThatWasFinishedAfterTheBackupIsAvailable() {
     TargetCopy upload = stores.uploaded(ACME);
-    backUp();
+    stores.backUp();
     stores.complete(upload);
     stores.work();
 
@@ -152,7 +121,7 @@ class RestoreTest {
 
   @Test
   void imagesAndAccountsThatWereMadeAfterTheBackupComeBack() {
-    backUp();
+    stores.backUp();
     Image image = stores.imported(new AccountId("late"));
 
     restoreAndCompare();
@@ -167,7 +136,7 @@ class RestoreTest {
     Image image = stores.imported(ACME);
     copying(image, to(SOUTH));
     stores.work();
-    backUp();
+    stores.backUp();
     cluster.drawn += jump;
     Image repaired = stores.repaired(image);
 
@@ -183,10 +152,67 @@ class RestoreTest {
   }
 
   @Test
+  void aRepairThatRanDuringTheBackupLosesNothing() {
+    Image image = stores.imported(ACME);
+    copying(image, to(SOUTH));
+    stores.work();
+    stores.repair(image);
+    stores.backUp();
+    stores.work();
+
+    restoreAndCompare();
+
+    assertThat(status(image)).isEqualTo(Image.Status.AVAILABLE);
+    Operation comparison =
+        cluster.operation(Restore.of(cluster.state).orElseThrow().comparisonOf(NORTH));
+    assertThat(((Operation.Rebuild) comparison.kind()).tally().lines())
+        .noneMatch(line -> line.contains("is lost"));
+    assertThat(comparison.result().orElseThrow()).contains(" 0 lost");
+  }
+
+  @Test
+  void aRegionIsScrubbedAfterItsComparison() {
+    stores.imported(ACME);
+    stores.backUp();
+    stores.restore();
+    agents(NORTH);
+
+    stores.perform(cluster.take(TaskMessage.ReadManifests.class));
+
+    assertThat(cluster.take(TaskMessage.VerifySnapshots.class).snapshots()).hasSize(2);
+  }
+
+  @Test
+  void aStackDoesNotTimeOutBeforeItsRegionsAreCompared() {
+    CopyRequest request = copy("t-stack", stores.imported(ACME), to(SOUTH));
+    cluster.done(
+        ACME,
+        new StackCommand.CreateStack(
+            new StackCommand.StackRequest(
+                "everywhere",
+                request,
+                Map.of(),
+                Optional.empty(),
+                Optional.of(10),
+                StackCommand.OnFailure.ROLL_BACK,
+                Map.of())));
+    CopyJobId job = cluster.state.work().openTargets().iterator().next().jobId();
+    stores.backUp();
+    stores.work();
+    stores.restore();
+
+    cluster.pass(Duration.ofHours(1));
+    agents(SOUTH);
+    stores.work();
+
+    assertThat(cluster.job(job).state()).isEqualTo(CopyJob.State.SUCCEEDED);
+  }
+
+  @Test
   void anUnfinishedCopyResumesWhenItsRegionIsCompared() {
     TargetCopy target = copying(stores.imported(ACME), to(SOUTH));
-    backUp();
-    restore();
+    stores.backUp();
+    stores.restore();
     agents(SOUTH);
     TaskMessage comparison = cluster.take(TaskMessage.ReadManifests.class);
     assertThat(cluster.tasks).isEmpty();
@@ -202,8 +228,8 @@ class RestoreTest {
     Image image = stores.imported(ACME);
     cluster.done(
         ACME, new DeleteImage(Optional.empty(), image.imageId().value(), Retention.DELETE));
-    backUp();
-    restore();
+    stores.backUp();
+    stores.restore();
     agents(NORTH);
     assertThat(cluster.all(TaskMessage.DeleteSnapshots.class)).isEmpty();
 
@@ -216,10 +242,10 @@ class RestoreTest {
   @Test
   void cancellingAJobOfTheBackupDoesNotDeleteItsFinishedImage() {
     TargetCopy target = copying(stores.imported(ACME), to(SOUTH));
-    backUp();
+    stores.backUp();
     stores.work();
     Image finished = cluster.image(target);
-    restore();
+    stores.restore();
 
     cluster.control(target.jobId(), Command.Action.CANCEL);
     agents(SOUTH);
@@ -232,7 +258,7 @@ class RestoreTest {
   @Test
   void aCopyThatWasCancelledAfterTheBackupFails() {
     TargetCopy target = copying(stores.imported(ACME), to(SOUTH));
-    backUp();
+    stores.backUp();
     cluster.control(target.jobId(), Command.Action.CANCEL);
     stores.work();
 
@@ -249,7 +275,7 @@ class RestoreTest {
   void anImageThatARetryMadeAfterTheBackupComesBackAndIsNotRetriedAgain() {
     TargetCopy target = copying(stores.imported(ACME), to(SOUTH));
     cluster.fail(cluster.take(TaskMessage.CopySegment.class), FailureCode.NO_SPACE);
-    backUp();
+    stores.backUp();
     cluster.tasks.removeIf(TaskMessage.CopySegment.class::isInstance);
     cluster.control(target.jobId(), Command.Action.RETRY);
     stores.work();
@@ -266,7 +292,7 @@ class RestoreTest {
     KeyId key = cluster.key(ACME, SOUTH);
     TargetCopy target =
         copying(stores.imported(ACME), to(SOUTH, Optional.of(true), Optional.of(key.value())));
-    backUp();
+    stores.backUp();
     stores.work();
     Image finished = cluster.image(target);
     finished
@@ -277,7 +303,7 @@ class RestoreTest {
                     id,
                     new ManifestProblem(
                         id, FailureCode.KEY_DISABLED, "the key is disabled", Optional.of(key))));
-    restore();
+    stores.restore();
     cluster.done(
         ACME, new Command.ChangeKey(key.value(), TaskMessage.KeyAction.DISABLE, Optional.empty()));
     stores.work();
@@ -295,8 +321,8 @@ class RestoreTest {
 
   @Test
   void aComparisonThatFailedStartsAgain() {
-    backUp();
-    restore();
+    stores.backUp();
+    stores.restore();
     agents(NORTH);
     cluster.fail(cluster.take(TaskMessage.ReadManifests.class), FailureCode.UNSUPPORTED);
 
@@ -304,65 +330,5 @@ class RestoreTest {
     stores.work();
 
     assertThat(Restore.holds(cluster.state, NORTH)).isFalse();
-  }
-
-  @Test
-  void accessKeysAndSharesWorkOnlyAfterTheConfirmation() {
-    Image image = stores.imported(ACME);
-    share(image, List.of("bold"), List.of());
-    backUp();
-    restoreAndCompare();
-    assertThat(enabledKeys()).containsExactly("ak-new");
-    assertThat(cluster.state.images().relation(BOLD, image)).isEmpty();
-
-    cluster.done(ADMIN, new Command.ConfirmRestore(List.of()));
-
-    assertThat(enabledKeys()).containsExactly("ak-acme", "ak-new", "ak-bold");
-    assertThat(cluster.state.images().relation(BOLD, image)).isPresent();
-    assertThat(Restore.of(cluster.state)).isEmpty();
-  }
-
-  @Test
-  void exceptedRightsStayWithdrawn() {
-    Image image = stores.imported(ACME);
-    share(image, List.of("bold"), List.of());
-    backUp();
-    restore();
-
-    cluster.done(ADMIN, new Command.ConfirmRestore(List.of("ak-bold", image.imageId() + ":bold")));
-
-    assertThat(enabledKeys()).containsExactly("ak-acme", "ak-new");
-    assertThat(cluster.state.images().relation(BOLD, image)).isEmpty();
-    assertThat(Suspended.all(cluster.state)).isEmpty();
-    assertThat(Restore.holds(cluster.state, NORTH)).isTrue();
-  }
-
-  @Test
-  void rightsThatAreWithdrawnBeforeTheConfirmationStayWithdrawn() {
-    Image image = stores.imported(ACME);
-    share(image, List.of("bold"), List.of());
-    backUp();
-    restore();
-    share(image, List.of(), List.of("bold"));
-    cluster.done(
-        ADMIN,
-        new AccountCommand.ChangeAccessKey("bold", "ak-bold", AccountCommand.KeyChange.DISABLE));
-
-    cluster.done(ADMIN, new Command.ConfirmRestore(List.of()));
-
-    assertThat(enabledKeys()).containsExactly("ak-acme", "ak-new");
-    assertThat(cluster.state.images().relation(BOLD, image)).isEmpty();
-  }
-
-  @Test
-  void aWrongConfirmationChangesNothing() {
-    backUp();
-    restore();
-
-    assertThat(cluster.refusal(ACME, new Command.ConfirmRestore(List.of())))
-        .startsWith("FORBIDDEN");
-    assertThat(cluster.refusal(ADMIN, new Command.ConfirmRestore(List.of("ak-typo"))))
-        .isEqualTo("NOT_FOUND except: no access key or share \"ak-typo\" is suspended");
-    assertThat(enabledKeys()).containsExactly("ak-new");
   }
 }

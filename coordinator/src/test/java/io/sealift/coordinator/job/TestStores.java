@@ -3,6 +3,7 @@ package io.sealift.coordinator.job;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.HealthCommand;
 import io.sealift.coordinator.command.ImportRequest;
+import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
@@ -39,6 +40,8 @@ final class TestStores {
   final Map<SnapshotId, FoundSnapshot> manifests = new HashMap<>();
   final Map<SnapshotId, ManifestProblem> problems = new HashMap<>();
   final List<KeyDescription> keys = new ArrayList<>();
+
+  private Map<String, Entity> backup = Map.of();
 
   TestStores(TestCluster cluster) {
     this.cluster = cluster;
@@ -180,14 +183,30 @@ final class TestStores {
     cluster.takeOver(cluster.policy);
   }
 
-  /** Damages the first disk of an image, and returns the image after its repair. */
-  Image repaired(Image image) {
+  /** Damages the first disk of an image, and starts its repair. */
+  void repair(Image image) {
     Snapshot broken = cluster.state.snapshot(image.snapshots().get(0)).orElseThrow();
     new SnapshotHealth(new Changes(cluster.state, cluster.now), cluster::next, cluster.now)
         .damaged(broken, "a flipped bit");
     cluster.now = cluster.now.plusSeconds(1);
     cluster.done(image.account(), new HealthCommand.RepairImage(image.imageId(), Optional.empty()));
+  }
+
+  Image repaired(Image image) {
+    repair(image);
     work();
     return cluster.state.image(image.imageId()).orElseThrow();
+  }
+
+  void backUp() {
+    backup = cluster.state.entities();
+  }
+
+  void restore() {
+    replaceJournal(backup);
+    RestoreMark mark = new RestoreMark();
+    backup.forEach((key, entity) -> mark.read(key, Optional.of(entity)));
+    mark.records(new Account.StoredAccessKey("ak-new", "sealed", true), cluster.now)
+        .forEach((key, entity) -> cluster.state.apply(key, entity.orElse(null)));
   }
 }

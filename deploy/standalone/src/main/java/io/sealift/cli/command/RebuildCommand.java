@@ -72,14 +72,16 @@ public final class RebuildCommand extends ClientCommand {
     return Regions.all(client);
   }
 
-  private static ObjectNode report(String region, JsonNode operation, Printout printout) {
+  private ObjectNode report(String region, JsonNode operation, Printout printout) {
     ObjectNode report = StrictJson.mapper().createObjectNode().put("region", region);
     for (String field : List.of("operationId", "state", "result", "failure", "lines")) {
       if (operation.hasNonNull(field)) {
         report.set(field, operation.get(field));
       }
     }
-    operation.path("lines").forEach(line -> printout.line(region + ": " + line.asText()));
+    operation
+        .path("lines")
+        .forEach(line -> printout.line(region + (dryRun ? " (dry run): " : ": ") + line.asText()));
     if (operation.hasNonNull("result")) {
       printout.line(region + ": " + operation.path("result").asText());
     }

@@ -1,0 +1,119 @@
+package io.sealift.coordinator.job;
+
+import static io.sealift.coordinator.job.TestCluster.ACME;
+import static io.sealift.coordinator.job.TestCluster.BOLD;
+import static io.sealift.coordinator.job.TestCluster.NORTH;
+import static io.sealift.coordinator.job.TestCluster.SOUTH;
+import static io.sealift.coordinator.job.TestCluster.WEST;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.coordinator.command.AccountCommand;
+import io.sealift.coordinator.command.CatalogCommand;
+import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Suspended;
+import io.sealift.copy.AccountId;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The access keys and shares of a restored backup work only after a confirmation. */
+class SuspendedRightsTest {
+  private static final AccountId ADMIN = Account.FIRST_ADMINISTRATOR;
+
+  private final TestCluster cluster = new TestCluster();
+  private final TestStores stores = new TestStores(cluster);
+
+  @BeforeEach
+  void start() {
+    for (AccountId id : List.of(ACME, BOLD)) {
+      Account account =
+          new Account(
+              id,
+              Account.Role.OPERATOR,
+              List.of(new Account.StoredAccessKey("ak-" + id, "sealed", true)),
+              cluster.now);
+      cluster.state.apply(account.key(), account);
+    }
+    cluster.agents(NORTH, 4, 4);
+  }
+
+  private void share(Image image, List<String> add, List<String> remove) {
+    cluster.done(
+        ACME,
+        new CatalogCommand.ShareImage(
+            image.region().value(), image.imageId().value(), add, remove));
+  }
+
+  private List<String> enabledKeys() {
+    return cluster.state.all(Account.class, Account.KIND).stream()
+        .flatMap(account -> account.accessKeys().stream())
+        .filter(Account.StoredAccessKey::enabled)
+        .map(Account.StoredAccessKey::id)
+        .toList();
+  }
+
+  @Test
+  void accessKeysAndSharesWorkOnlyAfterTheConfirmation() {
+    Image image = stores.imported(ACME);
+    share(image, List.of("bold"), List.of());
+    stores.backUp();
+    stores.restore();
+    List.of(NORTH, SOUTH, WEST).forEach(region -> cluster.agents(region, 4, 4));
+    stores.work();
+    assertThat(enabledKeys()).containsExactly("ak-new");
+    assertThat(cluster.state.images().relation(BOLD, image)).isEmpty();
+
+    cluster.done(ADMIN, new Command.ConfirmRestore(List.of()));
+
+    assertThat(enabledKeys()).containsExactly("ak-acme", "ak-new", "ak-bold");
+    assertThat(cluster.state.images().relation(BOLD, image)).isPresent();
+    assertThat(Restore.of(cluster.state)).isEmpty();
+  }
+
+  @Test
+  void exceptedRightsStayWithdrawn() {
+    Image image = stores.imported(ACME);
+    share(image, List.of("bold"), List.of());
+    stores.backUp();
+    stores.restore();
+
+    cluster.done(ADMIN, new Command.ConfirmRestore(List.of("ak-bold", image.imageId() + ":bold")));
+
+    assertThat(enabledKeys()).containsExactly("ak-acme", "ak-new");
+    assertThat(cluster.state.images().relation(BOLD, image)).isEmpty();
+    assertThat(Suspended.all(cluster.state)).isEmpty();
+    assertThat(Restore.holds(cluster.state, NORTH)).isTrue();
+  }
+
+  @Test
+  void rightsThatAreWithdrawnBeforeTheConfirmationStayWithdrawn() {
+    Image image = stores.imported(ACME);
+    share(image, List.of("bold"), List.of());
+    stores.backUp();
+    stores.restore();
+    share(image, List.of(), List.of("bold"));
+    cluster.done(
+        ADMIN,
+        new AccountCommand.ChangeAccessKey("bold", "ak-bold", AccountCommand.KeyChange.DISABLE));
+
+    cluster.done(ADMIN, new Command.ConfirmRestore(List.of()));
+
+    assertThat(enabledKeys()).containsExactly("ak-acme", "ak-new");
+    assertThat(cluster.state.images().relation(BOLD, image)).isEmpty();
+  }
+
+  @Test
+  void aWrongConfirmationChangesNothing() {
+    stores.backUp();
+    stores.restore();
+
+    assertThat(cluster.refusal(ACME, new Command.ConfirmRestore(List.of())))
+        .startsWith("FORBIDDEN");
+    assertThat(cluster.refusal(ADMIN, new Command.ConfirmRestore(List.of("ak-typo"))))
+        .isEqualTo("NOT_FOUND except: no access key or share \"ak-typo\" is suspended");
+    assertThat(enabledKeys()).containsExactly("ak-new");
+  }
+}
