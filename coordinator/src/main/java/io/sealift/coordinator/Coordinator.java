@@ -35,7 +35,6 @@ import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.progress.ProgressFeed;
 import io.sealift.coordinator.request.KafkaNonceLog;
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.Account.StoredAccessKey;
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.view.Archive;
@@ -73,7 +72,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -294,17 +292,10 @@ public final class Coordinator implements AutoCloseable {
    * coordinator could not authenticate anyone.
    */
   private void requireOwnCluster() throws IOException {
-    List<StoredAccessKey> keys =
-        view.read(
-            state ->
-                state.all(Account.class, Account.KIND).stream()
-                    .flatMap(account -> account.accessKeys().stream())
-                    .toList());
-    if (!keys.isEmpty()
-        && keys.stream().allMatch(key -> sealer.unseal(key.id(), key.sealedSecret()).isEmpty())) {
+    if (!sealer.fits(view.read(state -> state.all(Account.class, Account.KIND)))) {
       throw new IOException(
           ("coordinator.data-directory: %s cannot decrypt the secrets of the cluster at Kafka %s;"
-                  + " copy the file from a coordinator of that cluster")
+                  + " copy the file from a coordinator of that cluster, or run sealift restore")
               .formatted(
                   new CoordinatorFiles(settings.dataDirectory()).secrets(),
                   settings.kafka().bootstrapServers()));

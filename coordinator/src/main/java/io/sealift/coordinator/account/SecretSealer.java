@@ -2,6 +2,7 @@ package io.sealift.coordinator.account;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.sealift.coordinator.state.Account;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -9,6 +10,7 @@ import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import javax.crypto.Cipher;
@@ -40,9 +42,19 @@ public final class SecretSealer {
    * seals; all keys unseal. Creates the file with a new key if it does not exist.
    */
   public static SecretSealer open(Path keyFile) throws IOException {
-    String text = OwnerOnlyFile.readOrCreate(keyFile, SecretSealer::newKey);
+    return of(
+        keyFile,
+        List.of(
+            OwnerOnlyFile.readOrCreate(keyFile, SecretSealer::newKey).strip().split("\\R", -1)));
+  }
+
+  /**
+   * Takes the lines of a key file, and reads nothing. Without a line, it unseals nothing and cannot
+   * seal.
+   */
+  public static SecretSealer of(Path keyFile, List<String> lines) throws IOException {
     List<SecretKey> keys = new ArrayList<>();
-    for (String line : text.strip().split("\\R", -1)) {
+    for (String line : lines) {
       keys.add(key(keyFile, line.strip()));
     }
     return new SecretSealer(keys);
@@ -115,5 +127,16 @@ public final class SecretSealer {
     cipher.init(mode, key, new GCMParameterSpec(TAG_BITS, nonce));
     cipher.updateAAD(("sealift access key " + accessKeyId).getBytes(UTF_8));
     return cipher;
+  }
+
+  /**
+   * Whether this is a key file of the cluster with these accounts: it unseals a secret, or they
+   * have none.
+   */
+  public boolean fits(Collection<Account> accounts) {
+    List<Account.StoredAccessKey> stored =
+        accounts.stream().flatMap(account -> account.accessKeys().stream()).toList();
+    return stored.isEmpty()
+        || stored.stream().anyMatch(key -> unseal(key.id(), key.sealedSecret()).isPresent());
   }
 }

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.backup;
 
+import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.engine.GenerationGate;
 import io.sealift.coordinator.engine.JournalCodec;
 import io.sealift.coordinator.state.Account;
@@ -8,6 +9,7 @@ import io.sealift.coordinator.state.Restore;
 import io.sealift.copy.Generation;
 import io.sealift.protocol.MessageFormatException;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +27,7 @@ public final class JournalSummary {
   /** The keys with a record that ends a replay, even if a later record replaces it. */
   private final Set<String> fatal = new HashSet<>();
 
+  private final Map<String, Account> accounts = new HashMap<>();
   private @Nullable Instant createdAt;
   private boolean unconfirmed;
 
@@ -51,6 +54,11 @@ public final class JournalSummary {
       createdAt = account.createdAt();
     } else if (key.equals(Restore.KEY)) {
       unconfirmed = entity.orElse(null) instanceof Restore restore && !restore.confirmed();
+    }
+    if (entity.orElse(null) instanceof Account account) {
+      accounts.put(key, account);
+    } else {
+      accounts.remove(key);
     }
     valid.accept(key, entity);
   }
@@ -96,5 +104,10 @@ public final class JournalSummary {
   /** Whether a restore waits for its confirmation. */
   public boolean isUnconfirmed() {
     return unconfirmed;
+  }
+
+  /** Whether a coordinator with these secrets can use the journal. */
+  public boolean opensWith(SecretSealer secrets) {
+    return secrets.fits(accounts.values());
   }
 }

@@ -1,5 +1,7 @@
 package io.sealift.coordinator.backup;
 
+import io.sealift.coordinator.account.SecretSealer;
+import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.copy.Generation;
 import io.sealift.copy.RegionId;
@@ -15,7 +17,9 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -25,6 +29,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.InvalidProducerEpochException;
+import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -83,22 +89,28 @@ public record JournalTopic(KafkaSettings settings) {
    * Writes every record that was committed up to one moment, while the cluster works.
    *
    * @param mark the newest generation that a coordinator has seen
+   * @param secrets those that are saved with the journal. They must open it
    * @return the number of records
    * @throws IOException also if the journal is empty or has lost records; the output is useless
    *     then
    */
-  public long backUp(OutputStream output, Generation mark) throws IOException {
+  public long backUp(OutputStream output, Generation mark, SecretSealer secrets)
+      throws IOException {
     BackupWriter writer = new BackupWriter(output);
     JournalSummary claims = new JournalSummary();
     read(
         (key, value, headers) -> {
           writer.write(key, value, headers);
-          if (key.equals(EngineClaim.KEY)) {
+          if (key.equals(EngineClaim.KEY) || key.startsWith(Account.KIND)) {
             claims.read(key, value, headers, (valid, entity) -> {});
           }
         });
     if (claims.generation().equals(Generation.NONE) || claims.generation().compareTo(mark) < 0) {
       throw new IOException("the journal is empty or has lost records: run sealift restore");
+    }
+    if (!claims.opensWith(secrets)) {
+      throw new IOException(
+          "secrets.key cannot decrypt the journal's access keys: run sealift restore");
     }
     return writer.end();
   }
@@ -163,6 +175,16 @@ public record JournalTopic(KafkaSettings settings) {
   }
 
   IOException failure(String verb, KafkaException cause) {
+    // A new Kafka does not know the running coordinators yet, so they show only when they take
+    // over.
+    if (Stream.<Throwable>iterate(cause, Objects::nonNull, Throwable::getCause)
+        .anyMatch(
+            found ->
+                found instanceof ProducerFencedException
+                    || found instanceof InvalidProducerEpochException)) {
+      return new IOException(
+          "a coordinator is running: stop all coordinators, and run this command again", cause);
+    }
     String reason =
         cause instanceof TimeoutException
             ? "Kafka at %s does not answer; start it, and run this command again"

@@ -8,6 +8,7 @@ import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.copy.Generation;
+import io.sealift.kafka.KafkaSettings;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -17,6 +18,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -132,5 +135,15 @@ class JournalRestoreTest {
 
     assertThatThrownBy(() -> backup(incomplete, new Entry(incomplete.key(), null, 7)))
         .hasMessageContaining("cannot read record image/m-1");
+  }
+
+  @Test
+  void aRestoreThatACoordinatorHasFencedSaysSo() {
+    JournalTopic journal = new JournalTopic(KafkaSettings.of("localhost:1"));
+
+    assertThat(
+            journal.failure(
+                "restore", new KafkaException(new InvalidProducerEpochException("old epoch"))))
+        .hasMessageStartingWith("a coordinator is running");
   }
 }

@@ -131,4 +131,17 @@ class BackupCommandTest {
     assertThat(run(PASSPHRASE, "restore").exitCode()).isEqualTo(3);
     assertThat(home.toFile().list()).containsExactly("keys");
   }
+
+  @Test
+  void aKeyRingWithoutABackupIsAProblemOnlyIfItIsLost() throws Exception {
+    run(PASSPHRASE, "backup");
+    Files.move(home.resolve("backups/key-ring-south"), home.resolve("backups/key-ring-north"));
+
+    CliRun restore = run(PASSPHRASE, "restore");
+    assertThat(restore.exitCode()).isZero();
+    assertThat(restore.out()).contains("has no backup, and was kept");
+
+    Directories.delete(keys);
+    assertThat(run(PASSPHRASE, "restore").exitCode()).isEqualTo(3);
+  }
 }

@@ -155,8 +155,7 @@ record BackupSeries(Path root, String part) {
       if (previous.isOfAnotherCluster(next)) {
         throw new IOException(
             ("the backups in %s belong to another cluster or machine: use another directory. If"
-                    + " this cluster started empty by mistake, stop it and run sealift restore with"
-                    + " --replace-journal")
+                 + " this machine has lost its data, run sealift restore instead")
                 .formatted(directory()));
       }
       return Optional.of(backup).filter(unused -> previous.holdsMoreThan(next, now));

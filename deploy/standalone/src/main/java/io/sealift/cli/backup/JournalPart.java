@@ -85,7 +85,7 @@ record JournalPart(
           new BackupContents(NAME, marks, Map.of(extent.topicId(), BackupContents.FOREVER), saved),
           output -> {
             try (OutputStream compressed = new GZIPOutputStream(output, BUFFER)) {
-              journal.backUp(compressed, seen);
+              journal.backUp(compressed, seen, sealer(secrets()));
             }
           },
           passphrase,
@@ -118,6 +118,9 @@ record JournalPart(
       if (present.isPresent()
           && !isEmpty
           && isWhole(extent.orElseThrow(), present.get(), contents, records.summary())) {
+        if (!present.get().opensWith(sealer(secrets()))) {
+          replaceSecrets(fitting(present.get(), series, run), run);
+        }
         keep(present.get(), contents, run);
         return;
       }
@@ -168,18 +171,63 @@ record JournalPart(
   private void keep(JournalSummary present, BackupContents contents, RestoreRun run)
       throws IOException {
     // A line that was removed on purpose must not come back.
-    if (secrets().isEmpty() || !Files.exists(files.journalMark())) {
+    if (secrets().isEmpty()) {
       restoreSecrets(contents, run);
     }
-    if (!Files.exists(files.administrator()) && contents.files().containsKey(ADMINISTRATOR)) {
-      AtomicFile.writePrivate(files.administrator(), contents.text(ADMINISTRATOR));
-      run.report().changed(NAME, "restored " + files.administrator());
+    if (!Files.exists(files.administrator())) {
+      restoreAdministrator(contents, run);
     }
     run.report()
         .unchanged(NAME, "is intact and was kept; --replace-journal goes back to the backup");
     if (present.isUnconfirmed()) {
       run.report().awaitsConfirmation();
     }
+  }
+
+  /** Returns the newest backup whose secrets open the journal. */
+  private BackupContents fitting(JournalSummary journal, BackupSeries series, RestoreRun run)
+      throws IOException, CommandFailure {
+    for (Backup backup : series.list()) {
+      try {
+        BackupContents contents = backup.verified(run.passphrase());
+        if (journal.opensWith(sealer(keys(contents.text(SECRETS))))) {
+          return contents;
+        }
+      } catch (Passphrase.DamagedException e) {
+        run.report().unchanged(NAME, "skipped " + e.getMessage());
+      }
+    }
+    throw new CommandFailure(
+        ExitCode.REFUSED,
+        "no backup has the journal's secrets.key: copy it from another coordinator, or add"
+            + " --replace-journal");
+  }
+
+  /**
+   * A start without a data directory creates files that the journal does not know. Their secrets
+   * stay as last lines.
+   */
+  private void replaceSecrets(BackupContents contents, RestoreRun run) throws IOException {
+    Owners.createDirectory(files.directory());
+    // First, because a repeated restore would find the right secrets and stop.
+    restoreAdministrator(contents, run);
+    List<String> all =
+        Stream.concat(keys(contents.text(SECRETS)).stream(), secrets().stream())
+            .distinct()
+            .toList();
+    AtomicFile.writePrivate(files.secrets(), String.join("\n", all) + "\n");
+    run.report().changed(NAME, "restored " + files.secrets());
+  }
+
+  private void restoreAdministrator(BackupContents contents, RestoreRun run) throws IOException {
+    if (contents.files().containsKey(ADMINISTRATOR)) {
+      AtomicFile.writePrivate(files.administrator(), contents.text(ADMINISTRATOR));
+      run.report().changed(NAME, "restored " + files.administrator());
+    }
+  }
+
+  private SecretSealer sealer(List<String> lines) throws IOException {
+    return SecretSealer.of(files.secrets(), lines);
   }
 
   private Generation seen() throws IOException {

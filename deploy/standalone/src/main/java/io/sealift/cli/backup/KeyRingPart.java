@@ -56,6 +56,15 @@ record KeyRingPart(RegionId region, Path directory, Path store) implements Part 
     return written;
   }
 
+  /** Whether the directory holds a readable ring of the region. */
+  boolean opens() {
+    try {
+      return KeyRingCopy.read(directory).region().equals(region);
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
   /** A damaged store must not prevent the backup of its keys. */
   private Set<String> cluster() {
     try {

@@ -78,7 +78,7 @@ public final class RestoreCommand implements Callable<Integer> {
       for (Part part : installation.parts()) {
         report.attempt(part.name(), () -> restore(part, run));
       }
-      boolean hasSteps = !report.hasFailed() && (report.hasChanged() || report.needsConfirmation());
+      boolean hasSteps = report.needsConfirmation() || (!report.hasFailed() && report.hasChanged());
       return report.end(
           hasSteps
               ? installation.nextSteps(spec.root().name(), report.needsConfirmation())
@@ -124,10 +124,13 @@ public final class RestoreCommand implements Callable<Integer> {
   private void restore(Part part, RestoreRun run)
       throws IOException, InterruptedException, CommandFailure {
     BackupSeries series = series(part.name());
-    if (series.list().isEmpty()) {
+    if (!series.list().isEmpty()) {
+      part.restore(series, run);
+    } else if (part instanceof KeyRingPart ring && ring.opens()) {
+      run.report().unchanged(part.name(), "has no backup, and was kept");
+    } else {
       throw new CommandFailure(ExitCode.NOT_FOUND, "no backups in " + series.directory());
     }
-    part.restore(series, run);
   }
 
   private BackupSeries series(String part) {

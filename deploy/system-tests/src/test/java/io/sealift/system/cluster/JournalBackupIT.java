@@ -7,11 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.cli.backup.BackupCommand;
 import io.sealift.cli.backup.RestoreCommand;
 import io.sealift.coordinator.account.CoordinatorFiles;
+import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.Topics;
 import io.sealift.system.kafka.TopicChanges;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -100,6 +102,7 @@ class JournalBackupIT {
       assertThat(restore("--replace-journal").err()).contains("stop all coordinators");
 
       cluster.stopCoordinator();
+      secretsOfAFailedStartAreNotSavedButReplaced(files);
       new TopicChanges(kafka, TestCluster.REGIONS).makeAnew(Topics.JOURNAL);
       assertThat(backUp().err()).contains("the journal is empty or has lost records");
       interrupt(kafka, Topics.JOURNAL_TRANSACTIONAL_ID, false);
@@ -135,6 +138,21 @@ class JournalBackupIT {
           .hasSameBinaryContentAs(disk);
       assertThat(backUp().out()).contains(".kept.backup");
     }
+  }
+
+  private void secretsOfAFailedStartAreNotSavedButReplaced(CoordinatorFiles files)
+      throws IOException {
+    String secrets = Files.readString(files.secrets());
+    String administrator = Files.readString(files.administrator());
+    Files.delete(files.secrets());
+    SecretSealer.open(files.secrets());
+    Files.writeString(files.administrator(), "another key");
+
+    assertThat(backUp().err()).contains("secrets.key cannot decrypt");
+    assertThat(restore().exitCode()).isZero();
+
+    assertThat(files.secrets()).content().startsWith(secrets);
+    assertThat(files.administrator()).hasContent(administrator);
   }
 
   private static String lastClaim(TestCluster cluster) {

@@ -15,7 +15,9 @@ final class KeyRingMerge {
   KeyRingMerge(KeyRing ring, KeyRing backup) {
     result = ring;
     if (!ring.ringId().equals(backup.ringId())) {
-      problems.add("the directory holds another key ring; move it away to restore the saved one");
+      problems.add(
+          "the directory holds another key ring, which was kept: newer images may need it. Only if"
+              + " sealift status shows the ring as missing, move it away and restore again");
       return;
     }
     for (KeyRing.Entry saved : backup.keys()) {
