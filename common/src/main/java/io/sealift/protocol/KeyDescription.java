@@ -54,6 +54,23 @@ public record KeyDescription(
         revision);
   }
 
+  /** Returns the same key, with a deletion that is not before this time. */
+  public KeyDescription notDeletedBefore(Instant time) {
+    return deletionAt.filter(time::isAfter).isEmpty()
+        ? this
+        : new KeyDescription(
+            keyId,
+            region,
+            owner,
+            state,
+            version,
+            description,
+            createdAt,
+            Optional.of(time),
+            rotation,
+            revision + 1);
+  }
+
   /** Returns the same key without the text that its owner wrote. */
   public KeyDescription withoutText() {
     return new KeyDescription(

@@ -26,7 +26,7 @@ import java.util.Set;
 
 /** Checks commands about customer keys, and turns them into work for the key's region. */
 record KeyCommands(ClusterState state, Set<RegionId> regions, IdSource ids) {
-  private static final int LEAST_DELETION_DAYS = 7;
+  static final int LEAST_DELETION_DAYS = 7;
   private static final int MOST_DELETION_DAYS = 366;
   private static final Set<KeyAction> BY_COMMANDS_OF_THEIR_OWN =
       EnumSet.of(KeyAction.CREATE, KeyAction.DESCRIBE, KeyAction.SET_ROTATION);

@@ -68,9 +68,12 @@ record KeyComparison(Changes changes) {
       // A backup of both may hold a deletion that was cancelled later.
       told =
           told.withLine(
-              "%s will be destroyed from %s on; to keep it, its owner runs: sealift key cancel-deletion %s"
+              "%s will be destroyed from %s on, and after a restore not within %d days; to keep it, its owner runs: sealift key cancel-deletion %s"
                   .formatted(
-                      name, after.deletionAt().get().truncatedTo(ChronoUnit.SECONDS), key.keyId()));
+                      name,
+                      after.deletionAt().get().truncatedTo(ChronoUnit.SECONDS),
+                      KeyCommands.LEAST_DELETION_DAYS,
+                      key.keyId()));
     }
     return told;
   }

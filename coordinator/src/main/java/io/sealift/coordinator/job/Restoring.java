@@ -6,8 +6,10 @@ import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.FinishedRestore;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Suspended;
 import io.sealift.coordinator.state.TargetCopy;
@@ -67,6 +69,7 @@ record Restoring(
     RegionId region = rebuild.region();
     if (Restore.holds(state(), region)) {
       keepOrEnd(Restore.of(state()).orElseThrow().withCompared(region));
+      postponeDeletions(region);
       changes.tell(new JobEvents(ids).compared(rebuild, now));
       state().references().targetsIn(region).toList().forEach(this::resume);
     }
@@ -117,6 +120,7 @@ record Restoring(
     }
     rights().endLost(lifecycle, weakened);
     keepOrEnd(restore.withConfirmation());
+    restore.compared().forEach(this::postponeDeletions);
     changes.tell(new JobEvents(ids).confirmed(caller, now));
     return restore.at().toString();
   }
@@ -142,9 +146,26 @@ record Restoring(
     }
   }
 
+  /**
+   * A backup may hold a deletion that was cancelled later. So when agents may destroy keys again,
+   * owners first get the shortest waiting period to cancel it once more.
+   */
+  private void postponeDeletions(RegionId region) {
+    if (Restore.isUnconfirmed(state())) {
+      return;
+    }
+    Instant earliest = now.plus(Duration.ofDays(KeyCommands.LEAST_DELETION_DAYS));
+    for (RegionKey key : List.copyOf(state().references().keysIn(region))) {
+      if (!key.isDestroyed() && !state().work().isChanging(key.description().keyId())) {
+        changes.ensure(key.described(key.description().notDeletedBefore(earliest)));
+      }
+    }
+  }
+
   private void keepOrEnd(Restore restore) {
     if (restore.confirmed() && restore.compared().containsAll(policy.regions())) {
       changes.remove(Restore.KEY);
+      changes.put(new FinishedRestore(restore.at(), restore.compared()));
     } else {
       changes.put(restore);
     }

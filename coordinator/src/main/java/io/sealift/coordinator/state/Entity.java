@@ -39,6 +39,7 @@ public sealed interface Entity
         KeyRingRecord,
         KeyRingBackup,
         Restore,
+        FinishedRestore,
         Scrub,
         Repair,
         UnreadSnapshots,

@@ -3,6 +3,7 @@ package io.sealift.coordinator.view;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.FinishedRestore;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Suspended;
 import io.sealift.copy.AccountId;
@@ -16,8 +17,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The steps that remain after the restore of a backup. Without an unfinished restore, all lists are
- * empty.
+ * The steps that remain after the restore of a backup. After these steps, only the comparisons
+ * stay, until their operations move to the archive.
  *
  * @param restoredAt absent if no restore is unfinished
  * @param confirmed false while access keys and shares are suspended
@@ -97,9 +98,20 @@ public record RestoreJson(
                         .sorted()
                         .map(region -> comparison(state, found, region))
                         .toList())
-            .orElse(List.of()),
+            .orElseGet(() -> finished(state)),
         accessKeys,
         shares);
+  }
+
+  private static List<RegionComparison> finished(ClusterState state) {
+    return state.find(FinishedRestore.class, FinishedRestore.KEY).stream()
+        .flatMap(
+            last ->
+                last.regions().stream()
+                    .sorted()
+                    .map(region -> comparison(state, last.restore(), region)))
+        .filter(comparison -> comparison.operation().isPresent())
+        .toList();
   }
 
   private static RegionComparison comparison(ClusterState state, Restore restore, RegionId region) {

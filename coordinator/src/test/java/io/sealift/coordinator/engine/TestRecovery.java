@@ -1,6 +1,7 @@
 package io.sealift.coordinator.engine;
 
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.FinishedRestore;
 import io.sealift.coordinator.state.KeyRingBackup;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.Operation;
@@ -94,6 +95,7 @@ final class TestRecovery {
     all.put(
         "unread-snapshots",
         new UnreadSnapshots(TestEntities.SOUTH, List.of(new KeyId("key-1")), false));
+    all.put("finished-restore", new FinishedRestore(TestEntities.AT, List.of(TestEntities.SOUTH)));
     return all;
   }
 }

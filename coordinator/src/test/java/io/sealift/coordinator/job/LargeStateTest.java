@@ -13,6 +13,7 @@ import io.sealift.coordinator.command.ImportRequest;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Scrub;
 import io.sealift.coordinator.state.SealedSegment;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
@@ -124,16 +125,21 @@ class LargeStateTest {
     assertThat(most).isPositive();
   }
 
+  /** A region has one such record, however many images it has. */
+  private int entitiesWithoutScrubs() {
+    return cluster.state.size() - cluster.state.byPrefix(Scrub.KIND).size();
+  }
+
   /** How many entities of a copy the journal has after a week, and after a month. */
   private List<Integer> entitiesOfACopy(Image image) {
     cluster.pass(Duration.ofDays(31));
-    int before = cluster.state.entities().size();
+    int before = entitiesWithoutScrubs();
     cluster.agents(SOUTH, 1, 1);
     recordsOfACopy(image);
     List<Integer> entities = new ArrayList<>();
     for (int days : List.of(8, 23)) {
       cluster.pass(Duration.ofDays(days));
-      entities.add(cluster.state.entities().size() - before);
+      entities.add(entitiesWithoutScrubs() - before);
     }
     return entities;
   }

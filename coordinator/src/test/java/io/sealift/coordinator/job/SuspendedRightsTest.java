@@ -12,10 +12,17 @@ import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Suspended;
+import io.sealift.coordinator.view.RestoreJson;
 import io.sealift.copy.AccountId;
+import io.sealift.copy.KeyId;
+import io.sealift.protocol.KeyDescription;
+import io.sealift.protocol.KeyState;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -71,6 +78,39 @@ class SuspendedRightsTest {
     assertThat(enabledKeys()).containsExactly("ak-acme", "ak-new", "ak-bold");
     assertThat(cluster.state.images().relation(BOLD, image)).isPresent();
     assertThat(Restore.of(cluster.state)).isEmpty();
+    assertThat(RestoreJson.of(cluster.state, cluster.policy.regions()).regions())
+        .as("the reports stay")
+        .hasSize(3);
+  }
+
+  @Test
+  void theOwnerOfAKeyGetsTimeToCancelADeletionOfTheBackup() {
+    KeyId id = cluster.key(ACME, NORTH);
+    RegionKey doomed =
+        new RegionKey(
+            new KeyDescription(
+                id,
+                NORTH,
+                Optional.of(ACME),
+                KeyState.PENDING_DELETION,
+                1,
+                "",
+                cluster.now,
+                Optional.of(cluster.now),
+                Optional.empty(),
+                1));
+    cluster.state.apply(doomed.key(), doomed);
+    stores.backUp();
+    stores.restore();
+    cluster.agents(NORTH, 4, 4);
+    stores.work();
+    cluster.pass(Duration.ofDays(20));
+
+    cluster.done(ADMIN, new Command.ConfirmRestore(List.of()));
+
+    KeyDescription key = cluster.key(id).orElseThrow().description();
+    assertThat(key.deletionAt()).contains(cluster.now.plus(Duration.ofDays(7)));
+    assertThat(key.revision()).as("the key ring follows a higher revision").isEqualTo(2);
   }
 
   @Test

@@ -8,11 +8,13 @@ import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -28,6 +30,9 @@ import picocli.CommandLine.Option;
       "Administrators only."
     })
 public final class ConfirmRestoreCommand extends ClientCommand {
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final long INTERVAL_MILLIS = 500;
+
   @Option(
       names = "--except",
       split = ",",
@@ -48,7 +53,7 @@ public final class ConfirmRestoreCommand extends ClientCommand {
   @Override
   protected ExitCode run(RestClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    ObjectNode restore = (ObjectNode) client.get("/v1/restore", Map.of());
+    ObjectNode restore = compared(client);
     restore.path("regions").forEach(region -> print(region, printout));
     if (restore.path("confirmed").asBoolean() && except.isEmpty()) {
       printout.line("No restore waits for a confirmation.");
@@ -79,14 +84,31 @@ public final class ConfirmRestoreCommand extends ClientCommand {
     return ExitCode.DONE;
   }
 
+  /** Waits a while for running comparisons, so that their results are listed. */
+  private static ObjectNode compared(RestClient client) throws IOException, InterruptedException {
+    long start = System.nanoTime();
+    while (true) {
+      JsonNode restore = client.get("/v1/restore", Map.of());
+      boolean runs =
+          restore
+              .path("regions")
+              .valueStream()
+              .anyMatch(region -> region.at("/operation/state").asText().equals("RUNNING"));
+      if (!runs || System.nanoTime() - start > PATIENCE.toNanos()) {
+        return (ObjectNode) restore;
+      }
+      TimeUnit.MILLISECONDS.sleep(INTERVAL_MILLIS);
+    }
+  }
+
   private static void print(JsonNode region, Printout printout) {
     String name = region.path("region").asText() + ": ";
     JsonNode operation = region.path("operation");
     operation.path("lines").forEach(line -> printout.line(name + line.asText()));
     String unfinished =
         operation.isMissingNode()
-            ? "not compared with its storage yet: it needs a running agent"
-            : "is being compared with its storage";
+            ? "not compared with its storage yet: start its agent, then run this command again"
+            : "is being compared with its storage: run this command again later";
     printout.line(
         name
             + (region.path("compared").asBoolean()

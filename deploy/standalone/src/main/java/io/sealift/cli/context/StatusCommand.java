@@ -92,6 +92,16 @@ public final class StatusCommand extends ClientCommand {
     printout.table(List.of("REGION", "AGENTS", "COPIES", "FREE"), rows);
     for (JsonNode region : regions) {
       keyRingWarning(region).ifPresent(printout::line);
+      int damaged = region.path("damagedSnapshots").asInt();
+      if (damaged > 0) {
+        printout.line(
+            "Warning: region %s has %d damaged %s. To repair an image, or to see why that fails: %s image repair NAME --region %1$s"
+                .formatted(
+                    region.path("region").asText(),
+                    damaged,
+                    damaged == 1 ? "disk" : "disks",
+                    spec().root().name()));
+      }
     }
     if (session.path("role").asText().equals("ADMINISTRATOR")) {
       printBackupWarnings(regions, printout);
