@@ -221,6 +221,8 @@ public sealed interface ReportMessage extends RegionMessage {
    * @param problem one line: why the agent cannot use its ring at all
    * @param stopping whether the agent does not start because of the problem
    * @param backup empty if the agent cannot use its ring
+   * @param hasSnapshots whether the store has any. Only an agent that starts, or whose region has
+   *     no ring, looks
    */
   record KeyRingChecked(
       AgentId agentId,
@@ -229,7 +231,8 @@ public sealed interface ReportMessage extends RegionMessage {
       Optional<KeyRingFindings> ring,
       Optional<String> problem,
       boolean stopping,
-      Optional<BackupCoverage> backup)
+      Optional<BackupCoverage> backup,
+      boolean hasSnapshots)
       implements ReportMessage {
     private static final int MAX_PROBLEM = 1_000;
 

@@ -189,7 +189,8 @@ final class TestMessages {
                     List.of(DESCRIBED))),
             Optional.empty(),
             false,
-            Optional.of(new BackupCoverage(Optional.of(NOON), 1))));
+            Optional.of(new BackupCoverage(Optional.of(NOON), 1)),
+            true));
   }
 
   static List<DirectiveMessage> control() {

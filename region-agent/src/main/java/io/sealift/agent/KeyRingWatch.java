@@ -154,7 +154,8 @@ final class KeyRingWatch implements AutoCloseable {
         found,
         problem,
         starting && problem.isPresent(),
-        backup);
+        backup,
+        (starting || accepted.ringId().isEmpty()) && !storeIsEmpty.getAsBoolean());
   }
 
   /** Only the region's own ring opens its snapshots, also if the journal knows nothing of them. */

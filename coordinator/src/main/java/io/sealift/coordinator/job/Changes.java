@@ -5,6 +5,8 @@ import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetHistory;
 import io.sealift.copy.CopyJobId;
@@ -34,14 +36,22 @@ public final class Changes {
       return entity.map(Entity::rights).orElse(Set.of());
     }
 
+    /** Whether a rebuild may have added the entity again, after it was removed. */
+    private static boolean mayReturn(Entity added) {
+      return added instanceof RegionKey
+          || (added instanceof Image image
+              && image.status() != Image.Status.WAITING
+              && image.status() != Image.Status.CREATING);
+    }
+
     /** Returns the rights that the change takes away. */
     Stream<Right> withdrawn() {
       return rights(before).stream().filter(right -> !rights(after).contains(right));
     }
 
-    /** Returns the rights that an existing entity gains. */
+    /** Returns the rights that an entity gains, unless they cannot have been withdrawn before. */
     Stream<Right> restored() {
-      return before.isEmpty()
+      return before.isEmpty() && after.filter(Change::mayReturn).isEmpty()
           ? Stream.empty()
           : rights(after).stream().filter(right -> !rights(before).contains(right));
     }

@@ -7,6 +7,7 @@ import io.sealift.coordinator.state.KeyRingRecord.Condition;
 import io.sealift.coordinator.state.KeyRingRecord.Problem;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.AgentName;
 import io.sealift.copy.KeyId;
@@ -33,6 +34,11 @@ record KeyRingDecider(Changes changes, AgentRoster roster, KeyReports keys) {
     }
     if (known.givenUpAt().isPresent() && !known.givenUpAt().equals(report.givenUpAt())) {
       return;
+    }
+    if (report.hasSnapshots()
+        && changes.state().find(KeyRingRecord.class, known.key()).isEmpty()
+        && changes.state().snapshots().isEmpty(region)) {
+      changes.ensure(new UnknownStore(region));
     }
     Optional<KeyRingId> ringId =
         known.ringId().or(() -> report.ring().map(KeyRingFindings::ringId));

@@ -8,6 +8,7 @@ import io.sealift.coordinator.state.RebuildTally;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.coordinator.state.UnreadSnapshots;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.IdSource;
@@ -84,6 +85,9 @@ final class StoreComparison {
   /** The store has no further snapshots. */
   void end() {
     absent(uncompared());
+    if (UnknownStore.isIn(state(), operation.region())) {
+      changes.remove(UnknownStore.KIND + operation.region());
+    }
     int count = tally.lost().count();
     for (SnapshotId id : tally.lost().unreported()) {
       Optional<Snapshot> lost = state().snapshot(id).filter(snapshot -> !wasRepaired(snapshot));

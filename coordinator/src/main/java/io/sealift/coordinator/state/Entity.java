@@ -43,6 +43,7 @@ public sealed interface Entity
         Scrub,
         Repair,
         UnreadSnapshots,
+        UnknownStore,
         Suspended {
   /** The record's key: {@code <kind>/<name>}. */
   @JsonIgnore

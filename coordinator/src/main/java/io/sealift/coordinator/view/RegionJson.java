@@ -12,6 +12,7 @@ import java.util.Optional;
  * @param agents number of running agents
  * @param storeMissing whether the agents cannot find the region's store, so that no image in the
  *     region can be used
+ * @param storeUnknown whether the store has snapshots of a lost journal, until a rebuild
  * @param keyRing whether the agents have the key ring with all keys that the cluster knows
  * @param keyRingBackup absent until an agent has reported it
  * @param running number of targets that are being created in the region
@@ -26,6 +27,7 @@ public record RegionJson(
     long storeFreeBytes,
     long storeTotalBytes,
     boolean storeMissing,
+    boolean storeUnknown,
     KeyRingRecord.Condition keyRing,
     Optional<BackupCoverage> keyRingBackup,
     long running,

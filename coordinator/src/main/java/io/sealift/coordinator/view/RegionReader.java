@@ -9,6 +9,7 @@ import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
@@ -58,6 +59,7 @@ public record RegionReader(Set<RegionId> regions, LiveAgents agents, ProgressAgg
         latest.map(AgentRegistered::storeFreeBytes).orElse(0L),
         latest.map(AgentRegistered::storeTotalBytes).orElse(0L),
         RegionStore.isMissing(state, region),
+        UnknownStore.isIn(state, region),
         KeyRingRecord.of(state, region).condition(),
         KeyRingBackup.of(state, region),
         states.stream().filter(TargetState::isRunning).count(),

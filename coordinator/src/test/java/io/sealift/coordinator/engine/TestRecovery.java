@@ -12,6 +12,7 @@ import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Scrub;
 import io.sealift.coordinator.state.StoreKeys;
 import io.sealift.coordinator.state.Suspended;
+import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.coordinator.state.UnreadSnapshots;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.AgentId;
@@ -92,6 +93,7 @@ final class TestRecovery {
     all.put(
         "repair",
         new Repair(new SnapshotId("s-1"), new CopyJobId("j-1"), List.of(new SnapshotId("s-2")), 1));
+    all.put("unknown-store", new UnknownStore(TestEntities.SOUTH));
     all.put(
         "unread-snapshots",
         new UnreadSnapshots(TestEntities.SOUTH, List.of(new KeyId("key-1")), false));

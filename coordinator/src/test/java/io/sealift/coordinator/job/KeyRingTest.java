@@ -128,7 +128,8 @@ class KeyRingTest {
             Optional.of(ring),
             Optional.empty(),
             false,
-            Optional.empty()));
+            Optional.empty(),
+            false));
   }
 
   private void refusedToStart() {
@@ -140,7 +141,8 @@ class KeyRingTest {
             Optional.empty(),
             Optional.of("no ring"),
             true,
-            Optional.empty()));
+            Optional.empty(),
+            false));
   }
 
   private KeyRingRecord known() {
@@ -246,7 +248,8 @@ class KeyRingTest {
             Optional.of(outdated()),
             Optional.empty(),
             false,
-            Optional.empty()));
+            Optional.empty(),
+            false));
 
     assertStages(Stage.AVAILABLE, Stage.AVAILABLE, Stage.LOST);
     assertThat(known().condition()).as("after a late report").isEqualTo(Condition.IN_ORDER);
@@ -358,7 +361,8 @@ class KeyRingTest {
                         Optional.of(ring),
                         Optional.empty(),
                         false,
-                        Optional.of(backup))));
+                        Optional.of(backup),
+                        false)));
 
     assertThat(KeyRingBackup.of(cluster.state, NORTH)).contains(saved);
     refusedToStart();

@@ -12,11 +12,14 @@ import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.KeyRingRecord.Condition;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Operation.Effect;
+import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyRingId;
+import io.sealift.copy.Right;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.DirectiveMessage.KeyRingAccepted;
 import io.sealift.protocol.KeyDescription;
@@ -78,7 +81,8 @@ class NeededKeysTest {
                 new KeyRingFindings(new KeyRingId("kr-1"), List.of(), List.of(destroyed), keys)),
             Optional.empty(),
             false,
-            Optional.empty()));
+            Optional.empty(),
+            false));
   }
 
   private void newestRingHas(KeyId id) {
@@ -197,5 +201,49 @@ class NeededKeysTest {
 
     assertThat(agentsMayRotate()).isFalse();
     assertThat(refusedRotation()).contains("is being compared with its store");
+  }
+
+  @Test
+  void aNewJournalKnowsOfAFullStoreUntilItIsRebuilt() {
+    KeyRingChecked start =
+        new KeyRingChecked(
+            TestStores.AGENT,
+            NORTH,
+            Optional.empty(),
+            Optional.of(
+                new KeyRingFindings(new KeyRingId("kr-1"), List.of(), List.of(), List.of())),
+            Optional.empty(),
+            false,
+            Optional.empty(),
+            true);
+    stores.replaceJournal(Map.of());
+    new Changes(cluster.state, cluster.now)
+        .put(new Account(ROOT, Account.Role.ADMINISTRATOR, List.of(), cluster.now));
+    cluster.agents(NORTH, 4, 4);
+    cluster.report(start);
+    cluster.accepted(ROOT, new Command.RebuildRegion(NORTH.value(), Effect.TELL));
+    stores.work();
+    assertThat(UnknownStore.isIn(cluster.state, NORTH)).isTrue();
+
+    cluster.accepted(ROOT, new Command.RebuildRegion(NORTH.value(), Effect.ADD));
+    stores.work();
+    cluster.report(start);
+
+    assertThat(UnknownStore.isIn(cluster.state, NORTH)).isFalse();
+  }
+
+  @Test
+  void aKeyAndAnImageThatARebuildAddsAgainAreNoLongerWithdrawn() {
+    RegionKey removed = cluster.key(key).orElseThrow();
+    Changes changes = new Changes(cluster.state, cluster.now);
+    changes.remove(removed.key());
+    changes.remove(older.key());
+
+    changes.put(removed);
+    changes.put(older);
+
+    assertThat(changes.rights())
+        .containsEntry(Right.key(key), Changes.Standing.RESTORED)
+        .containsEntry(Right.image(older.imageId()), Changes.Standing.RESTORED);
   }
 }

@@ -80,7 +80,9 @@ class BackupCommandTest {
     assertThat(run(PASSPHRASE, "restore").exitCode()).isZero();
     assertThat(KeyRingCopy.read(keys).keys()).isEqualTo(ring.keys());
     assertThat(run(PASSPHRASE, "restore").out().lines())
-        .containsExactly("key-ring-south: nothing is missing");
+        .containsExactly(
+            "key-ring-south: the backups have nothing that it lacks; sealift status shows whether"
+                + " it is outdated");
     assertThat(home.resolve("backups/key-ring-south").toFile().listFiles())
         .singleElement()
         .satisfies(

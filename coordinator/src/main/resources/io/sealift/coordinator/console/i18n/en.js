@@ -270,6 +270,7 @@ export default {
   'regions.noagent': 'No agent answers. Copies to and from this region wait until an agent runs.',
   'keyRing.MISSING': 'The key ring of this region is missing, so its images cannot be used. Put it back or run sealift restore, then start the agents of the region. If it is lost: sealift region accept-key-ring {region}',
   'keyRing.OUTDATED': 'The key ring of this region is outdated, so some images cannot be used. Put the newest one back, or run sealift restore. If it is lost: sealift region accept-key-ring {region}',
+  'regions.unknown': 'The store of this region has images that the catalogue does not know. Restore a backup with sealift restore, or run sealift rebuild.',
   'regions.nostore': 'The store of this region is not mounted, so its images cannot be used. Mount the store, then restart the agents of the region.',
   'regions.agents': 'Agents',
   'regions.alive': '{n} running',

@@ -270,6 +270,7 @@ export default {
   'regions.noagent': 'エージェントが応答しません。エージェントが動作するまで、このリージョンとの間のコピーは待機します。',
   'keyRing.MISSING': 'このリージョンのキーリングがないため、イメージを使用できません。キーリングを戻すか sealift restore を実行してから、エージェントを起動してください。失われた場合: sealift region accept-key-ring {region}',
   'keyRing.OUTDATED': 'このリージョンのキーリングが古いため、一部のイメージを使用できません。最新のキーリングを戻すか、sealift restore を実行してください。失われた場合: sealift region accept-key-ring {region}',
+  'regions.unknown': 'このリージョンのストレージに、カタログにないイメージがあります。sealift restore でバックアップから復元するか、sealift rebuild を実行してください。',
   'regions.nostore': 'このリージョンのストレージがマウントされていないため、イメージを使用できません。ストレージをマウントしてから、リージョンのエージェントを再起動してください。',
   'regions.agents': 'エージェント',
   'regions.alive': '{n} 台稼働中',

@@ -270,6 +270,7 @@ export default {
   'regions.noagent': '没有代理响应。进出该地域的复制将等待，直到有代理运行。',
   'keyRing.MISSING': '该地域的密钥环缺失，因此无法使用其镜像。请放回密钥环或运行 sealift restore，然后启动该地域的代理。如果已丢失：sealift region accept-key-ring {region}',
   'keyRing.OUTDATED': '该地域的密钥环已过时，因此部分镜像无法使用。请放回最新的密钥环，或运行 sealift restore。如果已丢失：sealift region accept-key-ring {region}',
+  'regions.unknown': '该地域的存储中有目录未记录的镜像。请用 sealift restore 恢复备份，或运行 sealift rebuild。',
   'regions.nostore': '该地域的存储未挂载，因此无法使用其镜像。请挂载存储，然后重启该地域的代理。',
   'regions.agents': '代理',
   'regions.alive': '{n} 个运行中',

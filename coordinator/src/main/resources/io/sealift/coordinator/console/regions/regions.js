@@ -46,6 +46,7 @@ export function troubleOf(region) {
   if (region.storeMissing) return t('regions.nostore');
   if (region.keyRing !== 'IN_ORDER') return t('keyRing.' + region.keyRing, region);
   if (region.agents === 0) return t('regions.noagent');
+  if (region.storeUnknown) return t('regions.unknown');
   return region.damagedSnapshots > 0 ? t('regions.damaged', { n: region.damagedSnapshots }) : '';
 }
 

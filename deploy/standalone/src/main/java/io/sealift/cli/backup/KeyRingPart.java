@@ -106,7 +106,11 @@ record KeyRingPart(RegionId region, Path directory, Path store) implements Part 
       Owners.inheritAll(directory);
     }
     if (isQuiet) {
-      run.report().unchanged(name(), "nothing is missing");
+      run.report()
+          .unchanged(
+              name(),
+              "the backups have nothing that it lacks; sealift status shows whether it is"
+                  + " outdated");
     }
   }
 

@@ -102,6 +102,7 @@ public final class StatusCommand extends ClientCommand {
                     damaged == 1 ? "disk" : "disks",
                     spec().root().name()));
       }
+      unknownStore(region).ifPresent(line -> printout.line("Warning: " + line));
     }
     if (session.path("role").asText().equals("ADMINISTRATOR")) {
       printBackupWarnings(regions, printout);
@@ -134,6 +135,16 @@ public final class StatusCommand extends ClientCommand {
           "Warning: no backup of the key ring of %s. %s"
               .formatted(String.join(", ", never), advice));
     }
+  }
+
+  /** Returns a line if the region, as the REST API shows it, has images of a lost journal. */
+  public static Optional<String> unknownStore(JsonNode region) {
+    return Optional.of(
+            ("the storage of region %s has images that the catalogue does not know. Stop the"
+                    + " coordinators, and run sealift restore with --replace-journal. Without a"
+                    + " backup: sealift rebuild")
+                .formatted(region.path("region").asText()))
+        .filter(line -> region.path("storeUnknown").asBoolean());
   }
 
   private static Optional<String> keyRingWarning(JsonNode region) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.cli.client.ClientSettings;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.client.RestFailure;
+import io.sealift.cli.context.StatusCommand;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.config.ByteSize;
@@ -94,6 +95,10 @@ final class ClusterStart {
     boolean complete = false;
     try {
       awaitAgents(cluster, settings);
+      for (JsonNode region : client(cluster).get("/v1/regions", Map.of()).path("regions")) {
+        StatusCommand.unknownStore(region).ifPresent(line -> err.println("sealift: " + line));
+      }
+      err.flush();
       cluster.sync();
       complete = true;
     } catch (RestFailure e) {

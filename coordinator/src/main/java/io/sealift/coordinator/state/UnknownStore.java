@@ -1,0 +1,21 @@
+package io.sealift.coordinator.state;
+
+import io.sealift.copy.RegionId;
+
+/**
+ * A region's store already had snapshots when this journal first heard of the region. So the
+ * journal that knew them is lost. A rebuild of the region removes this record.
+ */
+public record UnknownStore(RegionId region) implements Entity {
+  public static final String KIND = "unknown-store/";
+
+  /** Whether the region waits for a restore or a rebuild. */
+  public static boolean isIn(ClusterState state, RegionId region) {
+    return state.find(UnknownStore.class, KIND + region).isPresent();
+  }
+
+  @Override
+  public String key() {
+    return KIND + region;
+  }
+}
