@@ -16,7 +16,6 @@ import io.sealift.copy.RandomIdSource;
 import io.sealift.copy.RegionId;
 import io.sealift.file.AtomicFile;
 import io.sealift.signature.AccessKey;
-import io.sealift.signature.Hashes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -25,7 +24,6 @@ import java.nio.file.Files;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -79,8 +77,9 @@ record JournalPart(
                       new IOException(
                           "the journal is missing or has lost records: run sealift restore"));
       saved.put(END, bytes(Long.toString(extent.end())));
-      Set<String> marks = new HashSet<>(Set.of(extent.topicId()));
-      secrets().forEach(line -> marks.add(Hashes.sha256Hex(bytes(line))));
+      // A cluster that started empty may have the old secrets, but it has another beginning.
+      Set<String> marks =
+          journal.summary().createdAt().map(at -> Set.of("begun " + at)).orElse(Set.of());
       return series.write(
           new BackupContents(NAME, marks, Map.of(extent.topicId(), BackupContents.FOREVER), saved),
           output -> {

@@ -137,6 +137,14 @@ class JournalBackupIT {
       assertThat(client.exportImage(client.imageOf(job, SOUTH), SOUTH, work.resolve("copy.raw")))
           .hasSameBinaryContentAs(disk);
       assertThat(backUp().out()).contains(".kept.backup");
+
+      cluster.stopCoordinator();
+      new TopicChanges(kafka, TestCluster.REGIONS).makeAnew(Topics.JOURNAL);
+      Files.delete(files.journalMark());
+      cluster.startCoordinator();
+      assertThat(backUp().err())
+          .as("of a cluster that started empty")
+          .contains("belong to another cluster");
     }
   }
 
