@@ -134,7 +134,18 @@ record JournalPart(
       restoreSecrets(contents, run);
       // Before the journal, because a repeated restore would keep the journal and lack its key.
       Account.StoredAccessKey key = newAdministratorKey();
-      records.writeTo(journal, seen(), key, run.now());
+      try {
+        records.writeTo(journal, seen(), key, run.now());
+      } catch (IOException e) {
+        throw new IOException(
+            "%s; start no coordinator before a restore has succeeded%s"
+                .formatted(
+                    String.valueOf(e.getMessage()).replaceFirst("\\.$", ""),
+                    run.replaceJournal()
+                        ? ""
+                        : "; if Kafka's files are damaged, add --replace-journal"),
+            e);
+      }
       run.report().changed(NAME, "restored (backup of %s)".formatted(backup.at()));
       run.report().awaitsConfirmation();
     } finally {
