@@ -46,6 +46,9 @@ public sealed interface DirectiveMessage {
     /** The prefix of the keys of these records. */
     public static final String KIND = "ticket-key/";
 
+    /** A key is removed after another coordinator has announced its own this often. */
+    public static final int MISSED_ANNOUNCEMENTS = 6;
+
     @Override
     public String key() {
       return KIND + coordinatorId;

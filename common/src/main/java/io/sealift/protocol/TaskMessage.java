@@ -101,10 +101,16 @@ public sealed interface TaskMessage {
     }
   }
 
-  /** Delete these snapshots from the region's store. */
-  record DeleteSnapshots(TaskHead head, List<SnapshotId> snapshots) implements TaskMessage {
+  /**
+   * Delete these snapshots from the region's store.
+   *
+   * @param unfinished those of them that must stay if they have a manifest
+   */
+  record DeleteSnapshots(TaskHead head, List<SnapshotId> snapshots, List<SnapshotId> unfinished)
+      implements TaskMessage {
     public DeleteSnapshots {
       snapshots = List.copyOf(snapshots);
+      unfinished = List.copyOf(unfinished);
     }
   }
 

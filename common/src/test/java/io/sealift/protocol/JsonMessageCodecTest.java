@@ -41,30 +41,35 @@ class JsonMessageCodecTest {
       delimiter = '|',
       quoteCharacter = '"',
       value = {
-        "{'type':'delete-snapshots',HEAD,'snapshots':[]} | version: is missing",
-        "{'version':2,'type':'delete-snapshots',HEAD,'snapshots':[]} | version: must be 1",
-        "{'version':'1','type':'delete-snapshots',HEAD,'snapshots':[]} | version: must be 1",
+        "{'type':'delete-snapshots',HEAD,'unfinished':[],'snapshots':[]} | version: is missing",
+        "{'version':2,'type':'delete-snapshots',HEAD,'unfinished':[],'snapshots':[]} | version:"
+            + " must be 1",
+        "{'version':'1','type':'delete-snapshots',HEAD,'unfinished':[],'snapshots':[]} | version:"
+            + " must be 1",
         "{'version':1,HEAD,'snapshots':[]} | type: is missing",
         "{'version':1,'type':'format-disk',HEAD,'snapshots':[]} | type: is not a known type",
         "{'version':1,'type':'io.sealift.protocol.TaskMessage',HEAD} | type: is not a known type",
-        "{'version':1,'type':'delete-snapshots',HEAD,'snapshots':[],'x':1} | x: is not a known"
-            + " field",
-        "{'version':1,'type':'delete-snapshots',HEAD} | snapshots: is missing",
+        "{'version':1,'type':'delete-snapshots',HEAD,'unfinished':[],'snapshots':[],'x':1} | x: is"
+            + " not a known field",
+        "{'version':1,'type':'delete-snapshots',HEAD,'unfinished':[]} | snapshots: is missing",
         "{'version':1,'type':'delete-snapshots','snapshots':[]} | head: is missing",
-        "{'version':1,'type':'delete-snapshots',HEAD,'snapshots':null} | snapshots: must not be"
-            + " null",
-        "{'version':1,'type':'delete-snapshots',HEAD,'snapshots':[null]} | snapshots[0]: must not"
-            + " be null",
-        "{'version':1,'type':'delete-snapshots',HEAD,'snapshots':{}} | snapshots: must be a list",
-        "{'version':1,'type':'delete-snapshots',HEAD,'snapshots':['s-1',7]} | snapshots[1]: must be"
-            + " text",
-        "{'version':1,'type':'delete-snapshots',HEAD,'snapshots':['../etc']} | snapshots[0]:"
-            + " snapshot id must be 's-' followed by 1 to 32 lower-case letters or digits",
+        "{'version':1,'type':'delete-snapshots',HEAD,'unfinished':[],'snapshots':null} | snapshots:"
+            + " must not be null",
+        "{'version':1,'type':'delete-snapshots',HEAD,'unfinished':[],'snapshots':[null]} |"
+            + " snapshots[0]: must not be null",
+        "{'version':1,'type':'delete-snapshots',HEAD,'unfinished':[],'snapshots':{}} | snapshots:"
+            + " must be a list",
+        "{'version':1,'type':'delete-snapshots',HEAD,'unfinished':[],'snapshots':['s-1',7]} |"
+            + " snapshots[1]: must be text",
+        "{'version':1,'type':'delete-snapshots',HEAD,'unfinished':[],'snapshots':['../etc']} |"
+            + " snapshots[0]: snapshot id must be 's-' followed by 1 to 32 lower-case letters or"
+            + " digits",
         "{'version':1,'type':'delete-snapshots','head':7,'snapshots':[]} | head: must be an object",
         "{'version':1,'type':'delete-snapshots','type':'x',HEAD} | type: appears twice",
-        "{'version':1,'type':'delete-snapshots',HEAD,'snapshots':[]} {} | there is text after the"
-            + " end of the JSON value",
-        "{'version':1,'type':'delete-snapshots',HEAD,'snapshots':[] | not valid JSON",
+        "{'version':1,'type':'delete-snapshots',HEAD,'unfinished':[],'snapshots':[]} {} | there is"
+            + " text after the end of the JSON value",
+        "{'version':1,'type':'delete-snapshots',HEAD,'unfinished':[],'snapshots':[] | not valid"
+            + " JSON",
         "[] | message is not a JSON object",
         "null | message is not a JSON object",
       })

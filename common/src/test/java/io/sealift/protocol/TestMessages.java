@@ -95,7 +95,7 @@ final class TestMessages {
                         new SegmentFileName(0, new AttemptId("a-76")),
                         new SegmentFileName(1, ATTEMPT)),
                     new CatalogText("{}")))),
-        new TaskMessage.DeleteSnapshots(HEAD, List.of(SNAPSHOT)),
+        new TaskMessage.DeleteSnapshots(HEAD, List.of(SNAPSHOT), List.of()),
         new TaskMessage.VerifySnapshots(
             HEAD, List.of(SnapshotCheck.of(COMMITTED)), Optional.of(50L << 20)),
         new TaskMessage.ChangeKey(

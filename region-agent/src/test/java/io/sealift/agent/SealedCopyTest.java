@@ -324,7 +324,7 @@ class SealedCopyTest {
     order(cluster.south, TargetDirective.State.CANCELLED);
     var delete =
         new TaskMessage.DeleteSnapshots(
-            cluster.head(cluster.south), List.of(new SnapshotId("s-copy")));
+            cluster.head(cluster.south), List.of(new SnapshotId("s-copy")), List.of());
     expect(cluster.south.run(delete), SnapshotsDeleted.class);
     assertThat(cluster.south.services.store().snapshots()).isEmpty();
   }
@@ -335,7 +335,7 @@ class SealedCopyTest {
     TaskMessage.CopySegment late = firstSegment(CopyMode.VERBATIM, source);
     cluster.south.run(
         new TaskMessage.DeleteSnapshots(
-            cluster.head(cluster.south), List.of(new SnapshotId("s-copy"))));
+            cluster.head(cluster.south), List.of(new SnapshotId("s-copy")), List.of()));
     assertThat(failed(late).code()).isEqualTo(FailureCode.STORE_FAILED);
     assertThat(cluster.south.services.store().snapshots()).isEmpty();
   }

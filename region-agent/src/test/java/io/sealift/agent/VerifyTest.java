@@ -1,6 +1,7 @@
 package io.sealift.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.KeyId;
@@ -166,5 +167,14 @@ class VerifyTest {
             "",
             Optional.empty(),
             Optional.empty()));
+  }
+
+  @Test
+  void aJournalThatWentBackInTimeCannotDeleteAFinishedSnapshot() throws Exception {
+    north.run(new TaskMessage.DeleteSnapshots(cluster.head(north), List.of(ID), List.of(ID)));
+
+    assertThat(problems()).isEmpty();
+    assertThatThrownBy(() -> north.services.store().requireUnfinished(ID))
+        .hasMessageEndingWith("run sealift rebuild");
   }
 }

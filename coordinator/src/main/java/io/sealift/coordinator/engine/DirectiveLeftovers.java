@@ -21,9 +21,6 @@ import org.apache.kafka.common.TopicPartition;
  * coordinator can announce its key during a Kafka outage. Thread-safe.
  */
 final class DirectiveLeftovers implements RecordHandler {
-  /** All coordinators announce their keys at the same interval. */
-  private static final int MISSED_ANNOUNCEMENTS = 6;
-
   /** Longer than the validity of any ticket. */
   private static final Duration TICKETS_EXPIRED_AFTER = Duration.ofHours(1);
 
@@ -69,7 +66,7 @@ final class DirectiveLeftovers implements RecordHandler {
     List<String> found = new ArrayList<>();
     keysHeardAt.forEach(
         (key, heardAt) -> {
-          if (ownAnnouncements - heardAt >= MISSED_ANNOUNCEMENTS) {
+          if (ownAnnouncements - heardAt >= TicketKey.MISSED_ANNOUNCEMENTS) {
             found.add(key);
           }
         });

@@ -14,6 +14,7 @@ import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.RegionStore;
+import io.sealift.coordinator.state.Suspended;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.Right;
@@ -78,10 +79,19 @@ public final class EffectMessages {
    */
   List<ProducerRecord<String, byte[]>> messagesAtClaim(Changes changes) {
     // The stores come last: an agent that has heard of its store has heard of its keys.
-    return Stream.concat(
+    return Stream.of(
+            suspended(changes.state()),
             KeyDirectives.all(changes.state()).stream().map(this::control),
             changes.state().all(RegionStore.class, RegionStore.KIND).stream().map(this::accepted))
+        .flatMap(messages -> messages)
         .toList();
+  }
+
+  /** Agents that outlived a restore still accept the tickets of suspended access keys. */
+  private Stream<ProducerRecord<String, byte[]>> suspended(ClusterState state) {
+    return Suspended.all(state).stream()
+        .filter(Suspended.AccessKey.class::isInstance)
+        .map(key -> told(Right.accessKey(key.name()), Changes.Standing.WITHDRAWN));
   }
 
   /**

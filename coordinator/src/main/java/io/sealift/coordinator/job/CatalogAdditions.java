@@ -190,6 +190,7 @@ record CatalogAdditions(
             described.source(),
             described.createdAt());
     health.follow(image);
+
     if (!described.traits().equals(ImageProfile.Traits.NONE)) {
       changes.put(
           new ImageProfile(

@@ -5,8 +5,6 @@ import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Entity;
-import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetHistory;
 import io.sealift.copy.CopyJobId;
@@ -36,22 +34,14 @@ public final class Changes {
       return entity.map(Entity::rights).orElse(Set.of());
     }
 
-    /** Whether a rebuild may have added the entity again, after it was removed. */
-    private static boolean mayReturn(Entity added) {
-      return added instanceof RegionKey
-          || (added instanceof Image image
-              && image.status() != Image.Status.WAITING
-              && image.status() != Image.Status.CREATING);
-    }
-
     /** Returns the rights that the change takes away. */
     Stream<Right> withdrawn() {
       return rights(before).stream().filter(right -> !rights(after).contains(right));
     }
 
-    /** Returns the rights that an entity gains, unless they cannot have been withdrawn before. */
+    /** Returns the rights that an existing entity gains. */
     Stream<Right> restored() {
-      return before.isEmpty() && after.filter(Change::mayReturn).isEmpty()
+      return before.isEmpty()
           ? Stream.empty()
           : rights(after).stream().filter(right -> !rights(before).contains(right));
     }
@@ -71,6 +61,7 @@ public final class Changes {
   private final List<JobEventMessage> events = new ArrayList<>();
   private final List<TargetMove> moves = new ArrayList<>();
   private final List<ArchivedWork> archived = new ArrayList<>();
+  private final List<Right> renewed = new ArrayList<>();
   private final Map<String, TraceParent> eventCauses = new HashMap<>();
   private Optional<TraceParent> cause = Optional.empty();
   private int fenced;
@@ -87,9 +78,10 @@ public final class Changes {
       int events,
       int moves,
       int archived,
+      int renewed,
       int fenced,
       int redispatched) {
-    public static final Mark START = new Mark(0, 0, 0, 0, 0, 0, 0, 0);
+    public static final Mark START = new Mark(0, 0, 0, 0, 0, 0, 0, 0, 0);
   }
 
   /**
@@ -119,6 +111,7 @@ public final class Changes {
         events.size(),
         moves.size(),
         archived.size(),
+        renewed.size(),
         fenced,
         redispatched);
   }
@@ -135,13 +128,14 @@ public final class Changes {
     cut(events, mark.events());
     cut(moves, mark.moves());
     cut(archived, mark.archived());
+    cut(renewed, mark.renewed());
     fenced = mark.fenced();
     redispatched = mark.redispatched();
   }
 
   /** Starts the next batch, after the journal has stored everything so far. */
   public void appended() {
-    List.of(log, tasks, directedJobs, events, moves, archived).forEach(List::clear);
+    List.of(log, tasks, directedJobs, events, moves, archived, renewed).forEach(List::clear);
     eventCauses.clear();
     fenced = 0;
     redispatched = 0;
@@ -227,6 +221,14 @@ public final class Changes {
     cause.ifPresent(trace -> eventCauses.put(event.id(), trace));
   }
 
+  /**
+   * Tells agents that the entity's rights hold. They may remember a withdrawal that the journal
+   * does not know any more.
+   */
+  void renewRights(Entity entity) {
+    renewed.addAll(entity.rights());
+  }
+
   /** Counts a result that was ignored because its attempt no longer counts. */
   void fence() {
     fenced++;
@@ -258,6 +260,7 @@ public final class Changes {
 
   public Map<Right, Standing> rights() {
     Map<Right, Standing> last = new LinkedHashMap<>();
+    renewed.forEach(right -> last.put(right, Standing.RESTORED));
     for (Change change : log) {
       change.withdrawn().forEach(right -> last.put(right, Standing.WITHDRAWN));
       change.restored().forEach(right -> last.put(right, Standing.RESTORED));

@@ -33,6 +33,7 @@ record KeyComparison(Changes changes) {
     }
     RegionKey added = new RegionKey(key);
     changes.put(added);
+    changes.renewRights(added);
     new NeededKeys(changes, key.region()).added(added);
     String line =
         "key %s of account %s was added; it is %s"

@@ -72,6 +72,7 @@ record KeyReports(Changes changes, TargetLifecycle lifecycle, TargetRights right
         && key.owner().isEmpty()
         && state().references().ownKeys(key.region()) < MOST_OWN_KEYS) {
       changes.put(new RegionKey(key));
+      changes.renewRights(new RegionKey(key));
     } else {
       changes.fence();
     }

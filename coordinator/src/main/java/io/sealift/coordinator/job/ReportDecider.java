@@ -260,7 +260,7 @@ final class ReportDecider {
       Optional<Snapshot> snapshot = state().snapshot(id);
       boolean unwanted = snapshot.isEmpty() && state().find(Garbage.key(id)).isEmpty();
       if (unwanted && room-- > 0) {
-        changes.put(new Garbage(inventory.region(), id));
+        changes.put(new Garbage(inventory.region(), id, true));
       }
     }
   }

@@ -105,5 +105,8 @@ record SnapshotHealth(Changes changes, IdSource ids, Instant now) {
       status = Image.Status.DAMAGED;
     }
     changes.ensure(image.with(status));
+    if (image.status() == Image.Status.LOST && status != Image.Status.LOST) {
+      changes.renewRights(image);
+    }
   }
 }

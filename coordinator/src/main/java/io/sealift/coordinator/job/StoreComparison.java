@@ -143,6 +143,13 @@ final class StoreComparison {
       finish(known.get(), found);
     } else {
       tally = tally.withKnown();
+      if (Restore.holds(state(), operation.region())) {
+        // Its image may have been deleted after the backup, without its snapshots.
+        state()
+            .images()
+            .madeOf(id)
+            .forEach(image -> state().image(image).ifPresent(changes::renewRights));
+      }
       if (known.get().isLost()) {
         known
             .get()

@@ -169,7 +169,7 @@ final class TargetLifecycle {
     }
     discard(broken.region(), broken.snapshotId());
     // Also the files of a lost snapshot, if there are any: nobody needs them now.
-    changes.ensure(new Garbage(broken.region(), broken.snapshotId()));
+    changes.ensure(new Garbage(broken.region(), broken.snapshotId(), false));
   }
 
   /**
@@ -230,9 +230,16 @@ final class TargetLifecycle {
   }
 
   private void end(TargetCopy target, TargetState end) {
+    boolean isUnfinished =
+        !(target.state() instanceof TargetState.Committing) && !isPartlyCommitted(target);
     dropTasks(target.id());
     move(target, end);
-    target.snapshots().forEach(snapshot -> discard(target.region(), snapshot));
+    for (SnapshotId id : target.snapshots()) {
+      discard(target.region(), id);
+      if (isUnfinished && state().find(Garbage.key(id)).isPresent()) {
+        changes.put(new Garbage(target.region(), id, true));
+      }
+    }
     changes.direct(target.jobId());
   }
 
@@ -269,7 +276,7 @@ final class TargetLifecycle {
     changes.remove(Snapshot.KIND + snapshotId);
     changes.remove(SnapshotProfile.KIND + snapshotId);
     if (!keepsFiles) {
-      changes.put(new Garbage(region, snapshotId));
+      changes.put(new Garbage(region, snapshotId, false));
     }
   }
 

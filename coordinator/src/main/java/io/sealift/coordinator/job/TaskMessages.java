@@ -4,6 +4,7 @@ import io.sealift.coordinator.state.CatalogEntry;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.Garbage;
 import io.sealift.coordinator.state.ImportSource;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RateLimit;
@@ -31,7 +32,18 @@ public record TaskMessages(ClusterState state, TaskTickets tickets) {
   /** Returns the message of a task, or empty if its target no longer exists. */
   public Optional<TaskMessage> of(CopyTask task) {
     if (task.work() instanceof CopyTask.Delete delete) {
-      return Optional.of(new TaskMessage.DeleteSnapshots(task.head(), delete.snapshots()));
+      return Optional.of(
+          new TaskMessage.DeleteSnapshots(
+              task.head(),
+              delete.snapshots(),
+              delete.snapshots().stream()
+                  .filter(
+                      id ->
+                          state
+                              .find(Garbage.class, Garbage.key(id))
+                              .filter(Garbage::unfinished)
+                              .isPresent())
+                  .toList()));
     }
     if (task.work() instanceof CopyTask.Check check) {
       return Optional.of(

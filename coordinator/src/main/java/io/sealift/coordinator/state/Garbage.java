@@ -6,8 +6,12 @@ import io.sealift.copy.SnapshotId;
 /**
  * A snapshot to be deleted from its region's store. The record is removed once the agents confirm
  * the deletion.
+ *
+ * @param unfinished whether the journal never asked for its manifest. If it has one, the journal
+ *     has gone back in time, and the files stay
  */
-public record Garbage(RegionId region, SnapshotId snapshotId) implements Entity {
+public record Garbage(RegionId region, SnapshotId snapshotId, boolean unfinished)
+    implements Entity {
   public static final String KIND = "garbage/";
 
   @Override

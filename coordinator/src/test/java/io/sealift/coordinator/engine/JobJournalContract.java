@@ -16,9 +16,10 @@ import org.junit.jupiter.api.Test;
  * What every journal promises its owners. Each test begins with a journal that nobody has claimed.
  */
 public abstract class JobJournalContract {
-  private static final Garbage FIRST = new Garbage(new RegionId("east"), new SnapshotId("s-first"));
+  private static final Garbage FIRST =
+      new Garbage(new RegionId("east"), new SnapshotId("s-first"), false);
   private static final Garbage SECOND =
-      new Garbage(new RegionId("west"), new SnapshotId("s-second"));
+      new Garbage(new RegionId("west"), new SnapshotId("s-second"), false);
 
   /** A new owner's access to the one journal of this test. */
   protected abstract JobJournal open();

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class JournalFollowerTest {
-  private static final Garbage GARBAGE = new Garbage(new RegionId("east"), new SnapshotId("s-1"));
+  private static final Garbage GARBAGE =
+      new Garbage(new RegionId("east"), new SnapshotId("s-1"), false);
 
   private final ClusterView view = new ClusterView();
   private final List<Entity> seen = new ArrayList<>();
@@ -103,7 +104,7 @@ class JournalFollowerTest {
   void aLargeBatchIsAppliedInItsOrderUpToADamagedRecord() {
     List<Garbage> written =
         IntStream.range(0, 1_000)
-            .mapToObj(i -> new Garbage(GARBAGE.region(), new SnapshotId("s-" + i)))
+            .mapToObj(i -> new Garbage(GARBAGE.region(), new SnapshotId("s-" + i), false))
             .toList();
     List<ConsumerRecord<String, byte[]>> batch = new ArrayList<>();
     for (Garbage each : written) {
@@ -120,8 +121,8 @@ class JournalFollowerTest {
 
   @Test
   void anEntityWhoseTombstoneKafkaHasRemovedIsGoneAfterTheSecondReading() throws Exception {
-    Garbage kept = new Garbage(GARBAGE.region(), new SnapshotId("s-2"));
-    Garbage added = new Garbage(GARBAGE.region(), new SnapshotId("s-3"));
+    Garbage kept = new Garbage(GARBAGE.region(), new SnapshotId("s-2"), false);
+    Garbage added = new Garbage(GARBAGE.region(), new SnapshotId("s-3"), false);
     read(1, GARBAGE);
     read(1, kept);
 

@@ -101,7 +101,7 @@ final class TestEntities {
     targets().forEach((name, state) -> all.put("target-" + name, target(state)));
     all.put("target-history", new TargetHistory(JOB, SOUTH, List.copyOf(targets().values())));
     all.putAll(TestTasks.all());
-    all.put("garbage", new Garbage(SOUTH, TARGET));
+    all.put("garbage", new Garbage(SOUTH, TARGET, false));
     all.putAll(TestRecovery.all());
     all.put(
         "key",

@@ -27,8 +27,11 @@ import io.sealift.protocol.KeyRingFindings;
 import io.sealift.protocol.KeyRotation;
 import io.sealift.protocol.KeyState;
 import io.sealift.protocol.ManifestProblem;
+import io.sealift.protocol.ReportMessage;
 import io.sealift.protocol.ReportMessage.KeyRingChecked;
+import io.sealift.protocol.TaskMessage;
 import io.sealift.protocol.TaskMessage.KeyAction;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -235,15 +238,18 @@ class NeededKeysTest {
   @Test
   void aKeyAndAnImageThatARebuildAddsAgainAreNoLongerWithdrawn() {
     RegionKey removed = cluster.key(key).orElseThrow();
-    Changes changes = new Changes(cluster.state, cluster.now);
-    changes.remove(removed.key());
-    changes.remove(older.key());
+    new Changes(cluster.state, cluster.now).remove(removed.key());
+    stores.keys.add(removed.description());
+    cluster.accepted(ROOT, new Command.RebuildRegion(NORTH.value(), Effect.ADD));
+    Map<Right, Changes.Standing> told = new HashMap<>();
 
-    changes.put(removed);
-    changes.put(older);
+    for (ReportMessage report : stores.reports(cluster.take(TaskMessage.ReadManifests.class))) {
+      cluster.report(report);
+      told.putAll(cluster.last.rights());
+    }
 
-    assertThat(changes.rights())
+    assertThat(told)
         .containsEntry(Right.key(key), Changes.Standing.RESTORED)
-        .containsEntry(Right.image(older.imageId()), Changes.Standing.RESTORED);
+        .containsEntry(Right.image(newer.imageId()), Changes.Standing.RESTORED);
   }
 }

@@ -384,6 +384,6 @@ class RebuildTest {
     inventory(NORTH);
 
     assertThat(cluster.state.all(Garbage.class, Garbage.KIND))
-        .containsExactly(new Garbage(NORTH, new SnapshotId("s-left")));
+        .containsExactly(new Garbage(NORTH, new SnapshotId("s-left"), true));
   }
 }

@@ -179,7 +179,7 @@ class ReportTest {
     inventory(NORTH, image.snapshots());
 
     assertThat(cluster.state.all(Garbage.class, Garbage.KIND))
-        .containsExactly(new Garbage(SOUTH, unknown));
+        .containsExactly(new Garbage(SOUTH, unknown, true));
     assertThat(cluster.take(TaskMessage.DeleteSnapshots.class).snapshots())
         .containsExactly(unknown);
   }

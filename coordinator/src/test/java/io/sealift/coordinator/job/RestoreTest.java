@@ -15,6 +15,7 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.StackCommand;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Restore;
@@ -26,6 +27,7 @@ import io.sealift.copy.CopyJobId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.RegionId;
+import io.sealift.copy.Right;
 import io.sealift.protocol.CopyRequest;
 import io.sealift.protocol.CopyTargetRequest;
 import io.sealift.protocol.ManifestProblem;
@@ -168,6 +170,46 @@ class RestoreTest {
     assertThat(((Operation.Rebuild) comparison.kind()).tally().lines())
         .noneMatch(line -> line.contains("is lost"));
     assertThat(comparison.result().orElseThrow()).contains(" 0 lost");
+  }
+
+  @Test
+  void agentsHearThatAnImageWhichWasDeletedAfterTheBackupMayBeReadAgain() {
+    Image image = stores.imported(ACME);
+    stores.backUp();
+    cluster.done(ACME, new DeleteImage(Optional.empty(), image.imageId().value(), Retention.KEEP));
+    stores.restore();
+    agents(NORTH);
+
+    stores
+        .reports(cluster.take(TaskMessage.ReadManifests.class))
+        .subList(0, 2)
+        .forEach(cluster::report);
+
+    assertThat(cluster.last.rights())
+        .containsEntry(Right.image(image.imageId()), Changes.Standing.RESTORED);
+  }
+
+  @Test
+  void aCopyComesBackThatAnOlderJournalWithoutAMarkHasGivenUp() {
+    Image source = stores.imported(ACME);
+    CopyJobId job = cluster.accepted(ACME, new Command.SubmitCopy(copy("t", source, to(SOUTH))));
+    stores.perform(cluster.take(TaskMessage.PrepareTarget.class));
+    TaskMessage segment = cluster.all(TaskMessage.CopySegment.class).findFirst().orElseThrow();
+    Map<String, Entity> older = cluster.state.entities();
+    stores.work();
+    Image finished = cluster.image(cluster.target(job, SOUTH));
+    stores.replaceJournal(older);
+    agents(NORTH, SOUTH, WEST);
+    cluster.fail(segment, FailureCode.SOURCE_GONE);
+    stores.work();
+
+    Account root = TestAccounts.account(new AccountId("root"), Account.Role.ADMINISTRATOR);
+    cluster.state.apply(root.key(), root);
+    cluster.accepted(
+        new AccountId("root"), new Command.RebuildRegion(SOUTH.value(), Operation.Effect.ADD));
+    stores.work();
+
+    assertThat(cluster.state.image(finished.imageId())).contains(finished);
   }
 
   @Test

@@ -64,7 +64,9 @@ final class TestStores {
     } else if (task instanceof TaskMessage.CommitTarget commit) {
       commit.snapshots().forEach(this::commit);
     } else if (task instanceof TaskMessage.DeleteSnapshots delete) {
-      delete.snapshots().forEach(this::delete);
+      delete.snapshots().stream()
+          .filter(id -> !delete.unfinished().contains(id) || !manifests.containsKey(id))
+          .forEach(this::delete);
     }
     cluster.perform(task);
   }

@@ -135,7 +135,15 @@ public record AttemptRunner(
       throws FailureException {
     for (SnapshotId snapshot : task.snapshots()) {
       context.check();
-      tools.store().delete(snapshot, context::alive);
+      if (task.unfinished().contains(snapshot) && tools.store().isCommitted(snapshot)) {
+        LOGGER
+            .atWarn()
+            .addKeyValue("snapshotId", snapshot)
+            .log(
+                "finished snapshot kept: the journal is older than the store, run sealift rebuild");
+      } else {
+        tools.store().delete(snapshot, context::alive);
+      }
     }
     return new SnapshotsDeleted(
         context.head(), context.attempt(), context.agentId(), task.snapshots());

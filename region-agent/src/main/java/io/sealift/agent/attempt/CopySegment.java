@@ -37,6 +37,7 @@ record CopySegment(AttemptTools tools) {
                 () ->
                     new FailureException(
                         FailureCode.UNSUPPORTED, "a segment to copy has no source"));
+    tools.store().requireUnfinished(snapshot);
     StageTimer timer = tools.metrics().startTimer();
     SegmentPull.Wanted wanted = wanted(context, task, source);
     timer.lap(StageTimer.Stage.SOURCE);

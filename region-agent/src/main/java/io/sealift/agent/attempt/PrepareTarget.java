@@ -37,6 +37,7 @@ record PrepareTarget(AttemptTools tools) {
     for (int i = 0; i < task.snapshots().size(); i++) {
       context.check();
       SnapshotPlan plan = task.snapshots().get(i);
+      tools.store().requireUnfinished(plan.snapshotId());
       prepared.add(
           copies
               ? copied(context, task, plan, context.usable(task.grantTickets().get(i)))

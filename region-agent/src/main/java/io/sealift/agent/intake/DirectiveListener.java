@@ -19,6 +19,8 @@ import io.sealift.ticket.CoordinatorTime;
 import io.sealift.ticket.TicketVerifier;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -40,6 +42,9 @@ public final class DirectiveListener implements RecordHandler {
   private final KnownKeys keys;
   private final CoordinatorTime time;
   private final RecordAge age;
+
+  /** For each coordinator, how often the others have announced their keys since it did. */
+  private final Map<String, Map<String, Integer>> missed = new HashMap<>();
 
   public DirectiveListener(
       TicketVerifier tickets,
@@ -87,9 +92,25 @@ public final class DirectiveListener implements RecordHandler {
     }
   }
 
+  /**
+   * Coordinators remove the keys of silent ones. But after a loss of Kafka, only agents still know
+   * these keys.
+   */
+  private void forgetSilent(String heard) {
+    missed.remove(heard);
+    for (Map.Entry<String, Map<String, Integer>> other : List.copyOf(missed.entrySet())) {
+      if (other.getValue().merge(heard, 1, Integer::sum) > TicketKey.MISSED_ANNOUNCEMENTS) {
+        tickets.forget(other.getKey());
+        missed.remove(other.getKey());
+      }
+    }
+    missed.put(heard, new HashMap<>());
+  }
+
   private void apply(DirectiveMessage message, Duration since) {
     if (message instanceof TicketKey key) {
       tickets.trust(key, since);
+      forgetSilent(key.coordinatorId());
       if (since.isZero()) {
         time.heard(key.at());
       }

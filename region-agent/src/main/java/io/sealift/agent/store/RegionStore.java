@@ -100,6 +100,23 @@ public final class RegionStore {
     }
   }
 
+  public boolean isCommitted(SnapshotId snapshot) {
+    return Files.exists(directory(snapshot).resolve(MANIFEST));
+  }
+
+  /**
+   * Fails if the snapshot has a manifest. Only a journal that went back in time asks for more work
+   * on it.
+   */
+  public void requireUnfinished(SnapshotId snapshot) throws StoreException {
+    if (isCommitted(snapshot)) {
+      throw new StoreException(
+          FailureCode.STORE_FAILED,
+          "snapshot %s is finished already, so the journal is older than the store: run sealift rebuild"
+              .formatted(snapshot));
+    }
+  }
+
   /** Creates a file for one attempt at one segment of a prepared snapshot. */
   public AttemptFile create(SnapshotId snapshot, int segment, AttemptId attempt)
       throws StoreException {

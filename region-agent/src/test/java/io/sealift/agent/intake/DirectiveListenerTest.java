@@ -92,4 +92,18 @@ class DirectiveListenerTest {
 
     assertThat(tickets.verify(ticket).rights()).containsExactly(ACCESS_KEY);
   }
+
+  @Test
+  void aKeyThatNobodyAnnouncesAnyMoreIsForgottenWithoutItsTombstone() throws Exception {
+    TicketSigner successor = new TicketSigner("c2");
+    record("ticket-key/c1", signer.announcement());
+    for (int i = 0; i < DirectiveMessage.TicketKey.MISSED_ANNOUNCEMENTS; i++) {
+      record("ticket-key/c2", successor.announcement());
+    }
+    assertThat(tickets.knowsSignerOf(ticket)).isTrue();
+
+    record("ticket-key/c2", successor.announcement());
+
+    isRefused("ticket is signed by an unknown key");
+  }
 }

@@ -102,7 +102,7 @@ public final class AgentCopy implements Case {
     topic.perform(tasks, SegmentSealed.class);
     Sample sample = watch.stop();
     topic.perform(
-        head -> new TaskMessage.DeleteSnapshots(head, List.of(plan.snapshotId())),
+        head -> new TaskMessage.DeleteSnapshots(head, List.of(plan.snapshotId()), List.of()),
         SnapshotsDeleted.class);
     return sample;
   }

@@ -150,7 +150,7 @@ final class AgentIntake {
                 1,
                 new CopyJobId(CopyJobId.PREFIX + ids.next()),
                 REGION);
-        TaskMessage task = new TaskMessage.DeleteSnapshots(head, List.of());
+        TaskMessage task = new TaskMessage.DeleteSnapshots(head, List.of(), List.of());
         Future<RecordMetadata> unused =
             producer.send(
                 new ProducerRecord<>(

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The journal on a real broker. */
 class KafkaJobJournalIT extends JobJournalContract {
   private static final List<RegionId> REGIONS = List.of(new RegionId("east"));
-  private static final Garbage GARBAGE = new Garbage(REGIONS.get(0), new SnapshotId("s-1"));
+  private static final Garbage GARBAGE = new Garbage(REGIONS.get(0), new SnapshotId("s-1"), false);
   private static final Map<String, Optional<Entity>> SOMETHING =
       Map.of(GARBAGE.key(), Optional.of(GARBAGE));
 
@@ -109,7 +109,7 @@ class KafkaJobJournalIT extends JobJournalContract {
   void aTakeoverReadsOnlyWhatTheStandbyHasNotRead() throws Exception {
     Map<String, Optional<Entity>> many = new HashMap<>();
     for (int i = 0; i < 2_000; i++) {
-      Garbage garbage = new Garbage(REGIONS.get(0), new SnapshotId("s-many" + i));
+      Garbage garbage = new Garbage(REGIONS.get(0), new SnapshotId("s-many" + i), false);
       many.put(garbage.key(), Optional.of(garbage));
     }
     try (JobJournal owner = open();
@@ -159,7 +159,7 @@ class KafkaJobJournalIT extends JobJournalContract {
 
   @Test
   void whatKafkaDoesNotTakeIsRefusedAndTheOwnerGoesOn() throws Exception {
-    Garbage other = new Garbage(REGIONS.get(0), new SnapshotId("s-2"));
+    Garbage other = new Garbage(REGIONS.get(0), new SnapshotId("s-2"), false);
     Map<String, Optional<Entity>> more = Map.of(other.key(), Optional.of(other));
     new TopicChanges(kafka, REGIONS).limitRecords(Topics.DEAD_LETTERS, 1_000);
     try (JobJournal owner = open()) {
