@@ -206,9 +206,7 @@ public sealed interface ReportMessage extends RegionMessage {
     }
   }
 
-  /**
-   * An export could not read a segment of the region's store. The engine has the segment checked.
-   */
+  /** An export could not read a segment of the region's store. The engine orders a check of it. */
   record DamageSuspected(AgentId agentId, RegionId region, SnapshotId snapshotId, int segment)
       implements ReportMessage {}
 

@@ -102,7 +102,7 @@ public final class JournalFollower implements RecordHandler {
     unconfirmed = keys;
   }
 
-  /** Removes the entities whose tombstones Kafka had removed before the reader came back. */
+  /** Removes deleted entities, in case Kafka dropped their tombstones before they were read. */
   @Override
   public void reachedEnd() {
     @Nullable Set<String> deleted = unconfirmed;

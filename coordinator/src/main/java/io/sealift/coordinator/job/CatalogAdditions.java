@@ -79,7 +79,7 @@ record CatalogAdditions(
     return Optional.empty();
   }
 
-  /** Creates a missing account. Nobody can use it until an administrator gives it an access key. */
+  /** Creates a missing account. It is unusable until an administrator gives it an access key. */
   void account(AccountId id) {
     if (state().account(id).isEmpty()) {
       changes.put(new Account(id, Account.Role.OPERATOR, List.of(), now));

@@ -168,7 +168,7 @@ final class TargetLifecycle {
           "source snapshot %s was damaged, and is repaired now".formatted(broken.snapshotId()));
     }
     discard(broken.region(), broken.snapshotId());
-    // Also the files of a lost snapshot, if there are any: nobody needs them now.
+    // Also the files of a lost snapshot, if there are any: they are not needed now.
     changes.ensure(new Garbage(broken.region(), broken.snapshotId(), false));
   }
 

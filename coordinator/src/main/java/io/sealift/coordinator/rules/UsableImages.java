@@ -56,7 +56,7 @@ public final class UsableImages {
         Reason.IMAGE_NOT_AVAILABLE, "imageId", image.imageId(), words(cause));
   }
 
-  // A disabled key has a documented error of its own.
+  // A disabled key has a separate documented error.
   private static void requireEnabledKey(String field, String subject, Unusable cause) {
     if (cause.stage() == Stage.KEY_DISABLED) {
       throw new RefusedException(Reason.SOURCE_KEY_NOT_ENABLED, field, subject, words(cause));

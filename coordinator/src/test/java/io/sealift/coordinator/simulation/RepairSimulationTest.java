@@ -6,7 +6,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Clusters under faults in whose stores bits flip, one for each seed. The properties of {@link
+ * Clusters with faults and flipped bits, one for each seed. The properties of {@link
  * CopySimulationTest} choose the seeds.
  */
 class RepairSimulationTest {

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 final class HungReads {
   private static final Logger LOGGER = LoggerFactory.getLogger(HungReads.class);
 
-  /** With this many slow reads of one part, further ones are refused, whatever the cause is. */
+  /** With this many slow reads of one part, all further ones are refused. */
   private static final int MOST_SLOW = 4;
 
   /** Fails or hangs unless the store works. */

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A named pipe stands for a file on a failing disk: opening it does not return. */
+/** A named pipe imitates a file on a failing disk: opening it does not return. */
 @Timeout(120)
 class HungReadsTest {
   private static final Duration LIMIT = Duration.ofSeconds(16);

@@ -41,7 +41,7 @@ export const hasUnsavedKeys = ({ keyRingBackup }) => Boolean(keyRingBackup) && k
 
 export const isScarce = ({ storeFreeBytes, storeTotalBytes }) => storeFreeBytes < storeTotalBytes * SCARCE;
 
-/** What is wrong with a region. Empty if nothing is. */
+/** The problems of a region. May be empty. */
 export function troubleOf(region) {
   if (region.storeMissing) return t('regions.nostore');
   if (region.keyRing !== 'IN_ORDER') return t('keyRing.' + region.keyRing, region);

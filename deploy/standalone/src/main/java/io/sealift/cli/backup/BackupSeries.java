@@ -21,8 +21,8 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * The backups of one part, in a directory of their own. Several processes may write at once. A
- * backup is deleted only after a newer one was written and read back.
+ * The backups of one part, in one directory. Several processes may write at once. A backup is
+ * deleted only after a newer one was written and read back.
  */
 record BackupSeries(Path root, String part) {
   /** With hourly backups, these cover one day. */
@@ -155,7 +155,7 @@ record BackupSeries(Path root, String part) {
       if (previous.isOfAnotherCluster(next)) {
         throw new IOException(
             ("the backups in %s belong to another cluster or machine: use another directory. If"
-                 + " this machine has lost its data, run sealift restore instead")
+                    + " this machine has lost its data, run sealift restore instead")
                 .formatted(directory()));
       }
       return Optional.of(backup).filter(unused -> previous.holdsMoreThan(next, now));

@@ -194,7 +194,7 @@ record JournalPart(
     }
   }
 
-  /** Returns the newest backup whose secrets open the journal. */
+  /** Returns the newest backup with secrets that open the journal. */
   private BackupContents fitting(JournalSummary journal, BackupSeries series, RestoreRun run)
       throws IOException, CommandFailure {
     for (Backup backup : series.list()) {

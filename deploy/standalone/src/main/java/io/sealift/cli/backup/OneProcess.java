@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /**
  * The directory of {@code sealift up}.
  *
- * @param savedRegions the regions of a backup, whose directories may be lost
+ * @param savedRegions the regions of a backup. Their directories may be lost.
  */
 record OneProcess(ClusterFiles files, KafkaOptions options, List<String> savedRegions)
     implements Installation {

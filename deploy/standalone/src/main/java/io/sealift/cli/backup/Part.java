@@ -14,7 +14,7 @@ interface Part {
   BackupSeries.Written backUp(BackupSeries series, Passphrase passphrase, Instant now)
       throws IOException, InterruptedException, CommandFailure;
 
-  /** Brings back what is missing. The series has at least one backup. Can be repeated. */
+  /** Restores the missing data. The series has at least one backup. Can be repeated. */
   void restore(BackupSeries series, RestoreRun run)
       throws IOException, InterruptedException, CommandFailure;
 }

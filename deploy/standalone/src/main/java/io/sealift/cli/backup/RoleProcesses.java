@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Coordinators and agents that run as processes of their own.
+ * Coordinators and agents that run as separate processes.
  *
  * @param settings present for the services of the package
  * @param files the configuration files that the user has named. Without both, the environment has
@@ -69,7 +69,7 @@ record RoleProcesses(
     }
   }
 
-  /** Returns the file of each process with the role; empty stands for the environment alone. */
+  /** Returns the file of each process with the role; empty means only the environment. */
   private List<Optional<Path>> sources(Role role) throws IOException {
     if (settings.isEmpty() && files.isEmpty()) {
       return role.isSetIn(environment) ? List.of(Optional.empty()) : List.of();

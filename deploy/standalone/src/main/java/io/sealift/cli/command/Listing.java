@@ -169,7 +169,7 @@ public record Listing(String field, List<Filter> filters, List<Column> columns) 
     return every == 0 ? "off" : "every " + Amounts.duration(every);
   }
 
-  /** The image of a job. A repair says so, because nobody may have asked for it. */
+  /** The image of a job. A repair says so, because it may have started by itself. */
   private static String subject(JsonNode job) {
     return job.path("name").asText("-")
         + (job.path("kind").asText().equals("REPAIR") ? " (repair)" : "");

@@ -13,7 +13,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A named pipe stands for a file on a failing disk: opening it does not return. */
+/** A named pipe imitates a file on a failing disk: opening it does not return. */
 class StallIT {
   @TempDir Path work;
 

@@ -102,7 +102,7 @@ final class FaultyCluster implements AutoCloseable {
         .toList();
   }
 
-  /** Kills Kafka and the coordinators, and leaves an empty Kafka. Agents of their own continue. */
+  /** Kills Kafka and the coordinators, and leaves an empty Kafka. Separate agents continue. */
   synchronized void loseKafka() throws IOException {
     processes.keySet().stream().filter(name -> !name.matches("[ab]-\\d")).forEach(this::kill);
     Directories.delete(directory.resolve("kafka"));

@@ -49,7 +49,7 @@ record FlippedBit(Operator operator, String image, String snapshot) implements R
     }
   }
 
-  /** Nobody puts the bit back. */
+  /** The bit stays flipped. */
   @Override
   public void repair() {}
 

@@ -26,7 +26,7 @@ record ExpectedRing(KeyRingAccepted accepted, List<KeyKnown> keys) {
     return accepted.ringId().equals(Optional.of(ring.ringId()));
   }
 
-  /** Returns the versions that the ring lacks and that nobody has given up. */
+  /** Returns the versions that the ring lacks and that were not given up. */
   List<MissingKey> missing(KeyRing ring) {
     List<MissingKey> missing = new ArrayList<>();
     for (KeyKnown known : keys) {

@@ -52,7 +52,7 @@ public final class RegionKeyRing {
     this.random = random;
   }
 
-  /** Whether the directory has the file of a ring. */
+  /** Whether the directory contains a ring file. */
   public boolean isThere() {
     return KeyRingDirectory.isThere(path);
   }
