@@ -59,9 +59,9 @@ class ComposeDashboardsIT {
     user.json("job", "cancel", jobId);
   }
 
-  /** A copy that fails, because the key of its source is scheduled for deletion. */
+  /** A copy that fails, because the key of its source is scheduled for deletion while it runs. */
   private void copyWithoutItsKey(ClusterUser user) {
-    DiskImages.write(cluster.files().resolve("locked.raw"), 1, 78);
+    DiskImages.write(cluster.files().resolve("locked.raw"), MEBIBYTES, 78);
     String keyId = user.json("key", "create", "--region", "north").path("keyId").asText();
     String imageId =
         user.json(
@@ -76,8 +76,8 @@ class ComposeDashboardsIT {
                 "locked.raw")
             .path("imageId")
             .asText();
+    String jobId = user.copy(imageId, RATE, "south=alias/acs/ecs");
     user.json("key", "schedule-deletion", keyId, "--days", "7");
-    String jobId = user.copy(imageId, 0, "south=alias/acs/ecs");
     user.await("the end", () -> !user.job(jobId).path("state").asText().equals("RUNNING"));
     assertThat(user.job(jobId).path("state").asText()).isEqualTo("FAILED");
   }
