@@ -8,6 +8,9 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KeyCache<N> implements AutoCloseable {
   private static final Duration KEPT = Duration.ofMinutes(5);
+  private static final Duration LONGEST_WAIT = Duration.ofSeconds(5);
 
   /** Returns a new copy of a data key. The cache closes it. */
   @FunctionalInterface
@@ -85,21 +89,44 @@ public final class KeyCache<N> implements AutoCloseable {
 
   // Guarded by itself. An entry in the map is not dropped.
   private final Map<N, Entry> entries = new HashMap<>();
+  private final Map<N, CountDownLatch> leasing = new ConcurrentHashMap<>();
 
   public KeyCache(InstantSource clock) {
     this.clock = clock;
   }
 
-  /** Returns a key from the cache, or else from the source. */
+  /**
+   * Returns a key from the cache, or else from the source. If another thread is getting the same
+   * key, waits up to five seconds for it, because each use of the source is audited.
+   */
   public Lease lease(N name, Source source) throws FailureException {
     dropExpired();
-    synchronized (entries) {
-      @Nullable Entry known = entries.get(name);
-      if (known != null) {
-        return known.lease();
+    CountDownLatch done = new CountDownLatch(1);
+    @Nullable CountDownLatch earlier = leasing.putIfAbsent(name, done);
+    try {
+      if (earlier != null) {
+        await(earlier);
       }
+      synchronized (entries) {
+        @Nullable Entry known = entries.get(name);
+        if (known != null) {
+          return known.lease();
+        }
+      }
+      return renew(name, source);
+    } finally {
+      leasing.remove(name, done);
+      done.countDown();
     }
-    return renew(name, source);
+  }
+
+  // The wait is limited, so that one source that hangs does not stop all users of the key.
+  private static void await(CountDownLatch earlier) {
+    try {
+      var unused = earlier.await(LONGEST_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   /** Returns a key from the source. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sealift.agent.envelope.DataKey;
 import io.sealift.copy.FailureException;
 import java.time.Instant;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
 class KeyCacheTest {
@@ -36,6 +37,26 @@ class KeyCacheTest {
     now = now.plusSeconds(1);
     lease().close();
     assertThat(made).isEqualTo(2);
+  }
+
+  @Test
+  void threadsThatMissAKeyTogetherGetItOnce() throws Exception {
+    FutureTask<KeyCache.Lease> second = new FutureTask<>(this::lease);
+    Thread thread = new Thread(second);
+
+    KeyCache.Lease first =
+        cache.lease(
+            "s-1",
+            () -> {
+              thread.start();
+              while (!second.isDone() && thread.getState() != Thread.State.TIMED_WAITING) {
+                Thread.onSpinWait();
+              }
+              return make();
+            });
+
+    assertThat(second.get().dataKey()).isSameAs(first.dataKey());
+    assertThat(made).isEqualTo(1);
   }
 
   @Test
