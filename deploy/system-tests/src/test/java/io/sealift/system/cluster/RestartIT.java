@@ -129,11 +129,18 @@ class RestartIT {
     String fresh = Base64.getEncoder().encodeToString(new SecureRandom().generateSeed(32)) + "\n";
     copyThrough(
         () -> {
+          int before = accountWrites();
           replace(keys, fresh + old);
           replaceCoordinator();
+          // The coordinator seals the administrator's key again as soon as it owns the engine.
+          Awaitility.await().atMost(ClusterClient.PATIENCE).until(() -> accountWrites() > before);
           replace(keys, fresh);
           replaceCoordinator();
         });
+  }
+
+  private int accountWrites() {
+    return TopicRecords.read(cluster.kafkaServers(), Topics.JOURNAL).keysWritten("account/").size();
   }
 
   private void replaceCoordinator() throws IOException, InterruptedException, TimeoutException {
