@@ -216,7 +216,10 @@ public final class RegionAgent implements AutoCloseable {
             health,
             Principals.agent(region),
             List.of(region),
-            topic -> readers.forEach(reader -> reader.recreated(topic)));
+            topic -> {
+              readers.forEach(reader -> reader.recreated(topic));
+              tasks.recreated(topic);
+            });
     awaitStoreAndKeyRing();
     heartbeat.start();
     Duration second = RunningAttempts.WATCH_INTERVAL;

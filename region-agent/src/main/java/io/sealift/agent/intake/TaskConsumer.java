@@ -54,6 +54,7 @@ public final class TaskConsumer implements AutoCloseable {
   private final CountDownLatch stopped = new CountDownLatch(1);
   private final CopySlots places;
   private final ExecutorService workers;
+  private final TaskFetcher fetching;
   private final Thread fetcher;
   private final Predicate<TaskId> hangsAt;
   private final Semaphore stuck = new Semaphore(MOST_STUCK);
@@ -95,12 +96,17 @@ public final class TaskConsumer implements AutoCloseable {
     AtomicInteger number = new AtomicInteger();
     this.workers =
         Executors.newCachedThreadPool(task -> new Thread(task, "slot-" + number.getAndIncrement()));
-    this.fetcher =
-        new Thread(new TaskFetcher(kafka, group, new Places(), stopped, health), "task-fetcher");
+    this.fetching = new TaskFetcher(kafka, group, new Places(), stopped, health);
+    this.fetcher = new Thread(fetching, "task-fetcher");
   }
 
   public void start() {
     fetcher.start();
+  }
+
+  /** Takes the name of a topic that was deleted and created again. Returns at once. */
+  public void recreated(String topic) {
+    fetching.recreated(topic);
   }
 
   /** Number of idle slots. Tasks beside the slots count as busy, but leave one slot free. */

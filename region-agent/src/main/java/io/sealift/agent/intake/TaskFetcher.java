@@ -42,6 +42,7 @@ public final class TaskFetcher implements Runnable {
   private final Workers workers;
   private final CountDownLatch stopped;
   private final KafkaHealth health;
+  private volatile boolean isTopicNew;
 
   /** Run the tasks. */
   public interface Workers {
@@ -80,6 +81,16 @@ public final class TaskFetcher implements Runnable {
     }
   }
 
+  /**
+   * Takes the name of a topic that was deleted and created again. Kafka's client may ask for the
+   * old task topic forever, so it is replaced. Any thread may call this.
+   */
+  void recreated(String topic) {
+    if (topic.equals(group.topic())) {
+      isTopicNew = true;
+    }
+  }
+
   /** Fetches one record at a time, because another agent could start a second one earlier. */
   private Map<String, Object> properties() {
     Map<String, Object> properties = kafka.shareConsumer(group.name());
@@ -104,13 +115,14 @@ public final class TaskFetcher implements Runnable {
       pause(RETRY_MILLIS);
       return;
     }
+    isTopicNew = false;
     try (KafkaShareConsumer<String, byte[]> consumer = new KafkaShareConsumer<>(properties());
         ClientClock clock = new ClientClock(consumer::wakeup)) {
       consumer.setAcknowledgementCommitCallback((records, problem) -> logFailure(problem));
       consumer.subscribe(List.of(group.topic()));
       BrokerReachability brokers = new BrokerReachability(consumer);
       boolean mustCommit = false;
-      while (stopped.getCount() > 0 && !brokers.isLost()) {
+      while (stopped.getCount() > 0 && !brokers.isLost() && !isTopicNew) {
         if (workers.awaitPlace(mustCommit ? ACKNOWLEDGE : BUSY) && stopped.getCount() > 0) {
           for (ConsumerRecord<String, byte[]> record : clock.poll(() -> consumer.poll(FETCH))) {
             handle(consumer, record);
