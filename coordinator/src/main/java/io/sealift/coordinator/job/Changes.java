@@ -258,6 +258,19 @@ public final class Changes {
         .toList();
   }
 
+  /**
+   * Returns the entities of this type that have changed since the mark, as they were at the mark.
+   */
+  <E extends Entity> Map<String, Optional<E>> before(Mark since, Class<E> type) {
+    Map<String, Optional<E>> first = new LinkedHashMap<>();
+    for (Change change : log.subList(since.log(), log.size())) {
+      if (change.after().filter(type::isInstance).isPresent()) {
+        first.putIfAbsent(change.key(), change.before().map(type::cast));
+      }
+    }
+    return first;
+  }
+
   public Map<Right, Standing> rights() {
     Map<Right, Standing> last = new LinkedHashMap<>();
     renewed.forEach(right -> last.put(right, Standing.RESTORED));

@@ -61,7 +61,9 @@ public final class JobDecider {
   }
 
   public void command(Changes changes, CommandMessage message, Instant now) {
+    Changes.Mark before = changes.mark();
     new CommandDecider(changes, policy, roster, liveness, ids, now).decide(message);
+    new JobEvents(ids).keyRings(changes, before, now);
   }
 
   /** The result of a copy request from Kafka. */
@@ -131,6 +133,12 @@ public final class JobDecider {
 
   /** Decides a report of an agent. Reports about work of another region are ignored. */
   public void report(Changes changes, ReportMessage message, Instant now) {
+    Changes.Mark before = changes.mark();
+    decide(changes, message, now);
+    new JobEvents(ids).keyRings(changes, before, now);
+  }
+
+  private void decide(Changes changes, ReportMessage message, Instant now) {
     if (message instanceof ReportMessage.AttemptsRunning running) {
       running.attempts().forEach(attempt -> running(changes, attempt));
       return;

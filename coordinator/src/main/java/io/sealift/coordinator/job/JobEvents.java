@@ -2,6 +2,7 @@ package io.sealift.coordinator.job;
 
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RebuildTally;
 import io.sealift.coordinator.state.Snapshot;
@@ -43,8 +44,7 @@ record JobEvents(IdSource ids) {
   }
 
   JobEventMessage ended(CopyJob job, Instant now) {
-    String state = job.state().name().toLowerCase(Locale.ROOT).replace('_', '-');
-    return event("job." + state, job.jobId().value(), now, jobData(job));
+    return event("job." + word(job.state()), job.jobId().value(), now, jobData(job));
   }
 
   /**
@@ -107,6 +107,32 @@ record JobEvents(IdSource ids) {
             tally.lost().count(),
             "skipped",
             tally.leftAlone()));
+  }
+
+  /** Announces each key ring whose condition has changed since the mark. */
+  void keyRings(Changes changes, Changes.Mark since, Instant now) {
+    changes
+        .before(since, KeyRingRecord.class)
+        .forEach(
+            (key, before) -> {
+              KeyRingRecord ring = changes.state().find(KeyRingRecord.class, key).orElseThrow();
+              if (ring.condition()
+                  != before
+                      .map(KeyRingRecord::condition)
+                      .orElse(KeyRingRecord.Condition.IN_ORDER)) {
+                String region = ring.region().value();
+                changes.tell(
+                    event(
+                        "key-ring." + word(ring.condition()),
+                        region,
+                        now,
+                        Map.of("region", region)));
+              }
+            });
+  }
+
+  private static String word(Enum<?> constant) {
+    return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   JobEventMessage confirmed(AccountId administrator, Instant now) {

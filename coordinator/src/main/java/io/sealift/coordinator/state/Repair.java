@@ -36,6 +36,18 @@ public record Repair(SnapshotId snapshotId, CopyJobId jobId, List<SnapshotId> so
         .filter(target -> !target.state().isEnd());
   }
 
+  /** Returns why the last try to repair a snapshot has failed. Empty while a try runs. */
+  public static Optional<String> failure(ClusterState state, Snapshot broken) {
+    return of(state, broken.snapshotId())
+        .flatMap(repair -> state.target(new TargetId(repair.jobId(), broken.region())))
+        .flatMap(
+            target ->
+                target.state() instanceof TargetState.CreateFailed failed
+                    ? Optional.of(
+                        "job %s could not repair it: %s".formatted(target.jobId(), failed.reason()))
+                    : Optional.empty());
+  }
+
   /** Returns the snapshot that an unfinished one will replace. Empty unless a repair creates it. */
   public static Optional<Snapshot> replacedBy(ClusterState state, Snapshot unfinished) {
     return state

@@ -12,6 +12,7 @@ import io.sealift.coordinator.state.ImageIndex;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.RegionKey;
+import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
@@ -123,7 +124,8 @@ public record CatalogReader(ProgressAggregator progress) {
         attributes.name(),
         attributes.description(),
         ImageJson.Status.of(ImageIndex.Stage.of(state, image)),
-        Unusable.of(state, image).map(Unusable::reason),
+        Unusable.of(state, image)
+            .map(cause -> cause.reason() + (isOwn ? repairFailure(state, image) : "")),
         percent(state, image, now),
         image.isEncrypted(),
         Optional.of(image.keyReference()).filter(key -> isOwn && image.isEncrypted()),
@@ -135,6 +137,16 @@ public record CatalogReader(ProgressAggregator progress) {
         image.source().map(Image.Source::imageId),
         isOwn ? Optional.of(origin(state, image)) : Optional.empty(),
         Optional.of(image.jobId()).filter(job -> isOwn));
+  }
+
+  private static String repairFailure(ClusterState state, Image image) {
+    return image.snapshots().stream()
+        .flatMap(id -> state.snapshot(id).stream())
+        .filter(disk -> disk.status() != Snapshot.Status.AVAILABLE)
+        .flatMap(disk -> Repair.failure(state, disk).stream())
+        .findFirst()
+        .map(reason -> "; " + reason)
+        .orElse("");
   }
 
   private static ImageJson.Origin origin(ClusterState state, Image image) {

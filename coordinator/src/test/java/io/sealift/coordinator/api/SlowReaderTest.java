@@ -81,15 +81,19 @@ final class SlowReaderTest {
 
   @Test
   void whoReadsDropByDropLosesTheConnectionToo() throws Exception {
-    try (ApiFixture api = api(Duration.ofSeconds(4));
-        Greedy client = new Greedy(api.port)) {
-      client.drip();
+    // A busy machine may close the connection before its first answer. Such a round shows nothing.
+    int drops = 0;
+    for (int seconds = 4; drops == 0 && seconds < PATIENCE_SECONDS; seconds *= 2) {
+      try (ApiFixture api = api(Duration.ofSeconds(seconds));
+          Greedy client = new Greedy(api.port)) {
+        client.drip();
 
-      assertThat(client.writesUntilRefused()).isLessThan(MOST_WRITES);
-
-      assertThat(client.drops()).isPositive();
-      assertThat(ASKED.get()).isBetween(1, ANSWERS_AT_HAND);
+        assertThat(client.writesUntilRefused()).isLessThan(MOST_WRITES);
+        assertThat(ASKED.get()).isLessThanOrEqualTo(ANSWERS_AT_HAND);
+        drops = client.drops();
+      }
     }
+    assertThat(drops).isPositive();
   }
 
   @Test

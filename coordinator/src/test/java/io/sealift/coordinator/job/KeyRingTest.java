@@ -29,6 +29,7 @@ import io.sealift.copy.KeyRingId;
 import io.sealift.copy.SealId;
 import io.sealift.protocol.BackupCoverage;
 import io.sealift.protocol.DirectiveMessage.KeyRingAccepted;
+import io.sealift.protocol.JobEventMessage;
 import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.KeyRingFindings;
 import io.sealift.protocol.KeyRingFindings.MissingKey;
@@ -196,6 +197,24 @@ class KeyRingTest {
     report(AGENT, IN_ORDER);
 
     assertStages(Stage.AVAILABLE, Stage.AVAILABLE, Stage.AVAILABLE);
+  }
+
+  @Test
+  void eachChangeOfARingsConditionIsAnnouncedOnce() {
+    report(AGENT, outdated());
+    assertThat(events()).containsExactly("io.sealift.key-ring.outdated");
+    report(AGENT, outdated());
+    assertThat(events()).isEmpty();
+    report(AGENT, ring(new KeyRingId("kr-2")));
+    assertThat(events()).containsExactly("io.sealift.key-ring.missing");
+    accept(Effect.TELL);
+    assertThat(events()).isEmpty();
+    accept(Effect.ADD);
+    assertThat(events()).containsExactly("io.sealift.key-ring.in-order");
+  }
+
+  private List<String> events() {
+    return cluster.last.events().stream().map(JobEventMessage::type).toList();
   }
 
   @Test

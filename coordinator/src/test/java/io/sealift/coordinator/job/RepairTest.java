@@ -193,6 +193,23 @@ class RepairTest {
   }
 
   @Test
+  void theReasonOfAFailedRepairIsKnownUntilTheNextTry() {
+    world.copy(image, SOUTH);
+    world.damage(image);
+    PrepareTarget task = started();
+    Snapshot broken = cluster.state.snapshot(disk).orElseThrow();
+
+    cluster.fail(task, FailureCode.NO_SPACE);
+    assertThat(Repair.failure(cluster.state, broken))
+        .get()
+        .asString()
+        .startsWith("job %s could not repair it: ".formatted(task.head().jobId()));
+
+    cluster.control(task.head().jobId(), Command.Action.RETRY);
+    assertThat(Repair.failure(cluster.state, broken)).isEmpty();
+  }
+
+  @Test
   void aUserRetriesAFailedRepair() {
     world.copy(image, SOUTH);
     world.damage(image);

@@ -49,4 +49,24 @@ class DamagedExportTest extends WithTransfers {
     assertThat(Files.mismatch(system, output)).as(run.err()).isEqualTo(-1);
     assertThat(run.err()).contains("out.raw.part differed from the image");
   }
+
+  @Test
+  void anExportThatKeepsFailingSaysWhy() throws IOException {
+    int before = agent.requests.get();
+    agent.fault = n -> n <= before + 4 ? 401 : 0;
+
+    CliRun run =
+        CliRun.of(
+            coordinator.environment(),
+            "image",
+            "export",
+            "m-t1",
+            "-o",
+            output.toString(),
+            "--connections",
+            "1");
+
+    assertThat(Files.mismatch(system, output)).as(run.err()).isEqualTo(-1);
+    assertThat(run.err()).containsOnlyOnce("; trying again");
+  }
 }

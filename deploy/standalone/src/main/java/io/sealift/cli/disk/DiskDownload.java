@@ -80,7 +80,8 @@ public final class DiskDownload {
                   fetch(agent, offered, piece.segment());
                 }
               },
-              () -> progress.report(done.get(), disk.dataBytes()));
+              () -> progress.report(done.get(), disk.dataBytes()),
+              progress::retrying);
     }
   }
 

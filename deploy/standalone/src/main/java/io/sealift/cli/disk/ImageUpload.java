@@ -68,7 +68,7 @@ public final class ImageUpload {
       if (!open.isEmpty()) {
         expect(offer, open);
         new SegmentTransfers(offer, offers, connections, patience)
-            .run(open, this::settle, () -> report(progress));
+            .run(open, this::settle, () -> report(progress), progress::retrying);
         deadline = System.nanoTime() + patience.toNanos();
       } else if (hasAll(offer)) {
         break;
@@ -98,7 +98,7 @@ public final class ImageUpload {
     List<SegmentTransfers.Piece> all = pieces(offer);
     expect(offer, all);
     new SegmentTransfers(offer, offers, connections, patience)
-        .run(all, this::compare, () -> report(progress));
+        .run(all, this::compare, () -> report(progress), progress::retrying);
     for (DiskFile disk : disks) {
       disk.requireIntact();
     }

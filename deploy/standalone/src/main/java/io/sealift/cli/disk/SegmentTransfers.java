@@ -5,6 +5,7 @@ import io.sealift.cli.client.RestFailure;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
@@ -13,6 +14,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 
 /**
@@ -27,12 +29,18 @@ final class SegmentTransfers {
   private static final int MAX_ATTEMPTS = 100;
   private static final int MAX_TLS_ATTEMPTS = 4;
 
+  /** A restart of an agent fails one or two attempts, which users need not see. */
+  private static final int SILENT_ATTEMPTS = 2;
+
   private final TransferOffer.Source offers;
   private final int connections;
   private final Duration patience;
   private final AtomicLong lastSuccess = new AtomicLong(System.nanoTime());
   private Session session;
   private volatile boolean failed;
+
+  /** The last problem of a segment that keeps failing, or empty after a success. */
+  private volatile String retryReason = "";
 
   SegmentTransfers(
       TransferOffer first, TransferOffer.Source offers, int connections, Duration patience) {
@@ -52,8 +60,11 @@ final class SegmentTransfers {
         throws IOException, InterruptedException;
   }
 
-  /** Transfers all pieces. Calls {@code show} regularly on the calling thread. */
-  void run(List<Piece> pieces, Mover mover, Runnable show)
+  /**
+   * Transfers all pieces. Calls {@code show} regularly on the calling thread, and {@code retrying}
+   * once when segments begin to fail again and again.
+   */
+  void run(List<Piece> pieces, Mover mover, Runnable show, Consumer<String> retrying)
       throws IOException, InterruptedException {
     ExecutorService workers = Executors.newFixedThreadPool(connections);
     CompletionService<Boolean> moved = new ExecutorCompletionService<>(workers);
@@ -62,11 +73,17 @@ final class SegmentTransfers {
         moved.submit(() -> moveUnlessFailed(piece, mover));
       }
       int left = pieces.size();
+      boolean isReported = false;
       while (left > 0) {
         // Results are taken in the order in which they arrive, so the first failure ends the
         // transfer.
         Future<Boolean> ended = moved.poll(SHOW_MILLIS, TimeUnit.MILLISECONDS);
         left -= ended != null && result(ended) ? 1 : 0;
+        String reason = retryReason;
+        if (!reason.isEmpty() && !isReported) {
+          retrying.accept(reason);
+        }
+        isReported = !reason.isEmpty();
         show.run();
       }
       show.run();
@@ -110,11 +127,15 @@ final class SegmentTransfers {
       try {
         mover.move(current.agent, current.offer.disks().get(piece.disk()), piece);
         lastSuccess.set(System.nanoTime());
+        retryReason = "";
         return true;
       } catch (LocalFileException | TransferRefusedException e) {
         throw e;
       } catch (IOException e) {
         throwIfFinal(attempt, e);
+        if (attempt > SILENT_ATTEMPTS) {
+          retryReason = Objects.requireNonNullElse(e.getMessage(), "no connection to the agent");
+        }
       }
       pauses.sleep();
       renew(current);

@@ -5,4 +5,7 @@ package io.sealift.cli.disk;
 public interface TransferProgress {
   /** Reports the finished bytes and all bytes. Both can change when more of the disk is known. */
   void report(long bytesDone, long bytesTotal);
+
+  /** Reports why a segment has failed several times. The transfer keeps trying. */
+  default void retrying(String reason) {}
 }

@@ -147,9 +147,11 @@ public final class ImageExport extends ClientCommand {
           disk,
           first,
           offers,
-          (done, total) ->
-              display.report(
-                  "export", download.isChecking() ? "checking" : "receiving", done, total));
+          new ShownTransfer(
+              display,
+              "export",
+              () -> download.isChecking() ? "checking" : "receiving",
+              this::note));
       return download;
     } finally {
       if (older.isPresent()) {

@@ -256,7 +256,7 @@ public final class ImageImport extends ClientCommand {
   private JsonNode upload(ImportJob job, ImageUpload upload, ImportState state)
       throws IOException, InterruptedException, CommandFailure {
     try (ProgressDisplay display = progress()) {
-      return job.run(upload, (done, total) -> display.report("import", "sending", done, total));
+      return job.run(upload, new ShownTransfer(display, "import", () -> "sending", this::note));
     } catch (IOException e) {
       boolean passing =
           !(e instanceof LocalFileException
