@@ -6,6 +6,7 @@ import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.StoreKeys;
+import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.copy.KeyId;
 import io.sealift.protocol.DirectiveMessage;
 import io.sealift.protocol.DirectiveMessage.KeyKnown;
@@ -41,7 +42,7 @@ public final class KeyDirectives {
     Set<KeyRingRecord> rings = new LinkedHashSet<>();
     records.forEach(
         (key, entity) -> {
-          if (key.equals(Restore.KEY)) {
+          if (key.equals(Restore.KEY) || key.startsWith(UnknownStore.KIND)) {
             rings.addAll(state.all(KeyRingRecord.class, KeyRingRecord.KIND));
           } else if (entity.orElse(null) instanceof RegionKey changed) {
             keys.add(changed);
@@ -81,7 +82,9 @@ public final class KeyDirectives {
               ring.givenUpAt(),
               ring.condition() == KeyRingRecord.Condition.IN_ORDER,
               mayDestroy,
-              needed.isEmpty() && !Restore.holds(state, ring.region()),
+              needed.isEmpty()
+                  && !Restore.holds(state, ring.region())
+                  && !UnknownStore.isIn(state, ring.region()),
               needed));
     }
     return directives;

@@ -227,12 +227,14 @@ class NeededKeysTest {
     cluster.accepted(ROOT, new Command.RebuildRegion(NORTH.value(), Effect.TELL));
     stores.work();
     assertThat(UnknownStore.isIn(cluster.state, NORTH)).isTrue();
+    assertThat(agentsMayRotate()).isFalse();
 
     cluster.accepted(ROOT, new Command.RebuildRegion(NORTH.value(), Effect.ADD));
     stores.work();
     cluster.report(start);
 
     assertThat(UnknownStore.isIn(cluster.state, NORTH)).isFalse();
+    assertThat(agentsMayRotate()).isTrue();
   }
 
   @Test
