@@ -24,6 +24,9 @@ public record JobEventMessage(
     Instant time,
     String datacontenttype,
     Map<String, Object> data) {
+  /** The type of the event about a damaged snapshot. */
+  public static final String DAMAGE = "io.sealift.snapshot.damaged";
+
   public JobEventMessage {
     data = Map.copyOf(data);
   }

@@ -35,7 +35,7 @@ final class EngineMetrics {
     redispatches.increment(changes.redispatchedTasks());
     changes.targetMoves().forEach(this::moved);
     for (JobEventMessage event : changes.events()) {
-      if (event.type().equals("io.sealift.snapshot.damaged")) {
+      if (event.type().equals(JobEventMessage.DAMAGE)) {
         meters
             .counter(MetricNames.DAMAGE_FOUND, "region", String.valueOf(event.data().get("region")))
             .increment();

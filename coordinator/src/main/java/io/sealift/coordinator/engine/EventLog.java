@@ -29,7 +29,13 @@ final class EventLog {
 
   // Leaves out all text from users, such as request tokens and the reasons of refusals.
   private static void write(JobEventMessage event) {
-    LoggingEventBuilder line = LOGGER.atInfo().addKeyValue("event", event.type());
+    boolean isDamage = event.type().equals(JobEventMessage.DAMAGE);
+    LoggingEventBuilder line =
+        (isDamage ? LOGGER.atWarn() : LOGGER.atInfo()).addKeyValue("event", event.type());
+    if (isDamage) {
+      // An agent wrote this reason. A repair deletes the damaged files, so only the log keeps it.
+      line = line.addKeyValue("reason", event.data().get("reason"));
+    }
     Object jobId = event.data().get("jobId");
     if (jobId != null) {
       line = line.addKeyValue("jobId", jobId);

@@ -126,15 +126,18 @@ record CatalogAdditions(
             .isPresent()) {
       return;
     }
-    if (known.isPresent() && known.get().isFinished()) {
-      known.get().snapshots().stream()
+    if (!endsOpenTarget(described.imageId())) {
+      return;
+    }
+    Optional<Image> finished = state().image(described.imageId()).filter(Image::isFinished);
+    if (finished.isPresent()) {
+      finished.get().snapshots().stream()
           .skip(position)
           .findFirst()
           .flatMap(state()::snapshot)
           .filter(current -> current.origin().equals(snapshot.origin()))
           .ifPresent(current -> keepNewer(described.imageId(), current, snapshot));
-    } else if (described.disks().stream().allMatch(disk -> isFree(disk, entry))
-        && endsOlderRound(known)) {
+    } else if (described.disks().stream().allMatch(disk -> isFree(disk, entry))) {
       addImage(snapshot, described);
     }
   }
@@ -153,11 +156,13 @@ record CatalogAdditions(
   }
 
   /**
-   * After the backup, a target may have failed and been retried. Its older round must not resume.
+   * After the backup, a retry or a repair may have given the image other disks. Its old target must
+   * not resume. Returns false if the target is not from a backup, and runs on.
    */
-  private boolean endsOlderRound(Optional<Image> unfinished) {
+  private boolean endsOpenTarget(ImageId id) {
     Optional<TargetCopy> open =
-        unfinished
+        state()
+            .image(id)
             .flatMap(image -> state().target(new TargetId(image.jobId(), region)))
             .filter(target -> !target.state().isEnd());
     if (open.isPresent() && !Restore.holds(state(), region)) {
@@ -165,8 +170,12 @@ record CatalogAdditions(
     }
     open.ifPresent(
         target ->
-            lifecycle.giveUp(
-                target, FailureCode.STORE_FAILED, "a retry after the backup has made the image"));
+            new InterruptedTargets(changes, lifecycle, health)
+                .end(
+                    target,
+                    Optional.empty(),
+                    FailureCode.STORE_FAILED,
+                    "a retry or a repair after the backup has made the image"));
     return true;
   }
 

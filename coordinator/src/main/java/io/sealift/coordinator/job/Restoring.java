@@ -13,10 +13,8 @@ import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Suspended;
 import io.sealift.coordinator.state.TargetCopy;
-import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
-import io.sealift.copy.FailureCode;
 import io.sealift.copy.IdSource;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.ForeignText;
@@ -76,14 +74,6 @@ record Restoring(
   }
 
   private void resume(TargetCopy target) {
-    if (lifecycle.isPartlyCommitted(target)
-        && !(target.state() instanceof TargetState.Committing)) {
-      lifecycle.fail(
-          target,
-          FailureCode.STORE_FAILED,
-          "only some of its disks were finished after the backup");
-      return;
-    }
     rights()
         .loss(target)
         .ifPresentOrElse(

@@ -83,10 +83,12 @@ record SnapshotHealth(Changes changes, IdSource ids, Instant now) {
     imagesOf(snapshot.snapshotId()).forEach(this::follow);
   }
 
+  /** A failed image still names its disks. It comes back only as a whole, from a manifest. */
   private List<Image> imagesOf(SnapshotId id) {
     ClusterState state = changes.state();
     return state.images().madeOf(id).stream()
         .flatMap(image -> state.image(image).stream())
+        .filter(Image::isFinished)
         .toList();
   }
 

@@ -8,6 +8,7 @@ import io.sealift.coordinator.state.RebuildTally;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.coordinator.state.UnreadSnapshots;
 import io.sealift.copy.FailureCode;
@@ -85,6 +86,9 @@ final class StoreComparison {
   /** The store has no further snapshots. */
   void end() {
     absent(uncompared());
+    if (Restore.holds(state(), operation.region())) {
+      endPartlyFinished();
+    }
     if (UnknownStore.isIn(state(), operation.region())) {
       changes.remove(UnknownStore.KIND + operation.region());
     }
@@ -92,7 +96,14 @@ final class StoreComparison {
     for (SnapshotId id : tally.lost().unreported()) {
       Optional<Snapshot> lost = state().snapshot(id).filter(snapshot -> !wasRepaired(snapshot));
       if (lost.isPresent()) {
-        tally = tally.withLine(words(lost.get()) + " is lost: the store does not have it");
+        boolean mayBeUnread =
+            UnreadSnapshots.of(state(), operation.region()).need(lost.get().keyReference());
+        tally =
+            tally.withLine(
+                words(lost.get())
+                    + (mayBeUnread
+                        ? " was not found, but may be a skipped snapshot: make its key usable"
+                        : " is lost: the store does not have it"));
       } else {
         state()
             .snapshot(id)
@@ -125,7 +136,10 @@ final class StoreComparison {
     if (snapshot.status() != Snapshot.Status.CREATING) {
       lose(snapshot);
     } else if (snapshot.prepared().isPresent()) {
-      giveUp(snapshot, FailureCode.STORE_FAILED, "its files were deleted after the backup");
+      giveUp(
+          snapshot,
+          FailureCode.STORE_FAILED,
+          "the store no longer has the files that it had written");
     }
   }
 
@@ -250,8 +264,27 @@ final class StoreComparison {
   private void giveUp(Snapshot snapshot, FailureCode code, String reason) {
     if (isInterrupted(snapshot)) {
       TargetCopy target = state().work().openTargetOf(snapshot.snapshotId()).orElseThrow();
-      lifecycle.giveUp(target, code, reason);
-      tally = tally.withLine("job %s failed: %s".formatted(target.jobId(), reason));
+      giveUp(target, Optional.of(snapshot.snapshotId()), code, reason);
+    }
+  }
+
+  private void giveUp(
+      TargetCopy target, Optional<SnapshotId> missing, FailureCode code, String reason) {
+    new InterruptedTargets(changes, lifecycle, health).end(target, missing, code, reason);
+    tally = tally.withLine("job %s failed: %s".formatted(target.jobId(), reason));
+  }
+
+  /** Only a target that has all its segments in the journal can write the missing manifests. */
+  private void endPartlyFinished() {
+    for (TargetCopy target : state().references().targetsIn(operation.region()).toList()) {
+      if (lifecycle.isPartlyCommitted(target)
+          && !(target.state() instanceof TargetState.Committing)) {
+        giveUp(
+            target,
+            Optional.empty(),
+            FailureCode.STORE_FAILED,
+            "the store has only some of its disks");
+      }
     }
   }
 

@@ -1,6 +1,7 @@
 package io.sealift.coordinator.state;
 
 import io.sealift.copy.KeyId;
+import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import java.util.List;
 import java.util.stream.Stream;
@@ -31,6 +32,11 @@ public record UnreadSnapshots(RegionId region, List<KeyId> keys, boolean due) im
   @Override
   public String key() {
     return KIND + region;
+  }
+
+  /** Whether some of the snapshots are under this key. */
+  public boolean need(KeyReference key) {
+    return keys.stream().map(KeyReference::of).anyMatch(key::equals);
   }
 
   public UnreadSnapshots with(KeyId key) {

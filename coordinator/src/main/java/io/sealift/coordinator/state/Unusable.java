@@ -14,9 +14,6 @@ import java.util.stream.Stream;
  * @param reason one line for users. It names no key, because other accounts may see the image
  */
 public record Unusable(Stage stage, String reason) {
-  private static final Unusable LOST =
-      new Unusable(Stage.LOST, "the region has lost its data or its key");
-
   /** Returns empty for an image that can be used, or is not finished. */
   public static Optional<Unusable> of(ClusterState state, Image image) {
     return switch (image.status()) {
@@ -25,7 +22,7 @@ public record Unusable(Stage stage, String reason) {
       case DAMAGED ->
           Optional.of(
               damaged(disks(state, image).flatMap(disk -> disk.damage().stream()).findFirst()));
-      case LOST -> Optional.of(LOST);
+      case LOST -> Optional.of(lost(state, image.region(), image.keyReference()));
     };
   }
 
@@ -35,7 +32,7 @@ public record Unusable(Stage stage, String reason) {
       case CREATING -> Optional.empty();
       case AVAILABLE -> ofAccess(state, snapshot);
       case DAMAGED -> Optional.of(damaged(snapshot.damage()));
-      case LOST -> Optional.of(LOST);
+      case LOST -> Optional.of(lost(state, snapshot.region(), snapshot.keyReference()));
     };
   }
 
@@ -43,6 +40,16 @@ public record Unusable(Stage stage, String reason) {
   public static Optional<Unusable> ofAccess(ClusterState state, Snapshot snapshot) {
     return ofRegion(state, snapshot.region())
         .or(() -> ofKey(state, snapshot.keyReference(), Stream.of(snapshot)));
+  }
+
+  /** A repair after a restored backup leaves a manifest that only the usable key can assign. */
+  private static Unusable lost(ClusterState state, RegionId region, KeyReference key) {
+    return new Unusable(
+        Stage.LOST,
+        UnreadSnapshots.of(state, region).need(key)
+            ? "it may be among the snapshots that the region cannot read until its key is usable"
+                + " again"
+            : "the region has lost its data or its key");
   }
 
   private static Unusable damaged(Optional<Snapshot.Damage> damage) {

@@ -22,7 +22,8 @@ public final class FailureAdvice {
           "Delete images that are no longer needed in the target region, or add space, then retry"
               + " this target.";
       case STORE_FAILED ->
-          "Check the target region's store (disk, mount, permissions), then retry this target.";
+          "Unless the reason names another step: check the target region's store (disk, mount,"
+              + " permissions), then retry this target.";
       case SOURCE_UNREACHABLE ->
           "Check that the source region has a running agent that the target region can reach, then"
               + " retry this target.";

@@ -310,7 +310,8 @@ class RestoreTest {
         .isInstanceOfSatisfying(
             TargetState.CreateFailed.class,
             failed ->
-                assertThat(failed.reason()).isEqualTo("its files were deleted after the backup"));
+                assertThat(failed.reason())
+                    .isEqualTo("the store no longer has the files that it had written"));
   }
 
   @Test

@@ -187,7 +187,11 @@ final class TestStores {
 
   /** Damages the first disk of an image, and starts its repair. */
   void repair(Image image) {
-    Snapshot broken = cluster.state.snapshot(image.snapshots().get(0)).orElseThrow();
+    repair(image, 0);
+  }
+
+  void repair(Image image, int disk) {
+    Snapshot broken = cluster.state.snapshot(image.snapshots().get(disk)).orElseThrow();
     new SnapshotHealth(new Changes(cluster.state, cluster.now), cluster::next, cluster.now)
         .damaged(broken, "a flipped bit");
     cluster.now = cluster.now.plusSeconds(1);

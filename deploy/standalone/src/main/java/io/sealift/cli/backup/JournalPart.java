@@ -23,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -128,10 +129,14 @@ record JournalPart(
             ExitCode.REFUSED,
             "a coordinator is running: stop all coordinators, and run this command again");
       }
-      if (!isEmpty) {
+      // A log with a cut file reads as empty, but takes no new records.
+      if (!isEmpty || extent.orElseThrow().end() > 0) {
         journal.recreate(regions, replicas);
       }
       restoreSecrets(contents, run);
+      // If the restore fails from here on, coordinators and backups refuse the journal.
+      JournalMark.open(files.journalMark())
+          .saw(Collections.max(List.of(seen(), records.summary().generation())).next());
       // Before the journal, because a repeated restore would keep the journal and lack its key.
       Account.StoredAccessKey key = newAdministratorKey();
       try {

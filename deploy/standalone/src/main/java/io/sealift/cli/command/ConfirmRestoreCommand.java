@@ -54,6 +54,9 @@ public final class ConfirmRestoreCommand extends ClientCommand {
   protected ExitCode run(RestClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     ObjectNode restore = compared(client);
+    if (!restore.has("restoredAt") && !restore.path("regions").isEmpty()) {
+      printout.line("The report of the last restore; sealift status shows the present state:");
+    }
     restore.path("regions").forEach(region -> print(region, printout));
     if (restore.path("confirmed").asBoolean() && except.isEmpty()) {
       printout.line("No restore waits for a confirmation.");

@@ -59,6 +59,31 @@ class BackupPageIT {
     restoreAndCheck(terminal, disk);
   }
 
+  @Test
+  void aJournalWithACutFileIsRestored() throws IOException {
+    SealiftProcess.install(Files.createDirectory(directory.resolve("bin")));
+    Terminal terminal = new Terminal(directory, directory.resolve(".sealift"));
+    try (SealiftProcess up = start("sealift up --regions north")) {
+      up.awaitLine(READY);
+      terminal.here(
+          "image", "import", DiskImages.write(directory.resolve("web.raw"), 2, 7).toString());
+      PageCommands.of(PAGE, "Back up one machine").forEach(this::run);
+      up.signal("TERM");
+      up.awaitExit();
+    }
+    run("truncate -s -3000 .sealift/kafka/data/sealift.journal-0/*0.log");
+
+    List<String> restore = PageCommands.of(PAGE, "Restore one machine");
+    run(restore.get(0));
+
+    try (SealiftProcess up = start(restore.get(1))) {
+      up.awaitLine(READY);
+      run(restore.get(2));
+      assertThat(images(terminal).map(image -> image.path("status").asText()))
+          .containsExactly("AVAILABLE");
+    }
+  }
+
   private void restoreAndCheck(Terminal terminal, Path disk) throws IOException {
     List<String> restore = PageCommands.of(PAGE, "Restore one machine");
     assertThat(restore).hasSize(3);
