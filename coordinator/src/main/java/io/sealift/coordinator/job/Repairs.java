@@ -165,13 +165,22 @@ record Repairs(
   }
 
   /**
-   * Returns the healthy copies, the best first: with agents, not tried for longest, in the same
-   * region.
+   * Returns the healthy copies. Without one, returns the damaged copies of a damaged snapshot:
+   * their bad blocks are probably others.
    */
   private Stream<Snapshot> sources(Snapshot broken, Optional<RegionId> from) {
+    List<Snapshot> healthy = sources(broken, from, Snapshot.Status.AVAILABLE).toList();
+    return healthy.isEmpty() && !broken.isLost()
+        ? sources(broken, from, Snapshot.Status.DAMAGED)
+        : healthy.stream();
+  }
+
+  /** The best copy is first: with agents, not tried for longest, in the same region. */
+  private Stream<Snapshot> sources(
+      Snapshot broken, Optional<RegionId> from, Snapshot.Status status) {
     return state()
         .health()
-        .equalTo(broken)
+        .equalTo(broken, status)
         .filter(source -> from.isEmpty() || from.get().equals(source.region()))
         .filter(
             source ->

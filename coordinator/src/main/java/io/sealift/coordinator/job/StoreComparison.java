@@ -250,7 +250,7 @@ final class StoreComparison {
     return state().images().madeOf(snapshot.snapshotId()).isEmpty()
         && state()
             .health()
-            .equalTo(snapshot)
+            .equalTo(snapshot, Snapshot.Status.AVAILABLE)
             .anyMatch(other -> isHere(other) && other.jobId().equals(snapshot.jobId()));
   }
 

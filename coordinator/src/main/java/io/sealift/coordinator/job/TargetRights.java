@@ -159,7 +159,8 @@ record TargetRights(ClusterState state, CatalogPolicy policy) {
       return Optional.of(
           new Loss(FailureCode.SOURCE_GONE, "source snapshot %s no longer exists".formatted(id)));
     }
-    if (source.get().status() == Snapshot.Status.DAMAGED) {
+    // A repair needs only the blocks that its own snapshot lacks.
+    if (source.get().status() == Snapshot.Status.DAMAGED && job.kind() != CopyJob.Kind.REPAIR) {
       return Optional.of(
           new Loss(FailureCode.SOURCE_CORRUPT, "source snapshot %s is damaged".formatted(id)));
     }

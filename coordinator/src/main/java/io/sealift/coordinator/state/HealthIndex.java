@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Derived index for scrub and repair: the available snapshots of each region by age, its damaged
- * snapshots, and the available copies of each origin.
+ * snapshots, and the finished copies of each origin.
  */
 public final class HealthIndex {
   private static final Comparator<Snapshot> OLDEST_FIRST =
@@ -58,22 +58,23 @@ public final class HealthIndex {
   }
 
   private void remove(Snapshot snapshot) {
+    Groups.remove(copies, Origin.of(snapshot), snapshot.snapshotId());
     if (snapshot.status() == Snapshot.Status.AVAILABLE) {
       Groups.remove(available, snapshot.region(), snapshot);
-      Groups.remove(copies, Origin.of(snapshot), snapshot.snapshotId());
     } else if (snapshot.status() == Snapshot.Status.DAMAGED) {
       Groups.remove(damaged, snapshot.region(), snapshot.snapshotId());
     }
   }
 
   private void add(Snapshot snapshot) {
+    if (snapshot.committed().isPresent() && !snapshot.origin().equals(snapshot.snapshotId())) {
+      Groups.add(copies, Origin.of(snapshot), snapshot.snapshotId());
+    }
     if (snapshot.status() == Snapshot.Status.AVAILABLE) {
       available
           .computeIfAbsent(snapshot.region(), region -> new SortedChunks<>(OLDEST_FIRST))
           .add(snapshot);
-      if (!snapshot.origin().equals(snapshot.snapshotId())) {
-        Groups.add(copies, Origin.of(snapshot), snapshot.snapshotId());
-      }
+
     } else if (snapshot.status() == Snapshot.Status.DAMAGED) {
       damaged
           .computeIfAbsent(snapshot.region(), region -> new TreeSet<>())
@@ -109,13 +110,13 @@ public final class HealthIndex {
         damaged.getOrDefault(region, Collections.emptyNavigableSet()));
   }
 
-  /** Returns the other available snapshots of the same account that have the same plain bytes. */
-  public Stream<Snapshot> equalTo(Snapshot snapshot) {
+  /** Returns the account's other snapshots with this status that have the same plain bytes. */
+  public Stream<Snapshot> equalTo(Snapshot snapshot, Snapshot.Status status) {
     return Stream.concat(
             Stream.of(snapshot.origin()), Groups.of(copies, Origin.of(snapshot)).stream())
         .filter(id -> !id.equals(snapshot.snapshotId()))
         .flatMap(id -> state.snapshot(id).stream())
-        .filter(other -> other.status() == Snapshot.Status.AVAILABLE)
+        .filter(other -> other.status() == status)
         .filter(other -> Origin.of(other).equals(Origin.of(snapshot)));
   }
 }

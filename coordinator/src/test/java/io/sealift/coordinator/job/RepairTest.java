@@ -210,6 +210,22 @@ class RepairTest {
   }
 
   @Test
+  void twoDamagedCopiesRepairEachOther() {
+    Image copy = world.copy(image, SOUTH);
+    for (Image each : List.of(image, copy)) {
+      Snapshot broken = cluster.state.snapshot(each.snapshots().get(0)).orElseThrow();
+      new SnapshotHealth(new Changes(cluster.state, cluster.now), cluster::next, cluster.now)
+          .damaged(broken, "a flipped bit");
+    }
+
+    world.agents();
+    cluster.work();
+
+    assertRepaired();
+    assertThat(world.now(copy).status()).isEqualTo(Image.Status.AVAILABLE);
+  }
+
+  @Test
   void aUserRetriesAFailedRepair() {
     world.copy(image, SOUTH);
     world.damage(image);

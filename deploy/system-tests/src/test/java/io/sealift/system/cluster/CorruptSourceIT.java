@@ -73,7 +73,11 @@ class CorruptSourceIT {
   }
 
   private void harm(String imageId) throws Exception {
-    try (RandomAccessFile file = new RandomAccessFile(segment(imageId).toFile(), "rw")) {
+    harm(segment(imageId));
+  }
+
+  private static void harm(Path segment) throws Exception {
+    try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
       // In the last of the segment's blocks.
       long position = file.length() - TestDisk.BLOCK_BYTES / 2;
       file.seek(position);
@@ -208,6 +212,31 @@ class CorruptSourceIT {
     }
     assertThat(repairOf("flipped").path("targets").path(0).path("bytesTransferred").asLong())
         .isBetween((long) TestDisk.BLOCK_BYTES, 1L << 20);
+  }
+
+  @Test
+  void twoCopiesWithDifferentBadBlocksRepairEachOther() throws Exception {
+    String first = client.importImage(NORTH, "both", Files.copy(disk, work.resolve("both.raw")));
+    String job = client.submit(ClusterClient.copy(first, NORTH, SOUTH));
+    client.awaitSucceeded(job);
+    String second = client.imageOf(job, SOUTH);
+    SnapshotFiles south = cluster.files(SOUTH, image(second).at("/disks/0/snapshotId").asText());
+    SnapshotFiles north = files(first);
+    harm(first);
+    harm(
+        south
+            .directory()
+            .resolve(south.segments().keySet().stream().sorted().findFirst().orElseThrow()));
+
+    for (String id : List.of(first, second)) {
+      client.post("/v1/images/%s/verify".formatted(id));
+    }
+
+    await().atMost(ClusterClient.PATIENCE).until(() -> !north.exist() && !south.exist());
+    assertThat(Files.mismatch(disk, client.exportImage(first, NORTH, work.resolve(first))))
+        .isEqualTo(-1);
+    assertThat(Files.mismatch(disk, client.exportImage(second, SOUTH, work.resolve(second))))
+        .isEqualTo(-1);
   }
 
   @Test
