@@ -54,7 +54,6 @@ import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.ReportMessage.DamageSuspected;
 import io.sealift.protocol.ReportMessage.StoreInventory;
 import io.sealift.protocol.SourceSnapshot;
-import io.sealift.schedule.Schedule;
 import io.sealift.telemetry.CertificateGauges;
 import io.sealift.telemetry.MetricNames;
 import io.sealift.telemetry.Telemetry;
@@ -79,7 +78,6 @@ import org.slf4j.LoggerFactory;
 final class AgentServices implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(AgentServices.class);
   private static final int USER_TRANSFERS = 8;
-  private static final Duration STORE_WATCH = Duration.ofSeconds(2);
 
   private final RegionAgentSettings settings;
   private final TransferMemory memory;
@@ -111,7 +109,7 @@ final class AgentServices implements AutoCloseable {
   private final BlockServer blockServer;
   private final ControlServer controlServer;
   private final ManagementPort management;
-  private final Schedule timer = new Schedule("housekeeping");
+  private final Housekeeping housekeeping = new Housekeeping();
   private final Endpoint blockEndpoint;
   private final Endpoint controlEndpoint;
 
@@ -263,27 +261,17 @@ final class AgentServices implements AutoCloseable {
    * @param storeLost called when the directory no longer holds the store that was opened
    */
   void startHousekeeping(Runnable storeLost) {
-    Duration period = settings.limits().sweepPeriod();
-
-    timer.repeat(period, period, this::sweep);
-    timer.repeat(STORE_WATCH, STORE_WATCH, () -> watchStore(storeLost));
+    housekeeping.start(settings.limits().sweepPeriod(), this::expire, this::sweep);
+    housekeeping.watch(store, admission, storeLost);
   }
 
-  private void watchStore(Runnable storeLost) {
-    try {
-      if (!store.isMounted() || admission.verdict() != StoreAdmission.Verdict.ACCEPTED) {
-        storeLost.run();
-      }
-    } catch (StoreException e) {
-      // The store may become available again. Until then, each operation that needs it fails.
-      LOGGER.atWarn().setCause(e).log("store cannot be checked");
-    }
-  }
-
-  private void sweep() {
+  private void expire() {
     management.follow();
     grantedKeys.dropExpired();
     usedKeys.dropExpired();
+  }
+
+  private void sweep() {
     // All agents of a region share its store, so one of them is enough.
     if (sources.isFirst(new AgentName(settings.region(), settings.agentId()))) {
       sweeper.run();
@@ -386,7 +374,7 @@ final class AgentServices implements AutoCloseable {
   @Override
   public void close() {
     stop();
-    timer.close();
+    housekeeping.close();
     management.close();
     transfers.close();
     Futures.await(Future.join(blockServer.close(), controlServer.close()), "close the ports");

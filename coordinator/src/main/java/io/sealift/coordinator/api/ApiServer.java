@@ -181,7 +181,11 @@ public final class ApiServer implements AutoCloseable {
   private void addResources(
       Routes routes, ApiServices services, AgentCalls calls, AgentUploads uploads) {
     CatalogReader catalog = new CatalogReader(services.progress());
-    JobReader jobs = new JobReader(services.progress(), QUEUE_PICTURE_AGE);
+    JobReader jobs =
+        new JobReader(
+            services.progress(),
+            region -> services.agents().isAlive(region, services.clock().instant()),
+            QUEUE_PICTURE_AGE);
     RegionReader regions =
         new RegionReader(
             services.catalogPolicy().regions(), services.agents(), services.progress());

@@ -23,8 +23,8 @@ import java.util.Set;
 
 /**
  * Decides when a region's catalogue may be rebuilt from its store, and which work must wait for the
- * rebuild. A rebuild relies on the agent's list of snapshots. No snapshot may be deleted between
- * the agent's look at the store and the decision.
+ * rebuild. A rebuild relies on the agent's list of snapshots. A snapshot that is deleted between
+ * the agent's look at the store and the decision must still be known as garbage.
  */
 final class Rebuilding {
   private Rebuilding() {}
@@ -44,12 +44,6 @@ final class Rebuilding {
       throw RefusedException.conflict(
           "region", "another rebuild of region %s is still running".formatted(region));
     }
-    if (state.garbage().count(region) > 0) {
-      throw RefusedException.conflict(
-          "region",
-          "snapshots of region %s are being deleted; try again when this is done"
-              .formatted(region));
-    }
     return region;
   }
 
@@ -63,8 +57,7 @@ final class Rebuilding {
     ClusterState state = changes.state();
     UnreadSnapshots unread = UnreadSnapshots.of(state, region);
     if ((unread.due() || unread.keys().stream().anyMatch(key -> isUsable(state, key)))
-        && mayDelete(state, region)
-        && state.garbage().count(region) == 0) {
+        && mayDelete(state, region)) {
       changes.remove(unread.key());
       CopyJobId id = new CopyJobId(CopyJobId.PREFIX + ids.next());
       lifecycle.operate(

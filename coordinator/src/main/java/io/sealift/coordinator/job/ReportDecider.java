@@ -185,7 +185,11 @@ final class ReportDecider {
     lifecycle.committed(target.get(), report.snapshots());
   }
 
+  /** During a rebuild, the records stay. The deletion is repeated afterwards. */
   private void deleted(ReportMessage.SnapshotsDeleted report) {
+    if (state().work().isRebuilding(report.head().region())) {
+      return;
+    }
     for (SnapshotId id : report.snapshots()) {
       state()
           .find(Garbage.class, Garbage.key(id))

@@ -114,7 +114,13 @@ record Scrubs(Changes changes, IdSource ids, Instant now) {
       }
       Snapshot snapshot = found.get();
       int end = snapshot.geometry().segmentCount();
-      if (SnapshotChecks.isReadable(state(), snapshot)) {
+      if (!SnapshotChecks.isReadable(state(), snapshot)) {
+        skipped++;
+      } else if (snapshot.damage().isPresent()) {
+        // Its files may be in order again. Only one check of all of them shows that.
+        checks.add(SnapshotCheck.of(snapshot.committed().orElseThrow()));
+        bytes += snapshot.committed().orElseThrow().plainBytes();
+      } else {
         CommittedSnapshot committed = snapshot.committed().orElseThrow();
         int first = snapshot.snapshotId().equals(next.snapshotId()) ? next.segment() : 0;
         BitSet data = committed.segments();
@@ -128,8 +134,6 @@ record Scrubs(Changes changes, IdSource ids, Instant now) {
         }
         end = segment < 0 ? end : segment;
         checks.add(SnapshotCheck.of(committed, first, end));
-      } else {
-        skipped++;
       }
       next = Scrub.Position.of(snapshot, end);
     }

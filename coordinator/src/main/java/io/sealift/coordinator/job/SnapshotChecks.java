@@ -98,6 +98,9 @@ record SnapshotChecks(Changes changes, IdSource ids, Instant now) {
       long unchecked = 0;
       for (SnapshotCheck part : check.snapshots()) {
         List<SnapshotProblem> problems = record(part.snapshotId(), report);
+        if (problems.isEmpty() && isWhole(part)) {
+          check.reached().ifPresent(pass -> passed(part.snapshotId(), pass.startedAt()));
+        }
         // A snapshot with many steps counts once.
         if (part.firstSegment() == 0
             && !problems.isEmpty()
@@ -121,15 +124,7 @@ record SnapshotChecks(Changes changes, IdSource ids, Instant now) {
     for (SnapshotId id : verification.snapshots()) {
       isWhole &= finished(id).isPresent();
       if (record(id, report).isEmpty()) {
-        // Damage that was found later may be in a block that this check had passed.
-        finished(id)
-            .filter(
-                snapshot ->
-                    snapshot
-                        .damage()
-                        .filter(damage -> !damage.since().isAfter(operation.createdAt()))
-                        .isPresent())
-            .ifPresent(health()::intact);
+        passed(id, operation.createdAt());
       }
     }
     if (!isWhole) {
@@ -144,6 +139,25 @@ record SnapshotChecks(Changes changes, IdSource ids, Instant now) {
                 .map(SnapshotProblem::reason)
                 .collect(Collectors.joining("; ")),
             now);
+  }
+
+  private boolean isWhole(SnapshotCheck part) {
+    return finished(part.snapshotId())
+        .flatMap(Snapshot::committed)
+        .map(SnapshotCheck::of)
+        .filter(part::equals)
+        .isPresent();
+  }
+
+  /**
+   * Damage that was found after the start of a check may be in a block that the check had passed.
+   */
+  private void passed(SnapshotId id, Instant started) {
+    finished(id)
+        .filter(
+            snapshot ->
+                snapshot.damage().filter(damage -> !damage.since().isAfter(started)).isPresent())
+        .ifPresent(health()::intact);
   }
 
   /** Records the damage of one snapshot, if there is any. Returns all its problems. */

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Corrects the journal by one page of a region's store. The store is the truth: finished targets
@@ -94,6 +95,7 @@ final class StoreComparison {
     }
     int count = tally.lost().count();
     for (SnapshotId id : tally.lost().unreported()) {
+      state().snapshot(id).filter(Snapshot::isLost).ifPresent(this::takeOlderDisk);
       Optional<Snapshot> lost = state().snapshot(id).filter(snapshot -> !wasRepaired(snapshot));
       if (lost.isPresent()) {
         boolean mayBeUnread =
@@ -245,13 +247,28 @@ final class StoreComparison {
     tally = tally.withLost(tally.lost().with(snapshot.snapshotId()));
   }
 
-  /** Whether a repair has taken the snapshot's place. It has kept the snapshot's job. */
+  /** A store from a backup may have the disk that a repair has replaced, and lack the repair. */
+  private void takeOlderDisk(Snapshot lost) {
+    inSamePlace(lost)
+        .filter(other -> state().images().madeOf(other.snapshotId()).isEmpty())
+        .findFirst()
+        .ifPresent(older -> health.replace(lost.snapshotId(), older.snapshotId()));
+  }
+
   private boolean wasRepaired(Snapshot snapshot) {
     return state().images().madeOf(snapshot.snapshotId()).isEmpty()
-        && state()
-            .health()
-            .equalTo(snapshot, Snapshot.Status.AVAILABLE)
-            .anyMatch(other -> isHere(other) && other.jobId().equals(snapshot.jobId()));
+        && inSamePlace(snapshot).findAny().isPresent();
+  }
+
+  /**
+   * Returns the other snapshots of the same disk. A repair keeps the job of the one that it
+   * replaces.
+   */
+  private Stream<Snapshot> inSamePlace(Snapshot snapshot) {
+    return state()
+        .health()
+        .equalTo(snapshot, Snapshot.Status.AVAILABLE)
+        .filter(other -> isHere(other) && other.jobId().equals(snapshot.jobId()));
   }
 
   private void damage(Snapshot snapshot, String reason) {

@@ -19,6 +19,11 @@ public final class LiveAgents extends AgentRegistry {
     return find(agent).filter(heard -> heard.isWithin(SILENCE, now)).isPresent();
   }
 
+  /** Whether the region has an agent that was heard recently. */
+  public boolean isAlive(RegionId region, Instant now) {
+    return of(region).stream().anyMatch(heard -> heard.isWithin(SILENCE, now));
+  }
+
   /** Returns the agents of a region that were heard recently, ordered by id. */
   public List<AgentRegistered> aliveIn(RegionId region, Instant now) {
     return heardWithin(SILENCE, region, now);

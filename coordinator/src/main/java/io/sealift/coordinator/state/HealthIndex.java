@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derived index for scrub and repair: the available snapshots of each region by age, its damaged
- * snapshots, and the finished copies of each origin.
+ * Derived index for scrub and repair: the available and damaged snapshots of each region by age,
+ * its damaged snapshots, and the finished copies of each origin.
  */
 public final class HealthIndex {
   private static final Comparator<Snapshot> OLDEST_FIRST =
@@ -38,7 +38,7 @@ public final class HealthIndex {
   }
 
   private final ClusterState state;
-  private final Map<RegionId, SortedChunks<Snapshot>> available = new HashMap<>();
+  private final Map<RegionId, SortedChunks<Snapshot>> scrubbed = new HashMap<>();
   private final Map<RegionId, NavigableSet<SnapshotId>> damaged = new HashMap<>();
 
   /** The origin itself is left out: its id finds it. */
@@ -59,35 +59,33 @@ public final class HealthIndex {
 
   private void remove(Snapshot snapshot) {
     Groups.remove(copies, Origin.of(snapshot), snapshot.snapshotId());
-    if (snapshot.status() == Snapshot.Status.AVAILABLE) {
-      Groups.remove(available, snapshot.region(), snapshot);
-    } else if (snapshot.status() == Snapshot.Status.DAMAGED) {
-      Groups.remove(damaged, snapshot.region(), snapshot.snapshotId());
-    }
+    Groups.remove(scrubbed, snapshot.region(), snapshot);
+    Groups.remove(damaged, snapshot.region(), snapshot.snapshotId());
   }
 
   private void add(Snapshot snapshot) {
     if (snapshot.committed().isPresent() && !snapshot.origin().equals(snapshot.snapshotId())) {
       Groups.add(copies, Origin.of(snapshot), snapshot.snapshotId());
     }
-    if (snapshot.status() == Snapshot.Status.AVAILABLE) {
-      available
+    if (snapshot.status() == Snapshot.Status.AVAILABLE
+        || snapshot.status() == Snapshot.Status.DAMAGED) {
+      scrubbed
           .computeIfAbsent(snapshot.region(), region -> new SortedChunks<>(OLDEST_FIRST))
           .add(snapshot);
-
-    } else if (snapshot.status() == Snapshot.Status.DAMAGED) {
+    }
+    if (snapshot.status() == Snapshot.Status.DAMAGED) {
       damaged
           .computeIfAbsent(snapshot.region(), region -> new TreeSet<>())
           .add(snapshot.snapshotId());
     }
   }
 
-  /** Returns the region's oldest available snapshot. */
+  /** Returns the region's oldest available or damaged snapshot. */
   public Optional<Snapshot> oldest(RegionId region) {
     return first(region, snapshot -> true);
   }
 
-  /** Returns the available snapshot with the segment at this position, or else the next one. */
+  /** Returns the snapshot with the segment at this position, or else the next one. */
   public Optional<Snapshot> at(RegionId region, Scrub.Position position) {
     return first(
         region,
@@ -100,7 +98,7 @@ public final class HealthIndex {
   }
 
   private Optional<Snapshot> first(RegionId region, Predicate<Snapshot> isReached) {
-    return Optional.ofNullable(available.get(region))
+    return Optional.ofNullable(scrubbed.get(region))
         .flatMap(snapshots -> snapshots.first(isReached));
   }
 

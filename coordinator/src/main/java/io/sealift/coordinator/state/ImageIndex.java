@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -277,6 +278,18 @@ public final class ImageIndex {
       count += images == null ? 0 : images.size();
     }
     return count;
+  }
+
+  /** Counts the lost or damaged images that these accounts own in a region. */
+  public long count(Predicate<AccountId> owners, RegionId region, Stage stage) {
+    return shelvesIn(region).entrySet().stream()
+        .filter(
+            shelf ->
+                shelf.getKey().stage() == stage
+                    && shelf.getKey().relation() == Relation.OWN
+                    && owners.test(shelf.getKey().viewer()))
+        .mapToLong(shelf -> shelf.getValue().size())
+        .sum();
   }
 
   public Set<ImageId> named(AccountId account, RegionId region, String name) {

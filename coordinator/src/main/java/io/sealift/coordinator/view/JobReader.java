@@ -18,12 +18,14 @@ import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.ImageId;
+import io.sealift.copy.RegionId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +34,7 @@ public final class JobReader {
   private record Pictured(QueuePlaces places, long nanos) {}
 
   private final ProgressAggregator progress;
+  private final Predicate<RegionId> hasAgent;
   private final Duration queueAge;
   private volatile @Nullable Pictured pictured;
 
@@ -41,7 +44,8 @@ public final class JobReader {
    * @param queueAge how long queue positions are reused, because computing them visits every open
    *     target
    */
-  public JobReader(ProgressAggregator progress, Duration queueAge) {
+  public JobReader(ProgressAggregator progress, Predicate<RegionId> hasAgent, Duration queueAge) {
+    this.hasAgent = hasAgent;
     this.progress = progress;
     this.queueAge = queueAge;
   }
@@ -118,7 +122,9 @@ public final class JobReader {
             : Optional.empty(),
         target.round(),
         disks(state, target),
-        held(state, target).or(() -> waitingReason(state, target.id())),
+        held(state, target)
+            .or(() -> waitingReason(state, target.id()))
+            .or(() -> withoutAgent(target)),
         failure(target.state()));
   }
 
@@ -140,6 +146,16 @@ public final class JobReader {
                 "region %s is not compared with its store yet, after a restore"
                     .formatted(target.region()),
                 FailureAdvice.of(FailureCode.REGION_RESTORED)));
+  }
+
+  private Optional<FailureJson> withoutAgent(TargetCopy target) {
+    return target.state().isRunning() && !hasAgent.test(target.region())
+        ? Optional.of(
+            new FailureJson(
+                FailureCode.NO_AGENT,
+                "region %s has no running agent".formatted(target.region()),
+                "The job continues by itself when an agent of the region starts."))
+        : Optional.empty();
   }
 
   private static Optional<FailureJson> waitingReason(ClusterState state, TargetId id) {

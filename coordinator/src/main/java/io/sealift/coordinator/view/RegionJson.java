@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param waiting number of targets in the region's queue
  * @param bytesPerSecond plain bytes that are being copied to the region
  * @param damagedSnapshots of the caller's account; for administrators, of all accounts
+ * @param lostImages of the same accounts
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record RegionJson(
@@ -34,4 +35,5 @@ public record RegionJson(
     long waiting,
     long bytesPerSecond,
     long damagedSnapshots,
+    long lostImages,
     ScrubJson scrub) {}

@@ -3,6 +3,7 @@ package io.sealift.coordinator.view;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.ImageIndex;
 import io.sealift.coordinator.state.KeyRingBackup;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.RegionStore;
@@ -73,6 +74,7 @@ public record RegionReader(Set<RegionId> regions, LiveAgents agents, ProgressAgg
             .map(Snapshot::account)
             .filter(counted)
             .count(),
+        state.images().count(counted, region, ImageIndex.Stage.LOST),
         ScrubJson.of(state, region));
   }
 

@@ -16,14 +16,17 @@ import io.sealift.copy.CopyJobId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.FoundSnapshot;
 import io.sealift.protocol.ManifestProblem;
 import io.sealift.protocol.TaskMessage;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A copy of two disks is open in a backup. It succeeds, and its disks change before the restore.
@@ -136,5 +139,20 @@ class InterruptedTargetsTest {
                 .orElseThrow()
                 .reason())
         .contains("until its key is usable again");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, -400})
+  void aStoreFromBeforeARepairGivesTheImageItsOldDisk(int jump) {
+    Image copy = copiedAfterBackup(0);
+    FoundSnapshot old = Objects.requireNonNull(stores.manifests.get(copy.snapshots().get(0)));
+    cluster.drawn += jump;
+    stores.delete(stores.repaired(copy).snapshots().get(0));
+    stores.putBack(SOUTH, old);
+    stores.backUp();
+
+    restore();
+
+    assertThat(cluster.state.image(copy.imageId())).contains(copy);
   }
 }

@@ -334,15 +334,6 @@ class RebuildTest {
     Command.RebuildRegion rebuild = new Command.RebuildRegion(NORTH.value(), Effect.ADD);
     assertThat(cluster.refusal(ACME, rebuild))
         .isEqualTo("FORBIDDEN account: only an administrator may do this");
-    cluster.done(
-        ACME,
-        new DeleteImage(
-            Optional.empty(), stores.imported(ACME).imageId().value(), Retention.DELETE));
-    assertThat(cluster.refusal(ROOT, rebuild))
-        .isEqualTo(
-            "CONFLICT region: snapshots of region north-1 are being deleted; try again when this is"
-                + " done");
-    stores.work();
     begin(NORTH, Effect.TELL);
     assertThat(cluster.refusal(ROOT, rebuild))
         .isEqualTo("CONFLICT region: another rebuild of region north-1 is still running");
@@ -385,5 +376,23 @@ class RebuildTest {
 
     assertThat(cluster.state.all(Garbage.class, Garbage.KIND))
         .containsExactly(new Garbage(NORTH, new SnapshotId("s-left"), true));
+  }
+
+  @Test
+  void anImageThatIsDeletedDuringARebuildDoesNotComeBack() {
+    Image image = stores.imported(ACME);
+    cluster.agents(NORTH, 4, 4);
+    cluster.done(
+        ACME, new DeleteImage(Optional.empty(), image.imageId().value(), Retention.DELETE));
+    TaskMessage deletion = cluster.take(TaskMessage.DeleteSnapshots.class);
+    cluster.accepted(ROOT, new Command.RebuildRegion(NORTH.value(), Effect.ADD));
+    List<ReportMessage> listed = stores.reports(cluster.take(TaskMessage.ReadManifests.class));
+
+    stores.perform(deletion);
+    listed.forEach(cluster::report);
+    stores.work();
+
+    assertThat(cluster.state.snapshots().isEmpty()).isTrue();
+    assertThat(cluster.state.garbage().count(NORTH)).isZero();
   }
 }

@@ -134,6 +134,17 @@ class ScrubTest {
   }
 
   @Test
+  void theNextPassHealsADamagedSnapshotThatIsInOrderAgain() {
+    Image image = cluster.image(0, 1, 3);
+    world.damage(image);
+
+    world.pass(MONTH);
+    finishPass();
+
+    assertThat(world.now(image).status()).isEqualTo(Image.Status.AVAILABLE);
+  }
+
+  @Test
   void damageIsToldOnceAndACleanVerifyHealsIt() {
     Image image = cluster.image(0);
     world.pass(MONTH);

@@ -41,7 +41,8 @@ class PageCostTest {
   private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
   private final ClusterState state = new ClusterState();
   private final CatalogReader catalog = new CatalogReader(new ProgressAggregator());
-  private final JobReader jobs = new JobReader(new ProgressAggregator(), Duration.ZERO);
+  private final JobReader jobs =
+      new JobReader(new ProgressAggregator(), region -> true, Duration.ZERO);
 
   private void put(Entity entity) {
     state.apply(entity.key(), entity);

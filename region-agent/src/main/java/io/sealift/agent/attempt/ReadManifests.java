@@ -56,6 +56,7 @@ record ReadManifests(AttemptTools tools) {
         if (e.code() == FailureCode.STALLED || !tools.store().isMounted()) {
           throw e;
         }
+        tools.store().requireWorking(e);
         pages.add(problem(snapshot, codeOf(e), e, Optional.empty()));
       } catch (KmsException e) {
         if (e.code().retryable()) {
@@ -127,6 +128,7 @@ record ReadManifests(AttemptTools tools) {
           || !tools.store().isMounted()) {
         throw e;
       }
+      tools.store().requireWorking(e);
       return Optional.of(String.valueOf(e.getMessage())).filter(reason -> e.isDamage());
     }
   }

@@ -107,10 +107,11 @@ final class VerifySnapshots {
   }
 
   /** One failed read is no damage yet. */
-  private static <T> T twice(Read<T> read) throws FailureException {
+  private <T> T twice(Read<T> read) throws FailureException {
     try {
       return read.get();
     } catch (StoreException e) {
+      tools.store().requireWorking(e);
       return read.get();
     }
   }
@@ -120,6 +121,7 @@ final class VerifySnapshots {
     if (cause.code() == FailureCode.STALLED) {
       throw cause;
     }
+    tools.store().requireWorking(cause);
     problem(id, cause.isDamage(), place + cause.getMessage());
   }
 

@@ -9,6 +9,7 @@ import io.sealift.file.Directories;
 import io.sealift.file.DiskReserve;
 import io.sealift.protocol.SegmentFileName;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -260,11 +261,11 @@ public final class RegionStore {
     }
   }
 
+  /** A file above the limit is cut, so its reader finds it damaged. */
   private static byte[] readManifest(Path path) throws IOException {
-    if (Files.size(path) > MAX_MANIFEST_BYTES) {
-      throw new IOException("it is longer than %d bytes".formatted(MAX_MANIFEST_BYTES));
+    try (InputStream file = Files.newInputStream(path)) {
+      return file.readNBytes(MAX_MANIFEST_BYTES);
     }
-    return Files.readAllBytes(path);
   }
 
   /**
@@ -280,15 +281,22 @@ public final class RegionStore {
     reads.watch(limit, this::probe, suspect);
   }
 
-  /** Writes, because a cache could answer a read for a dead disk or server. */
+  /**
+   * Tells a bad sector from a disk that is away. The store's marker cannot, because it is cached.
+   *
+   * @throws StoreException with {@code STALLED}, if the problem is an error of a disk that takes no
+   *     writes either
+   */
+  public void requireWorking(StoreException problem) throws StoreException {
+    if (problem.isDiskError()) {
+      requireMounted();
+      StoreCheck.requireWrites(root);
+    }
+  }
+
   private void probe() throws IOException, StoreException {
     requireMounted();
-    Path file = Files.createTempFile(root, "probe-", ".tmp");
-    try {
-      Directories.sync(root);
-    } finally {
-      Files.deleteIfExists(file);
-    }
+    StoreCheck.write(root);
   }
 
   /**

@@ -43,6 +43,28 @@ public final class StoreCheck {
     }
   }
 
+  /** Writes, because a cache could answer a read for a dead disk or server. */
+  static void write(Path root) throws IOException {
+    Path file = Files.createTempFile(root, "probe-", ".tmp");
+    try {
+      Directories.sync(root);
+    } finally {
+      Files.deleteIfExists(file);
+    }
+  }
+
+  /** Fails with {@code STALLED} if a write fails. A full disk works. */
+  static void requireWrites(Path root) throws StoreException {
+    try {
+      write(root);
+    } catch (IOException e) {
+      if (StoreException.of("write", e).code() != FailureCode.NO_SPACE) {
+        throw new StoreException(
+            FailureCode.STALLED, "the disk of the region's store does not work", e);
+      }
+    }
+  }
+
   private void run(String name) throws StoreException {
     Path file = root.resolve(name);
     Path link = root.resolve(name + ".link");

@@ -71,10 +71,14 @@ public final class StoreException extends FailureException {
    * Whether a snapshot's file is missing, altered or unreadable. Wrong permissions are no damage.
    */
   public boolean isDamage() {
-    if (getCause() instanceof IOException cause && isDiskError(cause)) {
-      return true;
-    }
-    return code().mayBeDamage() && !(getCause() instanceof AccessDeniedException);
+    return isDiskError()
+        || (code().mayBeDamage() && !(getCause() instanceof AccessDeniedException));
+  }
+
+  boolean isDiskError() {
+    return code() != FailureCode.STALLED
+        && getCause() instanceof IOException cause
+        && isDiskError(cause);
   }
 
   // The JDK has no exception type for ENOSPC and EDQUOT, only the C library's message.

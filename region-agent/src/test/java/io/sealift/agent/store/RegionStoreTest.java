@@ -7,8 +7,10 @@ import io.sealift.copy.AttemptId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.SegmentFileName;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -173,5 +175,19 @@ class RegionStoreTest {
 
   private static byte[] bytes(String text) {
     return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  @Test
+  void aDiskErrorIsNoDamageWhileTheStoreTakesNoWrites(@TempDir Path parent) throws Exception {
+    RegionStore working = new RegionStore(parent.resolve("store"));
+    StoreException error =
+        StoreException.ofSegment("segment 0", new IOException("Input/output error"));
+    working.requireWorking(error);
+
+    Files.move(parent.resolve("store"), parent.resolve("away"));
+
+    assertThatThrownBy(() -> working.requireWorking(error))
+        .isInstanceOfSatisfying(
+            StoreException.class, refused -> assertThat(refused.isDamage()).isFalse());
   }
 }

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,5 +101,11 @@ public final class BackupCommand implements Callable<Integer> {
                     "%s has something that the new backup lacks, so it is never deleted"
                         .formatted(kept.file())));
     series.prune(days, now);
+    if (written.backup().at().isAfter(now.plus(Duration.ofDays(1)))) {
+      throw new CommandFailure(
+          ExitCode.FAILED,
+          "%s has backups from the future, so daily ones are not kept: set the clock, or move these files away and back up again"
+              .formatted(series.directory()));
+    }
   }
 }

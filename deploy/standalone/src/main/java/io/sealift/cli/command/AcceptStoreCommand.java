@@ -36,6 +36,9 @@ public final class AcceptStoreCommand extends ClientCommand {
             "/v1/regions/%s/accept-store".formatted(PathSteps.require("REGION", region)),
             StrictJson.mapper().createObjectNode());
     print(Operations.ended(client, begun), printout);
+    printout.line(
+        "Start the region's agents again. Then: %s image repair NAME --region %s"
+            .formatted(spec().root().name(), region));
     return ExitCode.DONE;
   }
 

@@ -91,23 +91,34 @@ public final class StatusCommand extends ClientCommand {
     }
     printout.table(List.of("REGION", "AGENTS", "COPIES", "FREE"), rows);
     for (JsonNode region : regions) {
-      keyRingWarning(region).ifPresent(printout::line);
-      int damaged = region.path("damagedSnapshots").asInt();
-      if (damaged > 0) {
-        printout.line(
-            "Warning: region %s has %d damaged %s. To repair an image, or to see why that fails: %s image repair NAME --region %1$s"
-                .formatted(
-                    region.path("region").asText(),
-                    damaged,
-                    damaged == 1 ? "disk" : "disks",
-                    spec().root().name()));
-      }
-      unknownStore(region).ifPresent(line -> printout.line("Warning: " + line));
+      printWarnings(region, printout);
     }
     if (session.path("role").asText().equals("ADMINISTRATOR")) {
       printBackupWarnings(regions, printout);
     }
     return ExitCode.DONE;
+  }
+
+  private void printWarnings(JsonNode region, Printout printout) {
+    String name = region.path("region").asText();
+    if (region.path("agents").asInt() == 0) {
+      printout.line("Warning: region %s has no running agent.".formatted(name));
+    }
+    keyRingWarning(region).ifPresent(printout::line);
+    String repair = "%s image repair NAME --region %s".formatted(spec().root().name(), name);
+    int damaged = region.path("damagedSnapshots").asInt();
+    if (damaged > 0) {
+      printout.line(
+          "Warning: region %s has %d damaged %s. To repair an image, or to see why that fails: %s"
+              .formatted(name, damaged, damaged == 1 ? "disk" : "disks", repair));
+    }
+    int lost = region.path("lostImages").asInt();
+    if (lost > 0) {
+      printout.line(
+          "Warning: region %s has lost %d %s. Delete each, or run: %s"
+              .formatted(name, lost, lost == 1 ? "image" : "images", repair));
+    }
+    unknownStore(region).ifPresent(line -> printout.line("Warning: " + line));
   }
 
   private void printBackupWarnings(JsonNode regions, Printout printout) {

@@ -1,0 +1,55 @@
+package io.sealift.agent;
+
+import io.sealift.agent.store.RegionStore;
+import io.sealift.agent.store.StoreAdmission;
+import io.sealift.agent.store.StoreException;
+import io.sealift.schedule.Schedule;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The periodic work of an agent. It has two threads, because a sweep can hang in a damaged file.
+ * Thread-safe.
+ */
+final class Housekeeping implements AutoCloseable {
+
+  private static final Logger LOGGER = LoggerFactory.getLogger(Housekeeping.class);
+  private static final Duration STORE_WATCH = Duration.ofSeconds(2);
+
+  private final Schedule timer = new Schedule("housekeeping");
+  private final Schedule sweeps = new Schedule("sweep");
+
+  /**
+   * Starts work that repeats with this period.
+   *
+   * @param quick must not read the store
+   */
+  void start(Duration period, Schedule.Work quick, Schedule.Work sweep) {
+    timer.repeat(period, period, quick);
+    sweeps.repeat(period, period, sweep);
+  }
+
+  /** Calls {@code lost} when the directory no longer holds the accepted store. */
+  void watch(RegionStore store, StoreAdmission admission, Runnable lost) {
+    timer.repeat(
+        STORE_WATCH,
+        STORE_WATCH,
+        () -> {
+          try {
+            if (!store.isMounted() || admission.verdict() != StoreAdmission.Verdict.ACCEPTED) {
+              lost.run();
+            }
+          } catch (StoreException e) {
+            // The store may become available again. Until then, each operation that needs it fails.
+            LOGGER.atWarn().setCause(e).log("store cannot be checked");
+          }
+        });
+  }
+
+  @Override
+  public void close() {
+    timer.close();
+    sweeps.close();
+  }
+}
