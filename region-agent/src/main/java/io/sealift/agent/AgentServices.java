@@ -185,6 +185,7 @@ final class AgentServices implements AutoCloseable {
 
   void watch(Duration stallTimeout) {
     store.watch(stallTimeout, suspicions::add);
+    blockServer.watch(suspicions::add);
     runner.running().watch(stallTimeout);
   }
 

@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -95,6 +96,7 @@ public final class BlockServer {
       SnapshotId snapshot, int segment, Path file, long length, ByteRange range) {}
 
   private final Vertx vertx;
+  private final SendWatch sends = new SendWatch();
   private final TicketGate gate;
   private final CommittedSegments segments;
   private final PackedSegments packed;
@@ -300,10 +302,13 @@ public final class BlockServer {
     }
     response.putHeader(HttpHeaders.CONTENT_TYPE, "application/octet-stream");
     ByteRange range = selection.range();
+    Runnable ended =
+        sends.begin(selection.snapshot(), selection.segment(), vertx.getOrCreateContext());
     response
         .setStatusCode(206)
         .putHeader(HttpHeaders.CONTENT_RANGE, range.contentRange(selection.length()))
         .sendFile(selection.file().toString(), range.first(), range.length())
+        .onComplete(sent -> ended.run())
         .onFailure(
             problem -> {
               // It is normal that a client stops reading. An error of the disk is not.
@@ -311,6 +316,11 @@ public final class BlockServer {
               noteDamage(selection, problem);
               request.connection().close();
             });
+  }
+
+  /** Names the files that hang while they are sent. Call it once a second. */
+  public void watch(ObjIntConsumer<SnapshotId> suspect) {
+    sends.watch(suspect);
   }
 
   private void noteDamage(Selection selection, Throwable problem) {

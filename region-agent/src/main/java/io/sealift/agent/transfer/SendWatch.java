@@ -1,0 +1,62 @@
+package io.sealift.agent.transfer;
+
+import io.sealift.copy.SnapshotId;
+import io.vertx.core.Context;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.ObjIntConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Notices a disk that hangs inside {@code sendfile}. The store does not see these reads, and they
+ * block their event loop. A slow client does not block it. Thread-safe.
+ */
+final class SendWatch {
+
+  private static final Logger LOGGER = LoggerFactory.getLogger(SendWatch.class);
+
+  /** A wrong suspicion costs only the check of one segment. */
+  static final int BLOCKED_SECONDS = 20;
+
+  /** One file that is being sent. Only the watching thread counts its seconds. */
+  private static final class Send {
+    final SnapshotId snapshot;
+    final int segment;
+    final Context loop;
+    final AtomicBoolean hasAnswered = new AtomicBoolean(true);
+    int blockedSeconds;
+
+    Send(SnapshotId snapshot, int segment, Context loop) {
+      this.snapshot = snapshot;
+      this.segment = segment;
+      this.loop = loop;
+    }
+  }
+
+  private final Set<Send> sends = ConcurrentHashMap.newKeySet();
+
+  /** Watches a file until the returned action runs. */
+  Runnable begin(SnapshotId snapshot, int segment, Context loop) {
+    Send send = new Send(snapshot, segment, loop);
+    sends.add(send);
+    return () -> sends.remove(send);
+  }
+
+  /** Call it once a second. Names each file of a blocked event loop once. */
+  void watch(ObjIntConsumer<SnapshotId> suspect) {
+    for (Send send : sends) {
+      if (send.hasAnswered.getAndSet(false)) {
+        send.blockedSeconds = 0;
+        send.loop.runOnContext(unused -> send.hasAnswered.set(true));
+      } else if (++send.blockedSeconds == BLOCKED_SECONDS) {
+        LOGGER
+            .atError()
+            .addKeyValue("snapshotId", send.snapshot)
+            .log("sending a segment hangs; restart the agent if this lasts");
+        suspect.accept(send.snapshot, send.segment);
+      }
+    }
+  }
+}
