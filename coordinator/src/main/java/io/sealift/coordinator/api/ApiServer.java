@@ -180,7 +180,7 @@ public final class ApiServer implements AutoCloseable {
 
   private void addResources(
       Routes routes, ApiServices services, AgentCalls calls, AgentUploads uploads) {
-    CatalogReader catalog = new CatalogReader(services.progress());
+    CatalogReader catalog = new CatalogReader(services.progress(), services.agents());
     JobReader jobs =
         new JobReader(
             services.progress(),

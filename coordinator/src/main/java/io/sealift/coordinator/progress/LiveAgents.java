@@ -8,12 +8,34 @@ import io.sealift.protocol.AgentRegistry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The agents that were heard recently, and which of them should answer a call. */
 public final class LiveAgents extends AgentRegistry {
   private static final Duration SILENCE = Duration.ofSeconds(AgentMessage.SILENCE_SECONDS);
+
+  /** A restart of an agent or of this coordinator takes less. */
+  private static final Duration ABSENCE = Duration.ofMinutes(1);
+
+  private final Map<RegionId, Instant> lastHeard = new HashMap<>();
+  private @Nullable Instant firstHeard;
+
+  @Override
+  public synchronized void heard(AgentRegistered agent, Instant at) {
+    super.heard(agent, at);
+    lastHeard.put(agent.region(), at);
+    firstHeard = firstHeard == null ? at : firstHeard;
+  }
+
+  /** Whether the region has had no agent for a minute. False until any agent was heard. */
+  public synchronized boolean isAway(RegionId region, Instant now) {
+    @Nullable Instant last = lastHeard.getOrDefault(region, firstHeard);
+    return last != null && last.plus(ABSENCE).isBefore(now);
+  }
 
   public boolean isAlive(AgentName agent, Instant now) {
     return find(agent).filter(heard -> heard.isWithin(SILENCE, now)).isPresent();

@@ -280,16 +280,21 @@ public final class ImageIndex {
     return count;
   }
 
-  /** Counts the lost or damaged images that these accounts own in a region. */
-  public long count(Predicate<AccountId> owners, RegionId region, Stage stage) {
-    return shelvesIn(region).entrySet().stream()
-        .filter(
-            shelf ->
-                shelf.getKey().stage() == stage
-                    && shelf.getKey().relation() == Relation.OWN
-                    && owners.test(shelf.getKey().viewer()))
-        .mapToLong(shelf -> shelf.getValue().size())
-        .sum();
+  /**
+   * Returns the images in a region that these accounts own, if they are lost or damaged. Do not
+   * keep the list after the read.
+   */
+  public List<Image> broken(Predicate<AccountId> owners, RegionId region, Stage stage) {
+    return new MergedList<>(
+        shelvesIn(region).entrySet().stream()
+            .filter(
+                shelf ->
+                    shelf.getKey().stage() == stage
+                        && shelf.getKey().relation() == Relation.OWN
+                        && owners.test(shelf.getKey().viewer()))
+            .map(Map.Entry::getValue)
+            .toList(),
+        OLDEST_FIRST);
   }
 
   public Set<ImageId> named(AccountId account, RegionId region, String name) {

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toList;
 
+import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.progress.TargetProgress;
 import io.sealift.coordinator.state.ClusterState;
@@ -35,7 +36,7 @@ import java.util.Optional;
  * except images that are shared with the user. Safe for use by many threads, each inside a read of
  * the view.
  */
-public record CatalogReader(ProgressAggregator progress) {
+public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
   /** Returns the matching images that the account owns or that are shared with it. */
   public ListPage.Part<ImageJson> images(
       ClusterState state, AccountId account, ImageQuery query, Instant now) {
@@ -116,6 +117,7 @@ public record CatalogReader(ProgressAggregator progress) {
                 .toList()
             : List.of();
     Image.Attributes attributes = image.attributes();
+    Optional<Unusable> unusable = Unusable.of(state, image).or(() -> withoutAgent(image, now));
     return new ImageJson(
         image.imageId(),
         image.region(),
@@ -123,9 +125,9 @@ public record CatalogReader(ProgressAggregator progress) {
         sharedWith,
         attributes.name(),
         attributes.description(),
-        ImageJson.Status.of(ImageIndex.Stage.of(state, image)),
-        Unusable.of(state, image)
-            .map(cause -> cause.reason() + (isOwn ? repairFailure(state, image) : "")),
+        ImageJson.Status.of(
+            unusable.map(Unusable::stage).orElseGet(() -> ImageIndex.Stage.of(state, image))),
+        unusable.map(cause -> cause.reason() + (isOwn ? repairFailure(state, image) : "")),
         percent(state, image, now),
         image.isEncrypted(),
         Optional.of(image.keyReference()).filter(key -> isOwn && image.isEncrypted()),
@@ -137,6 +139,16 @@ public record CatalogReader(ProgressAggregator progress) {
         image.source().map(Image.Source::imageId),
         isOwn ? Optional.of(origin(state, image)) : Optional.empty(),
         Optional.of(image.jobId()).filter(job -> isOwn));
+  }
+
+  /** The journal does not know this. So work with such an image is accepted, and waits. */
+  private Optional<Unusable> withoutAgent(Image image, Instant now) {
+    return image.status() == Image.Status.AVAILABLE && agents.isAway(image.region(), now)
+        ? Optional.of(
+            new Unusable(
+                ImageIndex.Stage.UNREACHABLE,
+                "region %s has no running agent".formatted(image.region())))
+        : Optional.empty();
   }
 
   private static String repairFailure(ClusterState state, Image image) {

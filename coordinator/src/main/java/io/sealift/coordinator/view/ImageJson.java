@@ -47,7 +47,7 @@ public record ImageJson(
     WAITING,
     CREATING,
     AVAILABLE,
-    /** The region's agents cannot find their store. */
+    /** The region has no running agent, or its agents cannot find their store. */
     UNREACHABLE,
     /** The image's key is disabled or scheduled for deletion. */
     KEY_DISABLED,

@@ -2,8 +2,11 @@ package io.sealift.coordinator.view;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.coordinator.state.KeyRingRecord;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.BackupCoverage;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -20,6 +23,7 @@ import java.util.Optional;
  * @param bytesPerSecond plain bytes that are being copied to the region
  * @param damagedSnapshots of the caller's account; for administrators, of all accounts
  * @param lostImages of the same accounts
+ * @param brokenImages up to 10 of their damaged and lost images
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record RegionJson(
@@ -36,4 +40,10 @@ public record RegionJson(
     long bytesPerSecond,
     long damagedSnapshots,
     long lostImages,
-    ScrubJson scrub) {}
+    List<BrokenImage> brokenImages,
+    ScrubJson scrub) {
+
+  /** A damaged or lost image. */
+  public record BrokenImage(
+      ImageId imageId, String name, AccountId owner, ImageJson.Status status) {}
+}

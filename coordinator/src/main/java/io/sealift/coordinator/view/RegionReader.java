@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Reads regions and their agents for users. Safe for use by many threads, each inside a read of the
@@ -28,6 +29,8 @@ import java.util.function.Predicate;
  * @param regions the regions of the configuration. They stay while their agents restart.
  */
 public record RegionReader(Set<RegionId> regions, LiveAgents agents, ProgressAggregator progress) {
+  private static final int MAX_BROKEN = 10;
+
   /**
    * Returns all regions, sorted by id. Only targets and damage of the {@code counted} accounts
    * count.
@@ -74,8 +77,27 @@ public record RegionReader(Set<RegionId> regions, LiveAgents agents, ProgressAgg
             .map(Snapshot::account)
             .filter(counted)
             .count(),
-        state.images().count(counted, region, ImageIndex.Stage.LOST),
+        state.images().broken(counted, region, ImageIndex.Stage.LOST).size(),
+        broken(state, region, counted),
         ScrubJson.of(state, region));
+  }
+
+  private static List<RegionJson.BrokenImage> broken(
+      ClusterState state, RegionId region, Predicate<AccountId> counted) {
+    return Stream.of(ImageIndex.Stage.DAMAGED, ImageIndex.Stage.LOST)
+        .flatMap(
+            stage ->
+                state.images().broken(counted, region, stage).stream()
+                    .limit(MAX_BROKEN)
+                    .map(
+                        image ->
+                            new RegionJson.BrokenImage(
+                                image.imageId(),
+                                image.attributes().name(),
+                                image.account(),
+                                ImageJson.Status.of(stage))))
+        .limit(MAX_BROKEN)
+        .toList();
   }
 
   /** Returns all agents that have not signed off, sorted by id. */

@@ -73,4 +73,15 @@ final class LiveAgentsTest {
     assertThat(agents.pickForTransfer(new RegionId("north"), NOW)).isEmpty();
     assertThat(agents.aliveIn(EAST, NOW)).hasSize(3);
   }
+
+  @Test
+  void aRegionIsAwayAMinuteAfterItsLastAgent() {
+    RegionId region = new RegionId("far");
+    AgentRegistered only = TestAgents.agent("far-1", region, 1, 1, Instant.EPOCH);
+    agents.heard(only, Instant.EPOCH);
+    agents.left(only.name());
+
+    assertThat(agents.isAway(region, Instant.EPOCH.plusSeconds(60))).isFalse();
+    assertThat(agents.isAway(region, Instant.EPOCH.plusSeconds(61))).isTrue();
+  }
 }

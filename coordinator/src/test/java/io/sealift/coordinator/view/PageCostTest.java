@@ -4,6 +4,7 @@ import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
@@ -40,7 +41,8 @@ class PageCostTest {
 
   private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
   private final ClusterState state = new ClusterState();
-  private final CatalogReader catalog = new CatalogReader(new ProgressAggregator());
+  private final CatalogReader catalog =
+      new CatalogReader(new ProgressAggregator(), new LiveAgents());
   private final JobReader jobs =
       new JobReader(new ProgressAggregator(), region -> true, Duration.ZERO);
 

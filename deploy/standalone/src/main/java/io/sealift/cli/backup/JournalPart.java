@@ -129,8 +129,8 @@ record JournalPart(
             ExitCode.REFUSED,
             "a coordinator is running: stop all coordinators, and run this command again");
       }
-      // A log with a cut file reads as empty, but takes no new records.
-      if (!isEmpty || extent.orElseThrow().end() > 0) {
+      // If the saved topic itself reads as empty, its file is cut. It takes no new records.
+      if (!isEmpty || contents.holds().containsKey(extent.orElseThrow().topicId())) {
         journal.recreate(regions, replicas);
       }
       restoreSecrets(contents, run);

@@ -15,7 +15,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * The key ring of a region, with its passwords.
@@ -23,6 +28,8 @@ import java.util.Set;
  * @param store tells the cluster
  */
 record KeyRingPart(RegionId region, Path directory, Path store) implements Part {
+  private static final long STORE_SECONDS = 10;
+
   @Override
   public String name() {
     return "key-ring-" + region;
@@ -30,7 +37,7 @@ record KeyRingPart(RegionId region, Path directory, Path store) implements Part 
 
   @Override
   public BackupSeries.Written backUp(BackupSeries series, Passphrase passphrase, Instant now)
-      throws IOException {
+      throws IOException, InterruptedException {
     KeyRingCopy ring = KeyRingCopy.read(directory);
     if (!ring.region().equals(region)) {
       throw new IOException(
@@ -65,18 +72,25 @@ record KeyRingPart(RegionId region, Path directory, Path store) implements Part 
     }
   }
 
-  /** A damaged store must not prevent the backup of its keys. */
-  private Set<String> cluster() {
+  /** A store that is damaged or hangs must not prevent the backup of its keys. */
+  private Set<String> cluster() throws InterruptedException {
+    FutureTask<Optional<ClusterId>> read = new FutureTask<>(() -> StoreMarker.cluster(store));
+    Thread reader = new Thread(read, "store-marker");
+    reader.setDaemon(true);
+    reader.start();
     try {
-      return StoreMarker.cluster(store).map(id -> Set.of(id.value())).orElse(Set.of());
-    } catch (IOException e) {
+      return read.get(STORE_SECONDS, TimeUnit.SECONDS)
+          .map(id -> Set.of(id.value()))
+          .orElse(Set.of());
+    } catch (ExecutionException | TimeoutException e) {
       return Set.of();
     }
   }
 
   /** Images in the store may be newer than the chosen backup. So later backups add their keys. */
   @Override
-  public void restore(BackupSeries series, RestoreRun run) throws IOException, CommandFailure {
+  public void restore(BackupSeries series, RestoreRun run)
+      throws IOException, InterruptedException, CommandFailure {
     Backup chosen = run.chosenOrOldest(series);
     BackupContents contents = series.read(chosen, run.passphrase());
     if (contents.marks().stream().anyMatch(mark -> mark.startsWith(ClusterId.PREFIX))

@@ -36,6 +36,11 @@ final class Outage {
     }
   }
 
+  /** The coordinator answers, but cannot do the work yet. */
+  void waits(String reason) {
+    notes.accept(reason + "; trying again");
+  }
+
   void ended(Object endpoint) {
     if (away.compareAndSet(true, false)) {
       notes.accept(endpoint + " is back");

@@ -46,6 +46,10 @@ public final class RestClient {
   private static final int ANSWER_TIMEOUT_MILLIS = 60_000;
   private static final long FIRST_PAUSE_MILLIS = 100;
   private static final long LAST_PAUSE_MILLIS = 1_000;
+
+  /** A request that is still refused after some seconds shows its reason. */
+  private static final int NOTED_ATTEMPT = 6;
+
   private static final int UNAUTHORIZED = 401;
   private static final int SERVICE_UNAVAILABLE = 503;
   private static final int FIRST_ERROR = 300;
@@ -139,6 +143,8 @@ public final class RestClient {
         }
         if (!(e instanceof RestFailure)) {
           outage.began(String.valueOf(e.getMessage()));
+        } else if (attempt == NOTED_ATTEMPT) {
+          outage.waits(String.valueOf(e.getMessage()));
         }
         pauses.sleep();
       }

@@ -7,6 +7,7 @@ import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Amounts;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
+import io.sealift.cli.terminal.Wording;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.time.Duration;
@@ -117,6 +118,15 @@ public final class StatusCommand extends ClientCommand {
       printout.line(
           "Warning: region %s has lost %d %s. Delete each, or run: %s"
               .formatted(name, lost, lost == 1 ? "image" : "images", repair));
+    }
+    for (JsonNode image : region.path("brokenImages")) {
+      printout.line(
+          "  %s: %s (%s) of account %s"
+              .formatted(
+                  Wording.constant(image.path("status").asText()),
+                  image.path("name").asText(),
+                  image.path("imageId").asText(),
+                  image.path("owner").asText()));
     }
     unknownStore(region).ifPresent(line -> printout.line("Warning: " + line));
   }

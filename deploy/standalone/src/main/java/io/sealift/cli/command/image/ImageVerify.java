@@ -32,7 +32,11 @@ public final class ImageVerify extends ClientCommand {
   @Override
   protected ExitCode run(RestClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    String imageId = image.id(client, ObjectFinder.Kind.IMAGE);
+    JsonNode found = image.find(client, ObjectFinder.Kind.IMAGE);
+    String imageId = found.path("imageId").asText();
+    if (found.path("status").asText().equals("UNREACHABLE")) {
+      note(found.path("statusReason").asText());
+    }
     JsonNode operation =
         Operations.ended(
             client,
