@@ -12,8 +12,10 @@ import io.sealift.coordinator.rules.CopyRules;
 import io.sealift.coordinator.rules.CopyRules.Survey;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.view.PastCopies;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.FailureCode;
@@ -54,6 +56,10 @@ record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource clock) im
     CopyPlan plan = survey.plan();
     Optional<CopyPlan.Target> target =
         plan.targets().stream().filter(each -> each.region().equals(region)).findFirst();
+    if (target.filter(CopyPlan.Target::isPresent).isPresent()) {
+      return PlannedTarget.present(
+          region, KeyAlias.nameOf(state, target.get().existing().orElseThrow().keyReference()));
+    }
     Optional<Long> free =
         agents
             .latestIn(region, clock.instant())
@@ -63,7 +69,14 @@ record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource clock) im
         target
             .map(planned -> new OlderVersions(state).planned(account, plan, planned))
             .orElse(List.of());
-    PastCopies past = new PastCopies(state, account, plan.sourceRegion(), region, !bases.isEmpty());
+    PastCopies past =
+        new PastCopies(
+            state,
+            account,
+            plan.sourceRegion(),
+            region,
+            target.flatMap(CopyPlan.Target::version).map(VersionId::family),
+            !bases.isEmpty());
     long growth = growth(state, plan, bases);
     Optional<Long> transferred =
         past.transferredFor(plan.bytes() - growth).map(bytes -> bytes + growth);
@@ -77,10 +90,12 @@ record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource clock) im
                 .flatMap(bytes -> secondsToTransfer(past, plan, bytes)));
     return new PlannedTarget(
         region,
+        false,
         plan.bytes(),
         place(state, account, region, plan.priority()),
         target.map(CopyPlan.Target::mode),
         target.map(CopyPlan.Target::keyReference).filter(key -> !key.equals(KeyReference.STORAGE)),
+        target.map(planned -> KeyAlias.nameOf(state, planned.keyReference())),
         bases.stream().findFirst().map(disk -> owner(state, plan, disk)),
         transferred,
         seconds,

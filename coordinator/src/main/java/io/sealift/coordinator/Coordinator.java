@@ -349,6 +349,7 @@ public final class Coordinator implements AutoCloseable {
             tickets,
             new AdmissionDryRun(policy(), agents, clock),
             policy().catalog(),
+            settings.maxTargets(),
             operations,
             telemetry,
             audits,

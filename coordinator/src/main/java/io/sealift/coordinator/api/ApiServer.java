@@ -20,6 +20,7 @@ import io.sealift.coordinator.api.http.SessionCookie;
 import io.sealift.coordinator.api.rest.AccountsResource;
 import io.sealift.coordinator.api.rest.AuditResource;
 import io.sealift.coordinator.api.rest.ExportsResource;
+import io.sealift.coordinator.api.rest.FamiliesResource;
 import io.sealift.coordinator.api.rest.HealthResource;
 import io.sealift.coordinator.api.rest.ImagesResource;
 import io.sealift.coordinator.api.rest.ImportsResource;
@@ -39,6 +40,7 @@ import io.sealift.coordinator.api.rest.TokensResource;
 import io.sealift.coordinator.api.rest.TransferOffers;
 import io.sealift.coordinator.view.CatalogReader;
 import io.sealift.coordinator.view.ClusterGauges;
+import io.sealift.coordinator.view.FamilyReader;
 import io.sealift.coordinator.view.JobLookup;
 import io.sealift.coordinator.view.JobReader;
 import io.sealift.coordinator.view.RegionReader;
@@ -210,12 +212,19 @@ public final class ApiServer implements AutoCloseable {
             services.view(), services.operations(), allJobs, commands, services.dryRun(), keyTrials)
         .addTo(routes);
     new ImportsResource(services.view(), commands, offers, uploads, services.clock()).addTo(routes);
+    new FamiliesResource(
+            services.view(),
+            new FamilyReader(catalog, jobs, services.catalogPolicy()),
+            commands,
+            services.clock())
+        .addTo(routes);
     new SnapshotsResource(services.view(), catalog, commands).addTo(routes);
     new KeysResource(services.view(), catalog, commands).addTo(routes);
     new AccountsResource(services.view(), commands, services.accessKeys()).addTo(routes);
     new ResourceGroupsResource(services.view(), commands, services.ids()).addTo(routes);
     new AuditResource(services.auditLog()).addTo(routes);
-    new RegionsResource(services.view(), regions, services.clock()).addTo(routes);
+    new RegionsResource(services.view(), regions, services.maxTargets(), services.clock())
+        .addTo(routes);
     new RebuildResource(commands).addTo(routes);
     new RestoreResource(services.view(), commands, regions.regions()).addTo(routes);
     new RepairResource(commands).addTo(routes);

@@ -36,6 +36,7 @@ public record ApiServices(
     TicketSigner tickets,
     DryRun dryRun,
     CatalogPolicy catalogPolicy,
+    int maxTargets,
     OperationWatch operations,
     Telemetry telemetry,
     CoordinatorAudit audits,

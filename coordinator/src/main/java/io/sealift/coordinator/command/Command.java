@@ -38,7 +38,8 @@ public sealed interface Command
         AccountCommand,
         FileCommand,
         HealthCommand,
-        StackCommand {
+        StackCommand,
+        VersionCommand {
   /**
    * Returns whether the command adds images or snapshots. Such commands are refused when the
    * cluster is low on space.
@@ -88,7 +89,11 @@ public sealed interface Command
       implements Command {}
 
   /** Creates a customer key. Outcome: the operation's id. */
-  record CreateKey(String region, Optional<String> description, Optional<Long> rotationSeconds)
+  record CreateKey(
+      String region,
+      Optional<String> description,
+      Optional<Long> rotationSeconds,
+      Optional<String> name)
       implements Command {}
 
   /** Changes the state of a customer key, or creates a new version. Outcome: the operation's id. */

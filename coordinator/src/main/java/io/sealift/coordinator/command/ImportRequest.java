@@ -14,6 +14,9 @@ import java.util.Optional;
  *     blocks. The engine chooses one by default.
  * @param transfer {@code auto}, {@code plain}, {@code compact} or {@code full}; how the client
  *     sends blocks. The cluster's settings decide by default.
+ * @param label free text of the new version, 1 to 128 characters
+ * @param afterVersion the newest version that the client has seen, or 0. The import is refused if
+ *     there is a newer one
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record ImportRequest(
@@ -27,7 +30,9 @@ public record ImportRequest(
     Optional<String> resourceGroup,
     Optional<Map<String, String>> tags,
     @JsonView(CopyTargetRequest.Hint.class) Optional<String> baseId,
-    @JsonView(CopyTargetRequest.Hint.class) Optional<String> transfer) {
+    @JsonView(CopyTargetRequest.Hint.class) Optional<String> transfer,
+    Optional<String> label,
+    @JsonView(CopyTargetRequest.Hint.class) Optional<Integer> afterVersion) {
   public ImportRequest {
     disks = List.copyOf(disks);
   }

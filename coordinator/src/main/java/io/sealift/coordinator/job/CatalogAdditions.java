@@ -1,9 +1,11 @@
 package io.sealift.coordinator.job;
 
 import io.sealift.coordinator.rules.AccountResources;
+import io.sealift.coordinator.rules.Numbering;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.CatalogEntry;
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Garbage;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
@@ -12,6 +14,8 @@ import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.ImageId;
@@ -120,6 +124,7 @@ record CatalogAdditions(
     int position = described.snapshots().indexOf(snapshot.snapshotId());
     Optional<Image> known = state().image(described.imageId());
     if (position < 0
+        || !described.version().family().account().equals(entry.owner())
         || known
             .filter(
                 image -> !image.region().equals(region) || !image.account().equals(entry.owner()))
@@ -186,6 +191,8 @@ record CatalogAdditions(
       }
     }
     group(snapshot.account(), described.attributes().resourceGroup());
+    Optional<Image> unfinished = state().image(described.imageId());
+    VersionId version = unfinished.map(Image::version).orElseGet(() -> freeVersion(described));
     Image image =
         new Image(
             described.imageId(),
@@ -197,8 +204,18 @@ record CatalogAdditions(
             described.snapshots(),
             described.jobId(),
             described.source(),
-            described.createdAt());
+            described.createdAt(),
+            version);
     health.follow(image);
+    if (unfinished.isEmpty()) {
+      lifecycle.versions().entered(image, described.label());
+    }
+    if (unfinished.isEmpty() && !version.equals(described.version())) {
+      lifecycle.versions().move(Version.of(state(), version), Version.Standing.WITHDRAWN);
+      notes.accept(
+          "%s is another image now; the older one is %s, and withdrawn"
+              .formatted(described.version(), version));
+    }
 
     if (!described.traits().equals(ImageProfile.Traits.NONE)) {
       changes.put(
@@ -206,6 +223,28 @@ record CatalogAdditions(
               image.imageId(), ImageProfile.Standing.CURRENT, described.traits(), List.of()));
     }
     notes.accept(image.words() + " was added");
+  }
+
+  /**
+   * A number can be taken if the region was away while the journal was lost. Other bytes must not
+   * share it.
+   */
+  private VersionId freeVersion(CatalogEntry.OfImage described) {
+    FamilyVersions family = new FamilyVersions(state(), described.version().family());
+    List<SnapshotId> origins = described.disks().stream().map(CatalogEntry.Disk::origin).toList();
+    boolean isTaken =
+        family
+                .images(described.version())
+                .anyMatch(image -> image.status() != Image.Status.CREATE_FAILED)
+            && !family.descendsFrom(described.version(), origins);
+    return !isTaken
+        ? described.version()
+        : family
+            .newestFirst()
+            .map(Version::id)
+            .filter(id -> family.descendsFrom(id, origins))
+            .findFirst()
+            .orElseGet(() -> Numbering.next(state(), family.id()));
   }
 
   private Snapshot notFound(CatalogEntry.Disk disk, Snapshot sibling) {

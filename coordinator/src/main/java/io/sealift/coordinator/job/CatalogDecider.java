@@ -4,7 +4,6 @@ import io.sealift.coordinator.command.AccountCommand;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.CatalogCommand.CreateImageRequest;
 import io.sealift.coordinator.command.CatalogCommand.CreateSnapshotRequest;
-import io.sealift.coordinator.command.CatalogCommand.Retention;
 import io.sealift.coordinator.rules.AccountRules;
 import io.sealift.coordinator.rules.CatalogChange;
 import io.sealift.coordinator.rules.CatalogPolicy;
@@ -15,16 +14,17 @@ import io.sealift.coordinator.rules.KeyRules;
 import io.sealift.coordinator.rules.SnapshotRules;
 import io.sealift.coordinator.rules.TagRules;
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
+import io.sealift.coordinator.state.Version;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.RequestToken;
-import io.sealift.copy.SnapshotId;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 
 /** Decides commands about images, snapshots, tags, aliases and accounts. */
@@ -52,14 +52,14 @@ record CatalogDecider(
       return deleteImage(account, delete);
     } else if (command instanceof CatalogCommand.DeleteSnapshot delete) {
       return deleteSnapshot(account, delete);
+    } else if (command instanceof CatalogCommand.ModifyImage modify) {
+      return modifyImage(account, modify.change());
     }
     return apply(change(account, command));
   }
 
   private CatalogChange change(AccountId account, CatalogCommand command) {
-    if (command instanceof CatalogCommand.ModifyImage modify) {
-      return ImageRules.modify(state(), account, modify.change());
-    } else if (command instanceof CatalogCommand.ModifySnapshot modify) {
+    if (command instanceof CatalogCommand.ModifySnapshot modify) {
       return SnapshotRules.modify(state(), account, modify);
     } else if (command instanceof CatalogCommand.ShareImage share) {
       return ImageRules.share(state(), policy, account, share, now);
@@ -104,10 +104,40 @@ record CatalogDecider(
     if (jobs.accepted(account, request.token(), request).isPresent()) {
       return CreateImageRules.idOf(account, request.token()).value();
     }
-    String imageId = apply(CreateImageRules.create(state(), policy, account, request, now));
+    CatalogChange change = CreateImageRules.create(state(), policy, account, request, now);
+    String imageId = apply(change);
+    if (!change.put().isEmpty()) {
+      Image image = state().image(imageId).orElseThrow();
+      lifecycle.versions().entered(image, Optional.empty());
+      lifecycle.versions().finished(image);
+    }
     Snapshot system = state().snapshot(request.snapshots().get(0)).orElseThrow();
     jobs.remember(account, new RequestToken(request.token()), system.jobId(), request);
     return imageId;
+  }
+
+  /** A new name or family moves the image to another version. Deprecation withdraws its version. */
+  private String modifyImage(AccountId account, CatalogCommand.ImageChange change) {
+    Optional<Image> before = state().image(change.imageId());
+    String id = apply(ImageRules.modify(state(), account, change));
+    Image image = state().image(id).orElseThrow();
+    if (!image.version().equals(before.orElseThrow().version())) {
+      lifecycle.versions().entered(image, Optional.empty());
+      lifecycle.versions().left(before.get());
+    }
+    Releases releases =
+        new Releases(
+            changes,
+            lifecycle.versions(),
+            new FamilyVersions(state(), image.version().family()),
+            policy);
+    Version version = Version.of(state(), image.version());
+    if (ImageProfile.of(state(), image.imageId()).standing() == ImageProfile.Standing.DEPRECATED) {
+      releases.withdraw(version, false);
+    } else if (change.status().isPresent()) {
+      releases.release(version);
+    }
+    return id;
   }
 
   private String createSnapshot(AccountId account, CreateSnapshotRequest request) {
@@ -123,12 +153,7 @@ record CatalogDecider(
 
   private String deleteImage(AccountId account, CatalogCommand.DeleteImage delete) {
     Image image = DeletionRules.image(state(), account, delete.region(), delete.imageId());
-    List<SnapshotId> snapshots =
-        delete.snapshots() == Retention.DELETE
-            ? DeletionRules.snapshotsOnlyOf(state(), image)
-            : List.of();
-    snapshots.forEach(id -> lifecycle.discard(image.region(), id));
-    lifecycle.forget(image.imageId());
+    new ImageRemoval(changes, lifecycle).delete(image, delete.snapshots());
     return image.imageId().value();
   }
 

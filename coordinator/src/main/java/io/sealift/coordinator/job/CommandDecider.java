@@ -8,6 +8,7 @@ import io.sealift.coordinator.command.FileCommand;
 import io.sealift.coordinator.command.HealthCommand;
 import io.sealift.coordinator.command.ImportRequest;
 import io.sealift.coordinator.command.StackCommand;
+import io.sealift.coordinator.command.VersionCommand;
 import io.sealift.coordinator.refusal.Refusal;
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.AccountResources;
@@ -15,6 +16,7 @@ import io.sealift.coordinator.rules.CopyPlan;
 import io.sealift.coordinator.rules.CopyRules;
 import io.sealift.coordinator.rules.FieldRules;
 import io.sealift.coordinator.rules.ImportRules;
+import io.sealift.coordinator.rules.KeyRules;
 import io.sealift.coordinator.rules.UsableImages;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CommandOutcome;
@@ -94,12 +96,11 @@ final class CommandDecider {
     } else if (command instanceof Command.CompleteImport complete) {
       return completeImport(account, complete);
     } else if (command instanceof Command.ControlJob control) {
-      return new JobControl(changes, lifecycle, rights(), jobs, now)
-          .control(own(account).requireJob(control.jobId().value()), control);
+      return control(own(account).requireJob(control.jobId().value()), control);
     } else if (command instanceof Command.LimitJob limit) {
       return limit(own(account).requireJob(limit.jobId().value()), limit);
     } else if (command instanceof Command.CreateKey create) {
-      return operate(account, keys().create(create));
+      return createKey(account, create);
     } else if (command instanceof Command.ChangeKey change) {
       return operate(account, keys().change(account, change));
     } else if (command instanceof Command.DescribeKey describe) {
@@ -134,10 +135,36 @@ final class CommandDecider {
     } else if (command instanceof HealthCommand.RepairImage repair) {
       return new Repairs(changes, lifecycle, policy.catalog(), roster, ids, now)
           .requested(account, repair);
+    } else if (command instanceof VersionCommand versions) {
+      return new VersionDecider(changes, policy.catalog(), lifecycle, account).decide(versions);
     } else if (command instanceof StackCommand stack) {
       return new StackDecider(changes, policy, jobs, lifecycle).decide(account, stack, now);
     }
     throw new IllegalStateException("no such command: " + command.getClass().getSimpleName());
+  }
+
+  private String control(CopyJob job, Command.ControlJob control) {
+    Optional<CopyJobId> again =
+        control.action() == Command.Action.RETRY
+            ? new Replicator(changes, policy.catalog(), roster, lifecycle, ids, now).retry(job)
+            : Optional.empty();
+    return again
+        .map(CopyJobId::value)
+        .orElseGet(
+            () -> new JobControl(changes, lifecycle, rights(), jobs, now).control(job, control));
+  }
+
+  /** The name is taken at once, so that two requests cannot get the same one. */
+  private String createKey(AccountId account, Command.CreateKey create) {
+    KeyCommands.Wanted wanted = keys().create(create);
+    create
+        .name()
+        .ifPresent(
+            name ->
+                changes.put(
+                    KeyRules.named(
+                        state(), account, wanted.region(), name, wanted.change().keyId())));
+    return operate(account, wanted);
   }
 
   CopyJobId copy(AccountId account, Command.SubmitCopy submit) {

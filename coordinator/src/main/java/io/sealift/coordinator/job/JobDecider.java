@@ -11,6 +11,8 @@ import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.Family;
+import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.copy.AccountId;
@@ -44,6 +46,7 @@ public final class JobDecider {
   private final TaskLiveness liveness = new TaskLiveness();
   private final RegionVisits visits = new RegionVisits();
   private final RateShares shares = new RateShares(roster, visits);
+  private final FamilyVisits families = new FamilyVisits();
   private final DamagedInTurn damaged = new DamagedInTurn();
   private Instant lastExpiry = Instant.EPOCH;
 
@@ -233,6 +236,7 @@ public final class JobDecider {
   public void undone() {
     liveness.followAnew();
     shares.forget();
+    families.forget();
   }
 
   /** Whether regions are left for the next turn. */
@@ -262,8 +266,20 @@ public final class JobDecider {
           Decision.repeated(
               "scrub and repairs of region " + region, () -> maintain(changes, region, now)));
     }
+    for (FamilyId family : families.next(changes.state(), changes.time())) {
+      due.add(Decision.repeated(Family.KIND + family, () -> replicate(changes, family, now)));
+    }
     due.removeIf(decision -> isSkipped.test(decision.subject()));
     return due;
+  }
+
+  private void replicate(Changes changes, FamilyId family, Instant now) {
+    TargetLifecycle lifecycle = new TargetLifecycle(changes, liveness::bytesDone, ids, now);
+    families.visitAt(
+        family,
+        new Replicator(changes, policy.catalog(), roster, lifecycle, ids, now)
+            .advance(family)
+            .map(changes.time()::plus));
   }
 
   private void maintain(Changes changes, RegionId region, Instant now) {

@@ -2,12 +2,15 @@ package io.sealift.coordinator.job;
 
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.FamilyVersions;
+import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RebuildTally;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.Version;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.IdSource;
 import io.sealift.copy.RequestToken;
@@ -16,6 +19,8 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** Builds the events that users can follow on Kafka. */
 record JobEvents(IdSource ids) {
@@ -107,6 +112,32 @@ record JobEvents(IdSource ids) {
             tally.lost().count(),
             "skipped",
             tally.leftAlone()));
+  }
+
+  /**
+   * Builds the event about a version, with the family's latest version after the change.
+   *
+   * @param change {@code ready}, {@code released}, {@code withdrawn} or {@code deleted}
+   */
+  JobEventMessage version(String change, FamilyVersions family, Version version, Instant now) {
+    Map<String, Object> data = new LinkedHashMap<>();
+    data.put("account", family.id().account().value());
+    data.put("name", family.id().name());
+    data.put("version", version.number());
+    version.label().ifPresent(label -> data.put("label", label));
+    family.latest().ifPresent(latest -> data.put("latest", latest.number()));
+    data.put(
+        "images",
+        family
+            .images(version.id())
+            .filter(image -> image.status() == Image.Status.AVAILABLE)
+            .collect(
+                Collectors.toMap(
+                    image -> image.region().value(),
+                    image -> image.imageId().value(),
+                    (one, other) -> one,
+                    TreeMap::new)));
+    return event("version." + change, family.id().toString(), now, data);
   }
 
   /** Announces each key ring whose condition has changed since the mark. */

@@ -2,6 +2,7 @@ package io.sealift.coordinator.job;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.refusal.Reason;
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.CopyPlan;
@@ -18,6 +19,8 @@ import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.SnapshotProfile;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.IdSource;
@@ -80,13 +83,44 @@ final class JobFactory {
             changes.cause());
     accept(job, request);
     for (CopyPlan.Target target : plan.targets()) {
-      addTarget(job, plan, target);
+      if (target.isPresent()) {
+        addPresent(job, plan, target);
+      } else {
+        addTarget(job, plan, target);
+      }
     }
+    lifecycle().evaluateJob(job.jobId());
     if (job.maxBytesPerSecond().isPresent()) {
       // Without directives, agents would copy without a rate limit.
       changes.direct(job.jobId());
     }
     return job;
+  }
+
+  private TargetLifecycle lifecycle() {
+    return new TargetLifecycle(changes, ids, now);
+  }
+
+  /** Adds a target that is available at once, because its region has the image. */
+  private void addPresent(CopyJob job, CopyPlan plan, CopyPlan.Target wanted) {
+    Image image = wanted.existing().orElseThrow();
+    TargetCopy target =
+        new TargetCopy(
+            job.jobId(),
+            image.region(),
+            job.account(),
+            wanted.mode(),
+            image.keyReference(),
+            Optional.of(image.imageId()),
+            image.snapshots(),
+            new TargetState.Available(now, 0),
+            plan.bytes(),
+            0,
+            1,
+            now,
+            wanted.transfer());
+    changes.put(target);
+    changes.tell(events.target(target, plan.bytes(), now));
   }
 
   /**
@@ -123,7 +157,9 @@ final class JobFactory {
             unnamed,
             Optional.empty(),
             transfer,
-            List.of(broken.snapshotId())),
+            List.of(broken.snapshotId()),
+            Optional.empty(),
+            Optional.empty()),
         Optional.empty(),
         List.of(
             addSnapshot(
@@ -149,7 +185,14 @@ final class JobFactory {
                         wanted,
                         ImageProfile.of(state(), source.imageId()).traits().ofCopy(),
                         snapshots,
-                        Optional.of(new Image.Source(source.region(), source.imageId()))));
+                        Optional.of(new Image.Source(source.region(), source.imageId())),
+                        Version.of(state(), source.version()).label()));
+    wanted
+        .existing()
+        .ifPresent(
+            vacant ->
+                new ImageRemoval(changes, lifecycle())
+                    .delete(vacant, CatalogCommand.Retention.DELETE));
     if (imageId.isEmpty()) {
       snapshots.forEach(id -> describe(id, wanted));
     }
@@ -188,9 +231,10 @@ final class JobFactory {
       CopyPlan.Target target,
       Traits traits,
       List<SnapshotId> snapshots,
-      Optional<Image.Source> source) {
+      Optional<Image.Source> source,
+      Optional<String> label) {
     ImageId id = new ImageId(ImageId.PREFIX + ids.next());
-    changes.put(
+    Image image =
         new Image(
             id,
             target.region(),
@@ -201,7 +245,10 @@ final class JobFactory {
             snapshots,
             job.jobId(),
             source,
-            now));
+            now,
+            target.version().orElse(VersionId.unnamed(job.account(), id)));
+    changes.put(image);
+    lifecycle().versions().entered(image, label);
     if (!traits.equals(Traits.NONE)) {
       changes.put(new ImageProfile(id, ImageProfile.Standing.CURRENT, traits, List.of()));
     }
@@ -300,7 +347,8 @@ final class JobFactory {
               Optional.empty()));
     }
     CopyPlan.Target target = plan.target();
-    ImageId imageId = addImage(job, target, plan.traits(), snapshots, Optional.empty());
+    ImageId imageId =
+        addImage(job, target, plan.traits(), snapshots, Optional.empty(), plan.label());
     addTarget(
         job,
         target,

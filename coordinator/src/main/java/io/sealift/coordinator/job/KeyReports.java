@@ -105,6 +105,15 @@ record KeyReports(Changes changes, TargetLifecycle lifecycle, TargetRights right
     rights.endLost(lifecycle, KeyReference.of(id));
   }
 
+  /** Ends an operation. A key that it could not create gives its name back. */
+  static void failed(Changes changes, Operation operation, String reason, Instant now) {
+    changes.put(operation.failed(reason, now));
+    if (operation.kind() instanceof Operation.KeyChange change
+        && changes.state().key(change.keyId()).isEmpty()) {
+      forgetNames(changes, change.keyId());
+    }
+  }
+
   /** Removes the aliases and the tags of a key that no longer exists. */
   static void forgetNames(Changes changes, KeyId id) {
     changes.state().references().aliasesOf(id).forEach(alias -> changes.remove(alias.key()));

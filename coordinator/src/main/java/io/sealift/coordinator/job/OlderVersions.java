@@ -2,20 +2,20 @@ package io.sealift.coordinator.job;
 
 import io.sealift.coordinator.rules.CopyPlan;
 import io.sealift.coordinator.state.ClusterState;
-import io.sealift.coordinator.state.ImageIndex.Relation;
-import io.sealift.coordinator.state.ImageIndex.Stage;
+import io.sealift.coordinator.state.FamilyVersions;
+import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.Unusable;
+import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
-import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.Transfer;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -24,41 +24,29 @@ import java.util.stream.Stream;
  * choice costs time, but the copy is the same.
  */
 public record OlderVersions(ClusterState state) {
-  /** How many images or snapshots are compared, so that a decision takes no longer with more. */
+  /** How many versions or snapshots are compared, so that a decision takes no longer with more. */
   private static final int MAX_CANDIDATES = 200;
 
   /**
    * A disk that will be copied to another region.
    *
-   * @param ofImage whether an image is copied, and not a single snapshot
+   * @param versions the versions of the copy and of its source; none for a single snapshot
    * @param position the disk's position in the image
-   * @param name the name of the copy
+   * @param content the disk, or another one with the same plain bytes
    */
-  record Disk(
+  private record Disk(
       AccountId account,
       RegionId target,
-      boolean ofImage,
+      List<VersionId> versions,
       int position,
-      String name,
-      SnapshotId source,
-      SnapshotGeometry geometry) {}
+      Snapshot content) {}
 
   /** Returns the best older version for one disk of a target, or empty if there is none. */
   Optional<SnapshotId> best(TargetCopy target, int position, Snapshot copy) {
     return copy.source()
         .filter(source -> !source.region().equals(target.region()))
         .filter(source -> target.transfer() != Transfer.FULL)
-        .flatMap(
-            source ->
-                best(
-                    new Disk(
-                        target.account(),
-                        target.region(),
-                        target.imageId().isPresent(),
-                        position,
-                        name(copy),
-                        source.snapshotId(),
-                        copy.geometry())));
+        .flatMap(source -> best(disk(target, position, copy)));
   }
 
   /**
@@ -68,17 +56,19 @@ public record OlderVersions(ClusterState state) {
   public Optional<SnapshotId> ofImport(TargetCopy target, int position, Snapshot disk) {
     return disk.base()
         .filter(named -> state.snapshot(named).isPresent())
-        .or(
-            () ->
-                best(
-                    new Disk(
-                        target.account(),
-                        target.region(),
-                        true,
-                        position,
-                        name(disk),
-                        disk.snapshotId(),
-                        disk.geometry())));
+        .or(() -> best(disk(target, position, disk)));
+  }
+
+  private Disk disk(TargetCopy target, int position, Snapshot disk) {
+    Optional<Image> image = target.imageId().flatMap(state::image);
+    Optional<Image> source =
+        image.flatMap(Image::source).flatMap(found -> state.image(found.imageId()));
+    return new Disk(
+        target.account(),
+        target.region(),
+        Stream.concat(image.stream(), source.stream()).map(Image::version).distinct().toList(),
+        position,
+        disk);
   }
 
   /** Returns the older version that each disk of a planned copy would use. */
@@ -89,50 +79,60 @@ public record OlderVersions(ClusterState state) {
       return target.bases();
     }
     List<Snapshot> sources = plan.sourceSnapshots();
+    List<VersionId> versions =
+        Stream.concat(target.version().stream(), plan.sourceImage().map(Image::version).stream())
+            .distinct()
+            .toList();
     return IntStream.range(0, sources.size())
         .mapToObj(
             position ->
-                new Disk(
-                    account,
-                    target.region(),
-                    plan.sourceImage().isPresent(),
-                    position,
-                    target.attributes().name(),
-                    sources.get(position).snapshotId(),
-                    sources.get(position).geometry()))
+                new Disk(account, target.region(), versions, position, sources.get(position)))
         .flatMap(disk -> best(disk).stream())
         .toList();
   }
 
   /**
-   * Returns the disk that has a common origin with the one to copy, then the most similar name,
-   * then the same size, and is the newest.
+   * Returns a disk with the same origin, or else the nearest version of the same name. An unrelated
+   * disk is never used.
    */
   private Optional<SnapshotId> best(Disk disk) {
-    Set<SnapshotId> origins = origins(disk.source());
-    return candidates(disk)
-        .filter(candidate -> isUsable(candidate, disk))
-        .max(
-            Comparator.<Snapshot, Boolean>comparing(
-                    candidate ->
-                        origins(candidate.snapshotId()).stream().anyMatch(origins::contains))
-                .thenComparing(candidate -> commonStart(name(candidate), disk.name()))
-                .thenComparing(
-                    candidate -> candidate.geometry().sizeBytes() == disk.geometry().sizeBytes())
-                .thenComparing(Snapshot::createdAt)
-                .thenComparing(Snapshot::snapshotId))
+    Snapshot content = disk.content();
+    return Stream.<Supplier<Stream<Snapshot>>>of(
+            () -> state.health().equalTo(content, Snapshot.Status.AVAILABLE).limit(MAX_CANDIDATES),
+            () ->
+                disk.versions().isEmpty()
+                    ? sameName(disk)
+                    : disk.versions().stream().flatMap(version -> nearest(disk, version)))
+        .flatMap(
+            candidates ->
+                candidates
+                    .get()
+                    .filter(candidate -> isUsable(candidate, disk))
+                    .findFirst()
+                    .stream())
+        .findFirst()
         .map(Snapshot::snapshotId);
   }
 
-  private Stream<Snapshot> candidates(Disk disk) {
-    if (!disk.ofImage()) {
-      return state.snapshots().newest(disk.account(), disk.target()).stream().limit(MAX_CANDIDATES);
-    }
-    return state
-        .images()
-        .seenBy(disk.account(), disk.target(), Set.of(Relation.OWN), Set.of(Stage.AVAILABLE))
-        .stream()
+  private Stream<Snapshot> sameName(Disk disk) {
+    String name = disk.content().name();
+    return state.snapshots().newest(disk.account(), disk.target()).stream()
         .limit(MAX_CANDIDATES)
+        .filter(candidate -> !name.isEmpty() && candidate.name().equals(name));
+  }
+
+  /** Of two versions that are equally near, the older one is first. */
+  private Stream<Snapshot> nearest(Disk disk, VersionId version) {
+    FamilyVersions family = new FamilyVersions(state, version.family());
+    return state
+        .families()
+        .numbers(version.family())
+        .dropWhile(number -> number > version.number() + MAX_CANDIDATES / 2)
+        .limit(MAX_CANDIDATES)
+        .sorted(
+            Comparator.<Integer, Integer>comparing(number -> Math.abs(number - version.number()))
+                .thenComparing(Comparator.naturalOrder()))
+        .flatMap(number -> family.in(version.family().version(number), disk.target()).stream())
         .filter(image -> image.snapshots().size() > disk.position())
         .flatMap(image -> state.snapshot(image.snapshots().get(disk.position())).stream());
   }
@@ -141,35 +141,7 @@ public record OlderVersions(ClusterState state) {
     return candidate.region().equals(disk.target())
         && candidate.account().equals(disk.account())
         && candidate.status() == Snapshot.Status.AVAILABLE
-        && candidate.geometry().hasSameBlocksAs(disk.geometry())
+        && candidate.geometry().hasSameBlocksAs(disk.content().geometry())
         && Unusable.ofAccess(state, candidate).isEmpty();
-  }
-
-  /** A snapshot, and the one that it was copied from. */
-  private Set<SnapshotId> origins(SnapshotId id) {
-    return state
-        .snapshot(id)
-        .flatMap(Snapshot::source)
-        .map(
-            source -> source.snapshotId().equals(id) ? Set.of(id) : Set.of(id, source.snapshotId()))
-        .orElse(Set.of(id));
-  }
-
-  /** Returns the name of the image that uses the disk, or the disk's own name. */
-  private String name(Snapshot snapshot) {
-    return state.images().madeOf(snapshot.snapshotId()).stream()
-        .flatMap(id -> state.image(id).stream())
-        .map(image -> image.attributes().name())
-        .findFirst()
-        .orElse(snapshot.name());
-  }
-
-  private static int commonStart(String one, String other) {
-    int length = 0;
-    while (length < Math.min(one.length(), other.length())
-        && one.charAt(length) == other.charAt(length)) {
-      length++;
-    }
-    return length;
   }
 }

@@ -62,6 +62,10 @@ record RebuildReports(
     step.accept(comparison);
     if (rebuild.effect() == Operation.Effect.TELL) {
       changes.undo(before);
+    } else if (comparison.tally().added() > rebuild.tally().added()
+        && Restore.of(changes.state()).isEmpty()) {
+      // Manifests do not know which versions were pinned or withdrawn.
+      changes.put(new Restore(now, policy.regions().stream().sorted().toList(), false));
     }
     Operation further = operation.with(rebuild.with(comparison.tally()));
     changes.ensure(further);

@@ -376,7 +376,7 @@ final class ReportDecider {
     }
     state()
         .operation(failed.jobId())
-        .ifPresent(operation -> changes.put(operation.failed(reason, now)));
+        .ifPresent(operation -> KeyReports.failed(changes, operation, reason, now));
     changes.remove(failed.key());
   }
 

@@ -22,7 +22,6 @@ import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -73,7 +72,7 @@ record StackDecider(Changes changes, Policy policy, JobFactory jobs, TargetLifec
   private CopyPlan plan(AccountId account, StackRequest request) {
     StackRules.check(state(), policy.catalog(), account, request);
     return new CopyRules(state(), policy.catalog(), policy.maxTargets(), account)
-        .check(request.copy(), EnumSet.allOf(CopyOption.class));
+        .check(request.copy(), CopyOption.ECS);
   }
 
   private String update(AccountId account, StackCommand.UpdateStack update) {

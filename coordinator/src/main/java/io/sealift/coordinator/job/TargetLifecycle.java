@@ -7,14 +7,12 @@ import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Garbage;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.SealedSegment;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.SnapshotProfile;
-import io.sealift.coordinator.state.Suspended;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
@@ -150,6 +148,7 @@ final class TargetLifecycle {
         target,
         new TargetState.Available(now, state().segments().transferredBytes(target.snapshots())));
     imageStatus(target, Image.Status.AVAILABLE);
+    target.imageId().flatMap(state()::image).ifPresent(versions()::finished);
     Rebuilding.finished(changes, target);
     for (SnapshotId id : target.snapshots()) {
       Snapshot made = state().snapshot(id).orElseThrow();
@@ -243,12 +242,13 @@ final class TargetLifecycle {
     changes.direct(target.jobId());
   }
 
+  VersionLedger versions() {
+    return new VersionLedger(changes, ids, now);
+  }
+
   /** Removes an image and its profile from the journal. */
   void forget(ImageId imageId) {
-    changes.remove(Image.KIND + imageId);
-    changes.remove(ImageProfile.KIND + imageId);
-    List.copyOf(state().byPrefix(Suspended.Share.prefix(imageId)).keySet())
-        .forEach(changes::remove);
+    new ImageRemoval(changes, this).forget(imageId);
   }
 
   /**

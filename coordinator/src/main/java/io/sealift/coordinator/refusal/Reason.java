@@ -63,6 +63,8 @@ public enum Reason {
 
   COPY_RUNNING(
       Code.CONFLICT, "job %s is copying the image to %s already; wait until it ends, or cancel it"),
+  VERSION_HAS_OTHER_KEY(
+      Code.CONFLICT, "region %s has %s under key %s; a copy under another key needs another name"),
   NOT_A_COPY(Code.CONFLICT, "image %s is not a copy"),
   COPY_COMPLETED(Code.CONFLICT, "the copy has completed"),
   COPY_FAILED(Code.CONFLICT, "the copy has failed"),

@@ -6,6 +6,7 @@ import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.ResourceGroup;
 import io.sealift.coordinator.state.Snapshot;
@@ -119,10 +120,32 @@ public record AccountResources(ClusterState state, AccountId account) {
   }
 
   /**
-   * Returns one of the account's keys, if it can encrypt new data. The region's key service checks
-   * the key again when the work starts.
+   * Like {@link #requireKey}, for requests with {@code encrypt}, which means another key than the
+   * default one.
    */
-  KeyReference requireKey(String field, RegionId region, String id) {
+  KeyReference requireEncryptingKey(String field, RegionId region, String given) {
+    KeyReference key = requireKey(field, region, given);
+    if (key.equals(KeyReference.STORAGE)) {
+      throw noKey(field, given + " for encrypt; leave both out");
+    }
+    return key;
+  }
+
+  /**
+   * Returns the key of a name or an id, if the account can encrypt new data with it. The region's
+   * key service checks the key again when the work starts.
+   */
+  KeyReference requireKey(String field, RegionId region, String given) {
+    if (given.equals(KeyReference.SERVICE.value()) || KeyAlias.OF_REGIONS.containsKey(given)) {
+      return KeyAlias.OF_REGIONS.getOrDefault(given, KeyReference.SERVICE);
+    }
+    String alias = given.startsWith(KeyAlias.PREFIX) ? given : KeyAlias.PREFIX + given;
+    String id =
+        state
+            .find(KeyAlias.class, KeyAlias.key(region, account, alias))
+            .filter(found -> state.key(given).isEmpty())
+            .map(found -> found.keyId().value())
+            .orElse(given);
     Optional<RegionKey> known = state.key(id);
     if (known.filter(RegionKey::isOfRegion).isPresent()) {
       throw new RefusedException(
@@ -143,7 +166,11 @@ public record AccountResources(ClusterState state, AccountId account) {
           Reason.KEY_NOT_ENABLED, field, id, "missing from the key ring of region " + region);
     }
     if (key.state() != KeyState.ENABLED) {
-      throw new RefusedException(Reason.KEY_NOT_ENABLED, field, id, key.state().words());
+      throw new RefusedException(
+          Reason.KEY_NOT_ENABLED,
+          field,
+          KeyAlias.nameOf(state, KeyReference.of(key.keyId())),
+          key.state().words());
     }
     return KeyReference.of(key.keyId());
   }

@@ -1,7 +1,9 @@
 package io.sealift.coordinator.rules;
 
+import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.RequestToken;
@@ -31,11 +33,25 @@ public record CopyPlan(
     targets = List.copyOf(targets);
   }
 
+  public CopyPlan with(RequestToken other) {
+    return new CopyPlan(
+        other,
+        sourceRegion,
+        sourceImage,
+        sourceSnapshots,
+        targets,
+        priority,
+        maxBytesPerSecond,
+        bytes);
+  }
+
   /**
    * A target that passed all checks.
    *
    * @param retentionDays how long the owner wants to keep the copy of a snapshot
    * @param bases an older version of each disk, if the request names them
+   * @param version empty for a snapshot, and for an image without a name
+   * @param existing the region's image of this version. The copy replaces a failed or lost one
    */
   public record Target(
       RegionId region,
@@ -44,7 +60,15 @@ public record CopyPlan(
       Image.Attributes attributes,
       Optional<Integer> retentionDays,
       Transfer transfer,
-      List<SnapshotId> bases) {
+      List<SnapshotId> bases,
+      Optional<VersionId> version,
+      Optional<Image> existing) {
+
+    /** Whether the region has the version already, so that nothing is copied. */
+    public boolean isPresent() {
+      return existing.filter(image -> !FamilyVersions.isVacant(image)).isPresent();
+    }
+
     public Target {
       bases = List.copyOf(bases);
     }

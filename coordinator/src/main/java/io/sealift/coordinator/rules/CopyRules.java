@@ -8,6 +8,7 @@ import io.sealift.coordinator.rules.CatalogPolicy.TagInheritance;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
@@ -119,7 +120,7 @@ public final class CopyRules {
     var token = FieldRules.token(request.requestToken());
     RegionId region = FieldRules.region("region", request.region(), policy.regions());
     List<RegionId> regions = regions(request.targets());
-    Source source = source(request, region);
+    Source source = source(request, region, options);
     if (options.contains(CopyOption.LIMITED_SIZE) && source.diskBytes() > policy.maxImageBytes()) {
       throw new RefusedException(
           Reason.IMAGE_TOO_LARGE, "imageId", source.diskBytes(), policy.maxImageBytes());
@@ -179,7 +180,7 @@ public final class CopyRules {
     return regions;
   }
 
-  private Source source(CopyRequest request, RegionId region) {
+  private Source source(CopyRequest request, RegionId region, Set<CopyOption> options) {
     if (request.imageId().isPresent() == request.snapshotId().isPresent()) {
       throw RefusedException.invalid(
           "imageId", "exactly one of imageId and snapshotId must be given");
@@ -188,7 +189,13 @@ public final class CopyRules {
       Snapshot snapshot = own.requireDisk("snapshotId", region, request.snapshotId().get());
       return new Source(region, Optional.empty(), List.of(snapshot));
     }
-    String id = request.imageId().orElseThrow();
+    String given = request.imageId().orElseThrow();
+    String id =
+        ImageReference.find(state, own.account(), given)
+            .filter(
+                named -> named.image().isEmpty() && !options.contains(CopyOption.ALWAYS_NEW_IMAGE))
+            .map(named -> named.exactlyIn(region).imageId().value())
+            .orElse(given);
     CopySource image =
         CopySource.find(state, own.account(), region, id)
             .orElseThrow(() -> AccountResources.noImage(AccountResources.in(id, region)));
@@ -202,9 +209,7 @@ public final class CopyRules {
 
   private void requireReady(CopySource source) {
     Image image = source.image();
-    boolean unfinished =
-        image.status() == Image.Status.WAITING || image.status() == Image.Status.CREATING;
-    if (unfinished && image.source().isPresent()) {
+    if (image.isBeingMade() && image.source().isPresent()) {
       throw new RefusedException(
           Reason.IMAGE_BEING_COPIED, "imageId", image.imageId(), image.jobId());
     }
@@ -223,19 +228,32 @@ public final class CopyRules {
       Set<CopyOption> options,
       Transfer transfer) {
     requireEncryption(field, wanted, region, source);
-    KeyReference key = key(field, wanted, region, source);
+    KeyReference key = key(field, wanted, region, source, options);
     Image.Attributes attributes = attributes(field, wanted, source, options);
-    if (source.image().isPresent()) {
+    CopyVersions versions = new CopyVersions(state, own.account(), options);
+    Optional<VersionId> version =
+        source.image().flatMap(image -> versions.of(field, image.image(), wanted.name(), region));
+    // A repeated request may have a source with another key than the first one.
+    List<KeyReference> fitting =
+        wanted.encrypt().orElse(false) ? List.of(key) : List.of(key, KeyReference.STORAGE);
+    CopyPlan.Target target =
+        new CopyPlan.Target(
+            region,
+            source.mode(key),
+            key,
+            attributes,
+            retention(field, wanted, source),
+            transfer,
+            bases(field + ".baseId", wanted, region, source, transfer),
+            version,
+            version.flatMap(id -> versions.existing(field, id, region, fitting)));
+    if (source.image().isPresent() && !target.isPresent()) {
+      if (source.image().get().needsEncryption(region) && !wanted.encrypt().orElse(false)) {
+        throw new RefusedException(Reason.SAME_REGION, field + ".encrypt", region);
+      }
       requireRoom(field, wanted, region, source.image().get().image(), options);
     }
-    return new CopyPlan.Target(
-        region,
-        source.mode(key),
-        key,
-        attributes,
-        retention(field, wanted, source),
-        transfer,
-        bases(field + ".baseId", wanted, region, source, transfer));
+    return target;
   }
 
   private void requireEncryption(
@@ -253,20 +271,23 @@ public final class CopyRules {
     if (source.hasOwnKey() && wanted.encrypt().equals(Optional.of(false))) {
       throw new RefusedException(Reason.SOURCE_HAS_OWN_KEY, field + ".encrypt");
     }
-    if (source.image().filter(image -> image.needsEncryption(region)).isPresent() && !encrypt) {
-      throw new RefusedException(Reason.SAME_REGION, field + ".encrypt", region);
-    }
     if (wanted.encrypt().equals(Optional.of(false)) && policy.encrypts(region)) {
       throw new RefusedException(Reason.ENCRYPTION_REQUIRED, field + ".encrypt", region);
     }
   }
 
-  private KeyReference key(String field, CopyTargetRequest wanted, RegionId region, Source source) {
-    Optional<String> named = wanted.keyId().filter(id -> !id.equals(KeyReference.SERVICE.value()));
-    if (named.isPresent()) {
-      return own.requireKey(field + ".keyId", region, named.get());
+  private KeyReference key(
+      String field,
+      CopyTargetRequest wanted,
+      RegionId region,
+      Source source,
+      Set<CopyOption> options) {
+    if (wanted.keyId().isPresent()) {
+      return own.requireEncryptingKey(field + ".keyId", region, wanted.keyId().get());
     }
-    boolean encrypts = wanted.encrypt().orElse(policy.encrypts(region)) || source.hasOwnKey();
+    boolean encrypts =
+        wanted.encrypt().orElse(policy.encrypts(region))
+            || (source.hasOwnKey() && !options.contains(CopyOption.DEFAULT_KEY));
     return encrypts ? KeyReference.SERVICE : KeyReference.STORAGE;
   }
 

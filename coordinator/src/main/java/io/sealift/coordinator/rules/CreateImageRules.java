@@ -9,6 +9,7 @@ import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
@@ -65,7 +66,9 @@ public final class CreateImageRules {
             ids,
             snapshots.get(0).jobId(),
             Optional.empty(),
-            now);
+            now,
+            Numbering.next(state, account, request.traits(), request.name())
+                .orElse(VersionId.unnamed(account, id)));
     ImageProfile profile =
         new ImageProfile(id, ImageProfile.Standing.CURRENT, request.traits(), List.of());
     return CatalogChange.of(id.value(), image, profile);

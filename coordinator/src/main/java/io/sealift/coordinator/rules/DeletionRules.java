@@ -4,9 +4,12 @@ import io.sealift.coordinator.command.CatalogCommand.CancelCopy;
 import io.sealift.coordinator.refusal.Reason;
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
+import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.Version;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.SnapshotId;
@@ -41,10 +44,48 @@ public final class DeletionRules {
    */
   public static Image image(
       ClusterState state, AccountId account, Optional<String> region, String imageId) {
-    AccountResources own = new AccountResources(state, account);
-    Image image = own.requireImage(region, imageId);
+    Image image = new AccountResources(state, account).requireImage(region, imageId);
+    requireIdle(state, image);
+    requireNotKept(state, image);
+    return image;
+  }
+
+  /** Refuses to take a single image from a family if its rule needs the image. */
+  public static void requireNotKept(ClusterState state, Image image) {
+    FamilyVersions family = new FamilyVersions(state, image.version().family());
+    Optional<ReplicationRule> rule = family.rule().filter(any -> image.isFinished());
+    if (rule.isEmpty()) {
+      return;
+    }
+    boolean wouldReturn =
+        image.status() == Image.Status.AVAILABLE
+            && rule.get().covers(image.region())
+            && family.in(image.version(), image.region()).equals(Optional.of(image))
+            && KeptVersions.of(family, rule.get()).wanted().contains(image.version());
+    boolean isLastOfLatest =
+        family.latest().map(Version::id).equals(Optional.of(image.version()))
+            && family.images(image.version()).filter(Image::isFinished).count() == 1;
+    if (wouldReturn || isLastOfLatest) {
+      throw RefusedException.conflict(
+          "imageId",
+          "the replication rule keeps %s in region %s; delete this version in all regions, or change the rule"
+              .formatted(image.version(), image.region()));
+    }
+  }
+
+  /** Refuses to delete an image and its snapshots while a job or another account uses them. */
+  public static void requireUnused(ClusterState state, Image image) {
+    requireIdle(state, image);
+    image
+        .snapshots()
+        .forEach(
+            id -> new AccountResources(state, image.account()).requireNotCopied("imageId", id));
+  }
+
+  private static void requireIdle(ClusterState state, Image image) {
+    AccountResources own = new AccountResources(state, image.account());
     ImageId id = image.imageId();
-    if (image.status() == Image.Status.WAITING || image.status() == Image.Status.CREATING) {
+    if (image.isBeingMade()) {
       throw new RefusedException(
           image.source().isPresent() ? Reason.IMAGE_BEING_COPIED : Reason.IMAGE_BEING_IMPORTED,
           "imageId",
@@ -62,7 +103,6 @@ public final class DeletionRules {
     if (!ImageProfile.of(state, id).shares().isEmpty()) {
       throw new RefusedException(Reason.IMAGE_SHARED, "imageId", id);
     }
-    return image;
   }
 
   /**

@@ -106,6 +106,14 @@ public final class FieldRules {
         });
   }
 
+  static void versionLabel(String text) {
+    if (text.isBlank() || text.length() > MAX_NAME) {
+      throw RefusedException.invalid(
+          "label", "must have 1 to 128 characters, has " + text.strip().length());
+    }
+    requirePrintable("label", text);
+  }
+
   static Transfer transfer(String text) {
     try {
       return TransferRule.mode(text);

@@ -6,12 +6,14 @@ import io.sealift.coordinator.refusal.Reason;
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.ImageProfile.Share;
 import io.sealift.coordinator.state.ImageProfile.Standing;
 import io.sealift.coordinator.state.ImageProfile.Traits;
 import io.sealift.coordinator.state.Suspended;
+import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.KeyReference;
 import java.time.Instant;
@@ -32,7 +34,7 @@ public final class ImageRules {
     AccountResources own = new AccountResources(state, account);
     requireWellFormed(change);
     Image image = own.requireImage(Optional.of(change.region()), change.imageId());
-    if (image.status() == Image.Status.WAITING || image.status() == Image.Status.CREATING) {
+    if (image.isBeingMade()) {
       throw new RefusedException(
           Reason.IMAGE_BEING_COPIED, "imageId", image.imageId(), image.jobId());
     }
@@ -68,9 +70,33 @@ public final class ImageRules {
             .or(profile.traits());
     return CatalogChange.of(
         image.imageId().value(),
-        image.withAttributes(attributes),
+        image.withAttributes(attributes).as(version(state, image, change)),
         new ImageProfile(
             image.imageId(), standing(image, profile, change), traits, profile.shares()));
+  }
+
+  /**
+   * An image leaves its family with a new family, or with a new name if its name was the family.
+   */
+  private static VersionId version(ClusterState state, Image image, ImageChange change) {
+    String family = image.version().family().name();
+    boolean followsName =
+        image.attributes().name().isEmpty()
+            ? ImageProfile.of(state, image.imageId()).traits().family().isEmpty()
+            : family.equals(image.attributes().name());
+    Optional<String> other =
+        change
+            .family()
+            .or(() -> change.name().filter(name -> followsName))
+            .filter(name -> !name.equals(family));
+    if (other.isEmpty()) {
+      return image.version();
+    }
+    DeletionRules.requireNotKept(state, image);
+    return Numbering.freeIn(
+        state,
+        Numbering.under(state, new FamilyId(image.account(), other.get()), image),
+        image.region());
   }
 
   private static void requireWellFormed(ImageChange change) {

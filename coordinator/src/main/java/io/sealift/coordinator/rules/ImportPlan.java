@@ -2,6 +2,7 @@ package io.sealift.coordinator.rules;
 
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile.Traits;
+import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.RequestToken;
@@ -18,6 +19,7 @@ import java.util.Optional;
  * @param geometries one for each disk
  * @param transfer how the client sends the blocks, unless its user chooses another way
  * @param bases the disks of the older version that the request names, or none
+ * @param version empty for an image without a name
  */
 public record ImportPlan(
     RequestToken token,
@@ -27,7 +29,9 @@ public record ImportPlan(
     KeyReference keyReference,
     List<SnapshotGeometry> geometries,
     Transfer transfer,
-    List<SnapshotId> bases) {
+    List<SnapshotId> bases,
+    Optional<VersionId> version,
+    Optional<String> label) {
   public ImportPlan {
     bases = List.copyOf(bases);
     geometries = List.copyOf(geometries);
@@ -35,6 +39,14 @@ public record ImportPlan(
 
   public CopyPlan.Target target() {
     return new CopyPlan.Target(
-        region, CopyMode.IMPORTED, keyReference, attributes, Optional.empty(), transfer, bases);
+        region,
+        CopyMode.IMPORTED,
+        keyReference,
+        attributes,
+        Optional.empty(),
+        transfer,
+        bases,
+        version,
+        Optional.empty());
   }
 }

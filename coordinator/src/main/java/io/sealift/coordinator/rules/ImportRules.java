@@ -5,8 +5,10 @@ import io.sealift.coordinator.command.ImportRequest;
 import io.sealift.coordinator.refusal.Reason;
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile.Traits;
+import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
@@ -35,6 +37,8 @@ public final class ImportRules {
             request.resourceGroup(),
             request.tags().orElse(Map.of()));
     FieldRules.name("name", request.name());
+    ImageReference.requireNoVersion("name", request.name());
+    request.label().ifPresent(FieldRules::versionLabel);
     requireAdmitted(own, policy, region, attributes);
     Transfer transfer =
         request
@@ -50,7 +54,19 @@ public final class ImportRules {
         key(own, region, request),
         geometries(request.disks()),
         transfer,
-        request.baseId().map(id -> own.requireDisks("baseId", region, id)).orElse(List.of()));
+        request.baseId().map(id -> own.requireDisks("baseId", region, id)).orElse(List.of()),
+        Optional.of(version(state, account, request)),
+        request.label());
+  }
+
+  /** Two clients may import the same file at once. The second must compare it with the first. */
+  private static VersionId version(ClusterState state, AccountId account, ImportRequest request) {
+    FamilyId id = new FamilyId(account, request.name());
+    int newest = state.families().numbers(id).findFirst().orElse(0);
+    if (request.afterVersion().filter(seen -> seen < newest).isPresent()) {
+      throw RefusedException.conflict("afterVersion", "%s is newer".formatted(id.version(newest)));
+    }
+    return Numbering.next(state, id);
   }
 
   private static void requireAdmitted(
@@ -68,8 +84,7 @@ public final class ImportRules {
     }
     return request
         .keyId()
-        .filter(id -> !id.equals(KeyReference.SERVICE.value()))
-        .map(id -> own.requireKey("keyId", region, id))
+        .map(id -> own.requireEncryptingKey("keyId", region, id))
         .orElse(encrypt ? KeyReference.SERVICE : KeyReference.STORAGE);
   }
 
@@ -122,7 +137,9 @@ public final class ImportRules {
         KeyReference.STORAGE,
         found.stream().map(file -> SnapshotGeometry.ofSize(file.diskBytes())).toList(),
         Transfer.AUTO,
-        List.of());
+        List.of(),
+        Numbering.next(state, account, request.traits(), request.name()),
+        Optional.empty());
   }
 
   /** Checks the fields of the request, without the files or the cluster state. */

@@ -21,6 +21,7 @@ import java.util.regex.Pattern;
 /** The rules for aliases and deletion protection of keys, and for changes of one key. */
 public final class KeyRules {
   private static final Pattern FORM = Pattern.compile("alias/[A-Za-z0-9_/-]{1,249}");
+  private static final Pattern NAME = Pattern.compile("[A-Za-z][A-Za-z0-9_-]{0,63}");
   private static final String FIELD = "aliasName";
 
   private KeyRules() {}
@@ -45,6 +46,26 @@ public final class KeyRules {
       throw new RefusedException(Reason.KEY_PENDING_DELETION, "keyId");
     }
     return CatalogChange.of(request.alias(), alias);
+  }
+
+  /** Returns the alias that gives a new key its name. */
+  public static KeyAlias named(
+      ClusterState state, AccountId account, RegionId region, String name, KeyId key) {
+    if (!NAME.matcher(name).matches()
+        || name.startsWith(KeyId.PREFIX)
+        || name.startsWith("acs")
+        || KeyAlias.OF_REGIONS.containsKey(name)) {
+      throw RefusedException.invalid(
+          "name",
+          "must be a letter and up to 63 letters, digits, '_' or '-'; not default or service, and"
+              + " not start with key- or acs");
+    }
+    KeyAlias alias = new KeyAlias(region, account, KeyAlias.PREFIX + name, key);
+    if (state.find(alias.key()).isPresent()) {
+      throw new RefusedException(
+          Reason.ALIAS_EXISTS, "name", "key %s in region %s".formatted(name, region));
+    }
+    return alias;
   }
 
   public static CatalogChange delete(

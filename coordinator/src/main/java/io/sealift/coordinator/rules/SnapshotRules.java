@@ -55,7 +55,9 @@ public final class SnapshotRules {
                     request.tags()),
                 request.retentionDays(),
                 Transfer.AUTO,
-                List.of())),
+                List.of(),
+                Optional.empty(),
+                Optional.empty())),
         CopyRules.DEFAULT_PRIORITY,
         Optional.empty(),
         CopyRules.plainBytes(state, List.of(disk)));

@@ -52,7 +52,9 @@ public record CatalogEntry(
       Optional<Image.Source> source,
       CopyJobId jobId,
       Instant createdAt,
-      List<Disk> disks) {
+      List<Disk> disks,
+      VersionId version,
+      Optional<String> label) {
     public OfImage {
       disks = List.copyOf(disks);
     }
@@ -105,7 +107,9 @@ public record CatalogEntry(
         image.source(),
         image.jobId(),
         image.createdAt(),
-        disks);
+        disks,
+        image.version(),
+        Version.of(state, image.version()).label());
   }
 
   public CatalogText text() {

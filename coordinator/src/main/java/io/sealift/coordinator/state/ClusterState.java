@@ -30,6 +30,7 @@ public final class ClusterState {
   private final SnapshotIndex snapshots = new SnapshotIndex(this);
   private final ImageIndex images = new ImageIndex(this);
   private final HealthIndex health = new HealthIndex(this);
+  private final FamilyIndex families = new FamilyIndex();
   private final JobIndex jobs = new JobIndex();
   private final StateCounts counts = new StateCounts();
 
@@ -51,6 +52,7 @@ public final class ClusterState {
     snapshots.changed(before, entity);
     images.changed(before, entity);
     health.changed(before, entity);
+    families.changed(before, entity);
     jobs.changed(before, entity);
     counts.changed(before, entity);
   }
@@ -197,6 +199,10 @@ public final class ClusterState {
 
   public HealthIndex health() {
     return health;
+  }
+
+  public FamilyIndex families() {
+    return families;
   }
 
   public JobIndex jobs() {

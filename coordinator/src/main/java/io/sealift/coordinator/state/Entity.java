@@ -44,6 +44,8 @@ public sealed interface Entity
         Repair,
         UnreadSnapshots,
         UnknownStore,
+        Family,
+        Version,
         Suspended {
   /** The record's key: {@code <kind>/<name>}. */
   @JsonIgnore

@@ -3,8 +3,10 @@ package io.sealift.coordinator.state;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Changes maps of collections that contain no empty collection. */
@@ -17,6 +19,14 @@ final class Groups {
     return group == null ? Set.of() : Collections.unmodifiableSet(group);
   }
 
+  /** Returns a key's group in reverse order. */
+  static <K extends Comparable<K>, V> Stream<V> descending(LargeMap<K, Set<V>> groups, K key) {
+    @Nullable Set<V> group = groups.get(key);
+    return group instanceof NavigableSet<V> sorted
+        ? sorted.descendingSet().stream()
+        : of(groups, key).stream();
+  }
+
   /**
    * Adds a value. Almost all groups have only one. They get no tree, which needs five times the
    * memory.
@@ -24,7 +34,7 @@ final class Groups {
   static <K extends Comparable<K>, V extends Comparable<V>> void add(
       LargeMap<K, Set<V>> groups, K key, V value) {
     @Nullable Set<V> known = groups.put(key, Set.of(value));
-    if (known != null) {
+    if (known != null && !(known.size() == 1 && known.contains(value))) {
       Set<V> all = known.size() == 1 ? new TreeSet<>(known) : known;
       all.add(value);
       groups.put(key, all);

@@ -17,8 +17,6 @@ import java.util.Set;
 /**
  * An image in one region: one snapshot for each disk, the system disk first.
  *
- * @param keyReference the key that encrypts the image. With the region's default key, the APIs
- *     report {@code encrypted: false}.
  * @param jobId the job that created the image
  */
 public record Image(
@@ -31,7 +29,8 @@ public record Image(
     List<SnapshotId> snapshots,
     CopyJobId jobId,
     Optional<Source> source,
-    Instant createdAt)
+    Instant createdAt,
+    VersionId version)
     implements Entity {
   public static final String KIND = "image/";
 
@@ -50,8 +49,8 @@ public record Image(
   }
 
   /**
-   * What the APIs report as {@code encrypted}: whether a key other than the region's default key
-   * encrypts the image. The data is encrypted in both cases.
+   * What the ECS interface reports as {@code Encrypted}: whether a key other than the region's
+   * default key encrypts the image. The data is encrypted in both cases.
    */
   @JsonIgnore
   public boolean isEncrypted() {
@@ -66,7 +65,7 @@ public record Image(
 
   /** Names the image in a report for administrators. */
   public String words() {
-    return "image %s (%s) of account %s".formatted(imageId, attributes.name(), account);
+    return "image %s (%s) of account %s".formatted(imageId, version, account);
   }
 
   public Image with(Status changed) {
@@ -98,7 +97,39 @@ public record Image(
   private Image with(
       Attributes chosen, Status changed, List<SnapshotId> disks, Optional<Source> origin) {
     return new Image(
-        imageId, region, account, chosen, changed, keyReference, disks, jobId, origin, createdAt);
+        imageId,
+        region,
+        account,
+        chosen,
+        changed,
+        keyReference,
+        disks,
+        jobId,
+        origin,
+        createdAt,
+        version);
+  }
+
+  /** Returns the image as another version, after a change of its name. */
+  public Image as(VersionId other) {
+    return new Image(
+        imageId,
+        region,
+        account,
+        attributes,
+        status,
+        keyReference,
+        snapshots,
+        jobId,
+        source,
+        createdAt,
+        other);
+  }
+
+  /** Whether the image's job has not ended. */
+  @JsonIgnore
+  public boolean isBeingMade() {
+    return status == Status.WAITING || status == Status.CREATING;
   }
 
   /** Progress of the image; only an available image can be used. */

@@ -2,7 +2,9 @@ package io.sealift.coordinator.state;
 
 import io.sealift.copy.AccountId;
 import io.sealift.copy.KeyId;
+import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
+import java.util.Map;
 
 /**
  * An alias of a customer key, unique in its account and region.
@@ -12,6 +14,27 @@ import io.sealift.copy.RegionId;
 public record KeyAlias(RegionId region, AccountId account, String name, KeyId keyId)
     implements Entity {
   public static final String KIND = "key-alias/";
+
+  /** Users of the command line and the console leave it out. */
+  public static final String PREFIX = "alias/";
+
+  /** The names of the keys that each region has for itself. */
+  public static final Map<String, KeyReference> OF_REGIONS =
+      Map.of("default", KeyReference.STORAGE, "service", KeyReference.SERVICE);
+
+  /**
+   * Returns the name that users see: {@code default}, {@code service}, the first alias, or else the
+   * id.
+   */
+  public static String nameOf(ClusterState state, KeyReference key) {
+    if (!key.isCustomerKey()) {
+      return key.equals(KeyReference.STORAGE) ? "default" : "service";
+    }
+    return state.references().aliasesOf(new KeyId(key.value())).stream()
+        .findFirst()
+        .map(alias -> alias.name().substring(PREFIX.length()))
+        .orElse(key.value());
+  }
 
   @Override
   public String key() {

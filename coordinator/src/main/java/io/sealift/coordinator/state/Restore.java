@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Marks a journal that was restored from a backup. The record is removed when all regions are
- * compared and an administrator has confirmed the restore.
+ * Marks a journal that was restored from a backup, or that got images from a rebuild. The record is
+ * removed when all regions are compared and an administrator has confirmed the restore.
  *
  * @param at the time of the restore
  * @param compared the regions that were compared with their stores and key rings since then
@@ -41,7 +41,10 @@ public record Restore(Instant at, List<RegionId> compared, boolean confirmed) im
     return of(state).filter(restore -> !restore.compared.contains(region)).isPresent();
   }
 
-  /** Whether a restore waits for its confirmation. No key is destroyed meanwhile. */
+  /**
+   * Whether a restore waits for its confirmation. Meanwhile no key is destroyed, and no rule
+   * releases or deletes a version.
+   */
   public static boolean isUnconfirmed(ClusterState state) {
     return of(state).filter(restore -> !restore.confirmed).isPresent();
   }

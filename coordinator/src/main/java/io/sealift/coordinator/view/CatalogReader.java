@@ -1,9 +1,5 @@
 package io.sealift.coordinator.view;
 
-import static java.util.stream.Collectors.groupingBy;
-import static java.util.stream.Collectors.mapping;
-import static java.util.stream.Collectors.toList;
-
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.progress.TargetProgress;
@@ -18,6 +14,7 @@ import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.Unusable;
+import io.sealift.coordinator.state.Version;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
@@ -28,7 +25,6 @@ import io.sealift.protocol.KeyDescription;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -76,7 +72,7 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
    * only its keys.
    */
   public List<KeyJson> keys(ClusterState state, AccountId account, Optional<RegionId> region) {
-    Map<KeyId, List<String>> aliases = aliases(state);
+
     return state.all(RegionKey.class, RegionKey.KIND).stream()
         .filter(key -> key.isShownTo(account))
         .filter(key -> region.isEmpty() || region.get().equals(key.description().region()))
@@ -84,21 +80,13 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
             Comparator.comparing(
                 RegionKey::description,
                 Newest.first(KeyDescription::createdAt, KeyDescription::keyId)))
-        .map(key -> KeyJson.of(key, aliases.getOrDefault(key.description().keyId(), List.of())))
+        .map(key -> KeyJson.of(state, key))
         .toList();
   }
 
   /** Returns a key of the account or one of the regions' own keys. */
   public Optional<KeyJson> key(ClusterState state, AccountId account, KeyId id) {
-    return state
-        .key(id)
-        .filter(key -> key.isShownTo(account))
-        .map(key -> KeyJson.of(key, aliases(state).getOrDefault(id, List.of())));
-  }
-
-  private static Map<KeyId, List<String>> aliases(ClusterState state) {
-    return state.all(KeyAlias.class, KeyAlias.KIND).stream()
-        .collect(groupingBy(KeyAlias::keyId, mapping(KeyAlias::name, toList())));
+    return state.key(id).filter(key -> key.isShownTo(account)).map(key -> KeyJson.of(state, key));
   }
 
   public Optional<OperationJson> operation(ClusterState state, AccountId account, CopyJobId id) {
@@ -124,12 +112,15 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
         image.account(),
         sharedWith,
         attributes.name(),
+        image.version().family().name(),
+        image.version().number(),
+        Version.of(state, image.version()).label(),
         attributes.description(),
         ImageJson.Status.of(
             unusable.map(Unusable::stage).orElseGet(() -> ImageIndex.Stage.of(state, image))),
         unusable.map(cause -> cause.reason() + (isOwn ? repairFailure(state, image) : "")),
         percent(state, image, now),
-        image.isEncrypted(),
+        Optional.of(KeyAlias.nameOf(state, image.keyReference())).filter(name -> isOwn),
         Optional.of(image.keyReference()).filter(key -> isOwn && image.isEncrypted()),
         image.snapshots().stream().flatMap(id -> disk(state, id).stream()).toList(),
         attributes.tags(),

@@ -14,9 +14,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * An image as users see it. Images with the region's default key show no key. Only the owner sees
- * the key, shares, tags, resource group, source, origin and job.
+ * An image as users see it. Every image is encrypted; the region's default key has no id here. Only
+ * the owner sees the key, shares, tags, resource group, source, origin and job.
  *
+ * @param family the name of its versions. It is the name, unless an ECS client gave a family
+ * @param keyName {@code default}, {@code service}, the name of a key, or its id
  * @param statusReason why a finished image cannot be used
  * @param progress 0 to 100 percent
  * @param jobId the job that created the image, or the first of its snapshots
@@ -28,11 +30,14 @@ public record ImageJson(
     AccountId owner,
     List<AccountId> sharedWith,
     String name,
+    String family,
+    int version,
+    Optional<String> label,
     Optional<String> description,
     Status status,
     Optional<String> statusReason,
     int progress,
-    boolean encrypted,
+    Optional<String> keyName,
     Optional<KeyReference> keyId,
     List<ImageDisk> disks,
     Map<String, String> tags,

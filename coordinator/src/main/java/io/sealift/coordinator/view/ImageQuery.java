@@ -55,7 +55,9 @@ public record ImageQuery(
   }
 
   private boolean wants(Image image) {
-    return (name.isEmpty() || name.get().equals(image.attributes().name()))
+    return (name.isEmpty()
+            || name.get().equals(image.attributes().name())
+            || name.get().equals(image.version().family().name()))
         && (resourceGroup.isEmpty() || resourceGroup.equals(image.attributes().resourceGroup()))
         && (sourceImageId.isEmpty()
             || sourceImageId.equals(image.source().map(Image.Source::imageId)))
@@ -63,8 +65,9 @@ public record ImageQuery(
         && (search.isEmpty() || isFound(image, search.get()));
   }
 
-  private static boolean isFound(Image image, TextSearch search) {
+  static boolean isFound(Image image, TextSearch search) {
     return search.finds(image.attributes().name())
+        || search.finds(image.version().family().name())
         || search.finds(image.imageId().value())
         || image.attributes().tags().entrySet().stream()
             .anyMatch(tag -> search.finds(tag.getKey() + "=" + tag.getValue()));

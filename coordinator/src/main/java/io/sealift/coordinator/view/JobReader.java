@@ -6,12 +6,15 @@ import io.sealift.coordinator.progress.TargetTrace;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetHistory;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.view.TargetJson.FailureJson;
 import io.sealift.coordinator.view.TargetJson.TargetDisk;
 import io.sealift.copy.AccountId;
@@ -71,11 +74,13 @@ public final class JobReader {
   }
 
   private JobJson json(ClusterState state, CopyJob job, Instant now) {
+    Optional<VersionId> version = version(state, job);
     return new JobJson(
         job.jobId(),
         job.kind(),
         job.state(),
-        name(state, job),
+        version.map(id -> id.family().name()),
+        version.map(VersionId::number),
         job.sourceRegion(),
         job.sourceImage(),
         job.priority(),
@@ -86,8 +91,8 @@ public final class JobReader {
         targets(state, job).stream().map(target -> json(state, target, now)).toList());
   }
 
-  /** The name of the job's image: of a copy that it makes, or of its source. */
-  private static Optional<String> name(ClusterState state, CopyJob job) {
+  /** The version of the job's image: of a copy that it makes, or of its source. */
+  private static Optional<VersionId> version(ClusterState state, CopyJob job) {
     Stream<ImageId> copies =
         targets(state, job).stream().flatMap(target -> target.imageId().stream());
     // The source of a repair is a copy of the repaired image, so it mostly has the same name.
@@ -99,7 +104,8 @@ public final class JobReader {
         .flatMap(id -> state.image(id).stream())
         // Another account may have stopped sharing its image.
         .filter(image -> image.account().equals(job.account()))
-        .map(image -> image.attributes().name())
+        .filter(image -> !image.attributes().name().isEmpty())
+        .map(Image::version)
         .findFirst();
   }
 
@@ -110,6 +116,7 @@ public final class JobReader {
         target.imageId(),
         target.snapshots(),
         target.mode(),
+        KeyAlias.nameOf(state, target.keyReference()),
         TargetStateName.of(target.state()),
         done.percent(),
         done.bytesTotal(),
@@ -122,10 +129,25 @@ public final class JobReader {
             : Optional.empty(),
         target.round(),
         disks(state, target),
-        held(state, target)
-            .or(() -> waitingReason(state, target.id()))
-            .or(() -> withoutAgent(target)),
+        waitingReason(state, target),
         failure(target.state()));
+  }
+
+  /** Returns why a target has failed or waits. */
+  Optional<String> problem(ClusterState state, TargetId id) {
+    return state
+        .target(id)
+        .flatMap(
+            target ->
+                target.state() instanceof TargetState.Paused
+                    ? Optional.of("paused")
+                    : failure(target.state())
+                        .or(() -> waitingReason(state, target))
+                        .map(FailureJson::message));
+  }
+
+  private Optional<FailureJson> waitingReason(ClusterState state, TargetCopy target) {
+    return held(state, target).or(() -> outage(state, target.id())).or(() -> withoutAgent(target));
   }
 
   private static Optional<Long> transferred(ClusterState state, TargetCopy target) {
@@ -158,7 +180,7 @@ public final class JobReader {
         : Optional.empty();
   }
 
-  private static Optional<FailureJson> waitingReason(ClusterState state, TargetId id) {
+  private static Optional<FailureJson> outage(ClusterState state, TargetId id) {
     return state.work().tasksOf(id).stream()
         .flatMap(task -> task.outage().stream())
         .min(Comparator.comparing(CopyTask.Outage::since))

@@ -1,9 +1,12 @@
 package io.sealift.coordinator.view;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.KeyId;
+import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.KeyRotation;
@@ -15,11 +18,13 @@ import java.util.Optional;
 /**
  * A key as users see it. The keys that a region creates for itself have no owner.
  *
+ * @param name {@code default}, {@code service}, the first alias without {@code alias/}, or the id
  * @param missingVersions the versions that the region's outdated key ring lacks
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record KeyJson(
     KeyId keyId,
+    String name,
     RegionId region,
     KeyState state,
     int version,
@@ -35,10 +40,20 @@ public record KeyJson(
     aliases = List.copyOf(aliases);
   }
 
-  static KeyJson of(RegionKey known, List<String> aliases) {
+  static KeyJson of(ClusterState state, RegionKey known) {
     KeyDescription key = known.description();
+    // The description of a region's own key is its reference.
+    KeyReference reference =
+        !known.isOfRegion()
+            ? KeyReference.of(key.keyId())
+            : key.description().equals(KeyReference.SERVICE.value())
+                ? KeyReference.SERVICE
+                : KeyReference.STORAGE;
+    List<String> aliases =
+        state.references().aliasesOf(key.keyId()).stream().map(KeyAlias::name).toList();
     return new KeyJson(
         key.keyId(),
+        KeyAlias.nameOf(state, reference),
         key.region(),
         key.state(),
         key.version(),

@@ -2,6 +2,7 @@ package io.sealift.coordinator.view;
 
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
@@ -35,6 +36,7 @@ public final class PastCopies {
    *
    * @param source the source region of the copy to estimate
    * @param region its target region
+   * @param family the family of its image. Copies of other images say only how fast the link is
    * @param usesOlderVersion whether the region has an older version of the image to copy
    */
   public PastCopies(
@@ -42,6 +44,7 @@ public final class PastCopies {
       AccountId account,
       RegionId source,
       RegionId region,
+      Optional<FamilyId> family,
       boolean usesOlderVersion) {
     List<TargetCopy> all =
         Arrays.stream(CopyJob.State.values())
@@ -49,15 +52,19 @@ public final class PastCopies {
             .filter(job -> job.targets().contains(region))
             .flatMap(job -> state.target(new TargetId(job.jobId(), region)).stream())
             .filter(target -> target.mode() != CopyMode.IMPORTED && target.bytesTotal() > 0)
-            .filter(target -> target.state() instanceof TargetState.Available)
+            .filter(
+                target ->
+                    target.state() instanceof TargetState.Available
+                        && target.state().since().isAfter(target.createdAt()))
             .sorted(Comparator.comparing((TargetCopy target) -> target.state().since()).reversed())
             .toList();
     List<TargetCopy> ofLink = all.stream().filter(target -> isFrom(state, target, source)).toList();
     last = (ofLink.isEmpty() ? all : ofLink).stream().limit(LAST).toList();
     similar =
-        last.stream()
-            .filter(target -> !isDeleted(state, target))
+        all.stream()
+            .filter(target -> family.isPresent() && family.equals(familyOf(state, target)))
             .filter(target -> usedOlderVersion(state, target) == usesOlderVersion)
+            .limit(LAST)
             .toList();
   }
 
@@ -65,10 +72,8 @@ public final class PastCopies {
     return state.job(target.jobId()).flatMap(CopyJob::sourceRegion).equals(Optional.of(source));
   }
 
-  /** Only its snapshots know whether a copy used an older version. */
-  private static boolean isDeleted(ClusterState state, TargetCopy target) {
-    return !target.snapshots().isEmpty()
-        && target.snapshots().stream().allMatch(id -> state.snapshot(id).isEmpty());
+  private static Optional<FamilyId> familyOf(ClusterState state, TargetCopy target) {
+    return target.imageId().flatMap(state::image).map(image -> image.version().family());
   }
 
   private static boolean usedOlderVersion(ClusterState state, TargetCopy target) {

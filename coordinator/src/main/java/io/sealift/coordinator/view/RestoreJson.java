@@ -3,9 +3,12 @@ package io.sealift.coordinator.view;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.FinishedRestore;
+import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Suspended;
+import io.sealift.coordinator.state.Version;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
@@ -21,7 +24,7 @@ import java.util.Set;
  * stay, until their operations move to the archive.
  *
  * @param restoredAt absent if no restore is unfinished
- * @param confirmed false while access keys and shares are suspended
+ * @param confirmed false while access keys and shares are suspended, and rules are held
  * @param accessKeys the suspended access keys
  * @param shares the suspended shares
  */
@@ -31,7 +34,40 @@ public record RestoreJson(
     boolean confirmed,
     List<RegionComparison> regions,
     List<SuspendedAccessKey> accessKeys,
-    List<SuspendedShare> shares) {
+    List<SuspendedShare> shares,
+    List<HeldRule> rules) {
+
+  /**
+   * A replication rule that releases and deletes nothing until the confirmation.
+   *
+   * @param waiting the versions that it may release then
+   */
+  @JsonInclude(JsonInclude.Include.NON_ABSENT)
+  public record HeldRule(
+      AccountId owner,
+      String name,
+      Optional<Integer> latest,
+      List<Integer> waiting,
+      Optional<Integer> keep) {}
+
+  private static HeldRule held(FamilyVersions family) {
+    Optional<Integer> latest = family.latest().map(Version::number);
+    return new HeldRule(
+        family.id().account(),
+        family.id().name(),
+        latest,
+        family
+            .newestFirst()
+            .takeWhile(version -> version.number() > latest.orElse(0))
+            .filter(
+                version ->
+                    family.isFinished(version)
+                        && !version.has(Version.Standing.WITHDRAWN)
+                        && !version.has(Version.Standing.SKIPPED))
+            .map(Version::number)
+            .toList(),
+        family.rule().flatMap(ReplicationRule::keep));
+  }
 
   /**
    * The comparison of a region with its store and key ring.
@@ -100,7 +136,12 @@ public record RestoreJson(
                         .toList())
             .orElseGet(() -> finished(state)),
         accessKeys,
-        shares);
+        shares,
+        Restore.isUnconfirmed(state)
+            ? state.families().withRules().stream()
+                .map(id -> held(new FamilyVersions(state, id)))
+                .toList()
+            : List.of());
   }
 
   private static List<RegionComparison> finished(ClusterState state) {

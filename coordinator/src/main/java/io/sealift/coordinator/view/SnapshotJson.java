@@ -2,6 +2,7 @@ package io.sealift.coordinator.view;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.SnapshotProfile;
 import io.sealift.coordinator.state.Unusable;
@@ -30,7 +31,7 @@ public record SnapshotJson(
     Optional<String> statusReason,
     long sizeBytes,
     long storedBytes,
-    boolean encrypted,
+    String keyName,
     Optional<KeyReference> keyId,
     Optional<RegionId> sourceRegion,
     Optional<SnapshotId> sourceSnapshotId,
@@ -77,7 +78,7 @@ public record SnapshotJson(
         Unusable.of(state, snapshot).map(Unusable::reason),
         snapshot.geometry().sizeBytes(),
         storedBytes,
-        encrypted,
+        KeyAlias.nameOf(state, snapshot.keyReference()),
         encrypted ? Optional.of(snapshot.keyReference()) : Optional.empty(),
         snapshot.source().map(source -> source.region()),
         snapshot.source().map(source -> source.snapshotId()),

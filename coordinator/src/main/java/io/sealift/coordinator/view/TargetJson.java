@@ -26,6 +26,7 @@ public record TargetJson(
     Optional<ImageId> imageId,
     List<SnapshotId> snapshotIds,
     CopyMode mode,
+    String keyName,
     TargetStateName state,
     int progress,
     long bytesTotal,

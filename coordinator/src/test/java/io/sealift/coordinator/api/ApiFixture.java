@@ -140,6 +140,7 @@ final class ApiFixture implements AutoCloseable {
                 tickets,
                 (state, account, request) -> dryRun.check(state, account, request),
                 CatalogPolicy.defaults(Set.of(TestCluster.EAST, TestCluster.WEST)),
+                5,
                 ends,
                 telemetry,
                 audits.audits(),

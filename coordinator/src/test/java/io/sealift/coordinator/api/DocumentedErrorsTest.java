@@ -16,6 +16,7 @@ import io.sealift.coordinator.state.ImageProfile.Traits;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.KeyId;
@@ -128,7 +129,8 @@ final class DocumentedErrorsTest {
         IntStream.range(0, disks).mapToObj(i -> new SnapshotId("s-many" + i)).toList(),
         image.jobId(),
         image.source(),
-        image.createdAt());
+        image.createdAt(),
+        VersionId.unnamed(image.account(), image.imageId()));
   }
 
   @ParameterizedTest

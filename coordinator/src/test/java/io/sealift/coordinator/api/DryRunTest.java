@@ -26,10 +26,12 @@ final class DryRunTest extends WithApi {
     PlannedTarget target =
         new PlannedTarget(
             EAST,
+            false,
             17,
             3,
             mode,
             Optional.of(KeyReference.SERVICE),
+            Optional.empty(),
             Optional.of("m-old"),
             Optional.of(5L),
             Optional.of(4L),

@@ -24,6 +24,7 @@ import io.sealift.coordinator.state.ResourceGroup;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.Stack;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.coordinator.view.OperationWatch;
 import io.sealift.copy.CopyJobId;
@@ -146,7 +147,8 @@ final class GoodRequests {
         image.snapshots(),
         image.jobId(),
         Optional.of(new Image.Source(WEST, new ImageId("m-source"))),
-        image.createdAt());
+        image.createdAt(),
+        VersionId.unnamed(image.account(), image.imageId()));
   }
 
   private static KeyDescription goingKey() {

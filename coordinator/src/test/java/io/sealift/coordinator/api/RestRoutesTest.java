@@ -291,7 +291,7 @@ final class RestRoutesTest extends WithApi {
     assertThat(api.engine.sent())
         .extracting(FakeEngine.Sent::command)
         .containsExactly(
-            new Command.CreateKey("east", Optional.of("mine"), Optional.empty()),
+            new Command.CreateKey("east", Optional.of("mine"), Optional.empty(), Optional.empty()),
             new Command.ChangeKey("key-one", KeyAction.SCHEDULE_DELETION, Optional.of(7)),
             new Command.ChangeKey("key-one", KeyAction.ENABLE, Optional.empty()),
             new Command.ChangeKey("key-one", KeyAction.DISABLE, Optional.empty()),

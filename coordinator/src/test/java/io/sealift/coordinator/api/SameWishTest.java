@@ -12,6 +12,7 @@ import io.sealift.coordinator.state.ImageProfile.Standing;
 import io.sealift.coordinator.state.ImageProfile.Traits;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.SnapshotId;
@@ -266,7 +267,8 @@ final class SameWishTest {
             List.of(OLD_DISK),
             like.jobId(),
             Optional.empty(),
-            like.createdAt()));
+            like.createdAt(),
+            VersionId.unnamed(like.account(), new ImageId("m-old"))));
   }
 
   private void assertCompactCopyOntoOlderVersion() {

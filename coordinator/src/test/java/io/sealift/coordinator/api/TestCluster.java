@@ -10,6 +10,7 @@ import io.sealift.coordinator.state.SealedSegment;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.AttemptId;
@@ -75,7 +76,8 @@ final class TestCluster {
             List.of(new SnapshotId("s-" + id)),
             new CopyJobId("j-" + id),
             Optional.empty(),
-            NOW);
+            NOW,
+            VersionId.unnamed(owner, new ImageId("m-" + id)));
     put(image);
     put(snapshot("s-" + id, owner, key, Snapshot.Status.AVAILABLE));
     return image;

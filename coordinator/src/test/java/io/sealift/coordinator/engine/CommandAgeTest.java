@@ -50,7 +50,9 @@ class CommandAgeTest {
   private boolean isCarriedOut(long offset, Duration age, Headers headers) {
     CommandMessage message =
         new CommandMessage(
-            "c-1", ACCOUNT, new Command.CreateKey("south", Optional.empty(), Optional.empty()));
+            "c-1",
+            ACCOUNT,
+            new Command.CreateKey("south", Optional.empty(), Optional.empty(), Optional.empty()));
     ConsumerRecord<String, byte[]> record =
         new ConsumerRecord<>(
             Topics.COMMANDS,

@@ -147,7 +147,9 @@ class EngineOwnershipTest {
   }
 
   private void command(String id, String description) {
-    Command command = new Command.CreateKey("south", Optional.of(description), Optional.empty());
+    Command command =
+        new Command.CreateKey(
+            "south", Optional.of(description), Optional.empty(), Optional.empty());
     comes(
         COMMANDS,
         id,

@@ -83,7 +83,10 @@ class EngineTracesTest {
   private static ConsumerRecord<String, byte[]> command() {
     CommandMessage message =
         new CommandMessage(
-            "c-1", ACCOUNT, new Command.CreateKey("south", Optional.of("a key"), Optional.empty()));
+            "c-1",
+            ACCOUNT,
+            new Command.CreateKey(
+                "south", Optional.of("a key"), Optional.empty(), Optional.empty()));
     return new ConsumerRecord<>(
         Topics.COMMANDS, 0, 7, "c-1", JsonMessageCodec.of(CommandMessage.class).encode(message));
   }

@@ -24,6 +24,7 @@ import io.sealift.coordinator.state.Stack;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetHistory;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.AttemptId;
 import io.sealift.copy.CopyJobId;
@@ -220,7 +221,8 @@ final class TestEntities {
         List.of(TARGET),
         JOB,
         source,
-        AT);
+        AT,
+        VersionId.unnamed(ACCOUNT, new ImageId("m-2")));
   }
 
   private static Snapshot snapshot(boolean copied) {

@@ -345,7 +345,8 @@ class AdmissionTest {
         new CommandMessage(
             "c-again",
             ACME,
-            new Command.CreateKey(NORTH.value(), Optional.empty(), Optional.empty()));
+            new Command.CreateKey(
+                NORTH.value(), Optional.empty(), Optional.empty(), Optional.empty()));
 
     CommandOutcome first = cluster.command(message);
     CommandOutcome second = cluster.command(message);
@@ -382,6 +383,8 @@ class AdmissionTest {
                 name,
                 Optional.empty(),
                 disks,
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),

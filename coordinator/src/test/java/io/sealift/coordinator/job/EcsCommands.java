@@ -12,7 +12,6 @@ import io.sealift.coordinator.command.CopyOption;
 import io.sealift.coordinator.refusal.Refusal;
 import io.sealift.protocol.CopyRequest;
 import io.sealift.protocol.CopyTargetRequest;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -61,7 +60,7 @@ final class EcsCommands {
             Optional.empty(),
             Optional.empty(),
             Optional.empty()),
-        EnumSet.allOf(CopyOption.class));
+        CopyOption.ECS);
   }
 
   static SubmitCopy copySnapshot(

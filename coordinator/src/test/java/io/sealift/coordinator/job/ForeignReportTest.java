@@ -85,7 +85,9 @@ class ForeignReportTest {
   void itEndsNoOperation() {
     CopyJobId operation =
         cluster.accepted(
-            ACME, new Command.CreateKey(SOUTH.value(), Optional.of("a key"), Optional.empty()));
+            ACME,
+            new Command.CreateKey(
+                SOUTH.value(), Optional.of("a key"), Optional.empty(), Optional.empty()));
     TaskMessage.ChangeKey task = cluster.take(TaskMessage.ChangeKey.class);
 
     cluster.report(

@@ -191,7 +191,9 @@ class KeyRingTest {
         .contains("the key ring of region north-1 is outdated");
     assertThat(
             cluster.refusal(
-                ACME, new Command.CreateKey(NORTH.value(), Optional.empty(), Optional.empty())))
+                ACME,
+                new Command.CreateKey(
+                    NORTH.value(), Optional.empty(), Optional.empty(), Optional.empty())))
         .contains("is outdated");
 
     report(AGENT, IN_ORDER);

@@ -174,6 +174,8 @@ class LargeStateTest {
                     one.resourceGroup(),
                     one.tags(),
                     one.baseId(),
+                    Optional.empty(),
+                    Optional.empty(),
                     Optional.empty())));
     cluster.perform(cluster.take(TaskMessage.PrepareTarget.class));
     TargetCopy target = cluster.target(job, NORTH);

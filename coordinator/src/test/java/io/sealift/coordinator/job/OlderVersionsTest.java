@@ -221,7 +221,9 @@ final class OlderVersionsTest {
         one.resourceGroup(),
         one.tags(),
         Optional.of(older),
-        transfer);
+        transfer,
+        Optional.empty(),
+        Optional.empty());
   }
 
   @Test

@@ -279,7 +279,10 @@ final class TestCluster {
   }
 
   KeyId key(AccountId account, RegionId region) {
-    accepted(account, new Command.CreateKey(region.value(), Optional.empty(), Optional.empty()));
+    accepted(
+        account,
+        new Command.CreateKey(
+            region.value(), Optional.empty(), Optional.empty(), Optional.empty()));
     TaskMessage.ChangeKey task = take(TaskMessage.ChangeKey.class);
     perform(task);
     return task.keyId();
@@ -294,6 +297,8 @@ final class TestCluster {
         List.of(new ImportRequest.Disk(200L << 20)),
         encrypt,
         key,
+        Optional.empty(),
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),

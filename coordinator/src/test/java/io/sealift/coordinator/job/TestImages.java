@@ -5,6 +5,7 @@ import io.sealift.coordinator.command.CatalogCommand.CreateSnapshotRequest;
 import io.sealift.coordinator.rules.DiskIds;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.SourceSnapshot;
@@ -29,7 +30,8 @@ final class TestImages {
             image.snapshots(),
             image.jobId(),
             image.source(),
-            image.createdAt());
+            image.createdAt(),
+            VersionId.unnamed(image.account(), id));
     cluster.state.apply(twin.key(), twin);
     return twin;
   }

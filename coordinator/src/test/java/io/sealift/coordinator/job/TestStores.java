@@ -153,6 +153,8 @@ final class TestStores {
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
                     Optional.empty())));
     work();
     TargetCopy target = cluster.target(job, TestCluster.NORTH);

@@ -10,6 +10,7 @@ import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile.Traits;
+import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
@@ -55,6 +56,8 @@ final class SimulatedCrowd {
                   "crowd",
                   Optional.empty(),
                   List.of(new ImportRequest.Disk(1 << 20)),
+                  Optional.empty(),
+                  Optional.empty(),
                   Optional.empty(),
                   Optional.empty(),
                   Optional.empty(),
@@ -128,7 +131,8 @@ final class SimulatedCrowd {
               model.snapshots(),
               model.jobId(),
               model.source(),
-              model.createdAt().plusNanos(i));
+              model.createdAt().plusNanos(i),
+              VersionId.unnamed(new AccountId("library-" + i % 100), new ImageId(LIBRARY + i)));
       records.put(image.key(), Optional.of(image));
     }
     cluster.restore(records);

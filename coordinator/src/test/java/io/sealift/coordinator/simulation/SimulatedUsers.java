@@ -48,6 +48,7 @@ final class SimulatedUsers {
             new Command.CreateKey(
                 scheduler.pick(cluster.size.regions()).value(),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty()));
         importImage(account);
       }
@@ -185,6 +186,8 @@ final class SimulatedUsers {
                 Optional.empty(),
                 Optional.empty(),
                 scheduler.chance(40) ? base(region) : Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty())));
   }
 

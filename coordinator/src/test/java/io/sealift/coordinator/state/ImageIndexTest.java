@@ -53,7 +53,8 @@ class ImageIndexTest {
         List.of(new SnapshotId("s-" + number % 3)),
         new CopyJobId("j-1"),
         Optional.empty(),
-        NOON.plusSeconds(number / 2));
+        NOON.plusSeconds(number / 2),
+        VersionId.unnamed(account, new ImageId("m-%03d".formatted(number))));
   }
 
   private static ImageProfile profile(int number, Standing standing, List<Share> shares) {

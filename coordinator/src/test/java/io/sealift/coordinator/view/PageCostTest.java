@@ -11,6 +11,7 @@ import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
@@ -104,7 +105,8 @@ class PageCostTest {
             List.of(disk),
             job,
             empty(),
-            at));
+            at,
+            VersionId.unnamed(ALICE, new ImageId("m-" + number))));
   }
 
   private long bytesOf(Supplier<?> page) {

@@ -61,7 +61,7 @@ class PastCopiesTest {
   }
 
   private Optional<Long> secondsFor(long bytes) {
-    return new PastCopies(state, ALICE, NORTH, EAST, false).secondsFor(bytes);
+    return new PastCopies(state, ALICE, NORTH, EAST, Optional.empty(), false).secondsFor(bytes);
   }
 
   @Test
@@ -130,8 +130,8 @@ class PastCopiesTest {
   void aNewVersionIsComparedWithOtherNewVersions() {
     copied("alice", "east", CopyMode.VERBATIM, 1_000, 0, new TargetState.Available(at(100), 1_000));
     copiedFromOlderVersion();
-    PastCopies full = new PastCopies(state, ALICE, NORTH, EAST, false);
-    PastCopies changes = new PastCopies(state, ALICE, NORTH, EAST, true);
+    PastCopies full = new PastCopies(state, ALICE, NORTH, EAST, Optional.empty(), false);
+    PastCopies changes = new PastCopies(state, ALICE, NORTH, EAST, Optional.empty(), true);
 
     assertThat(full.transferredFor(2_000)).hasValue(2_000L);
     assertThat(full.secondsFor(2_000)).hasValue(200L);
@@ -142,7 +142,7 @@ class PastCopiesTest {
   @Test
   void newVersionsTellOfAFullCopyOnlyHowFastTheLinkIs() {
     copiedFromOlderVersion();
-    PastCopies full = new PastCopies(state, ALICE, NORTH, EAST, false);
+    PastCopies full = new PastCopies(state, ALICE, NORTH, EAST, Optional.empty(), false);
 
     assertThat(full.transferredFor(1_000)).isEmpty();
     assertThat(full.secondsFor(1_000)).hasValue(200L);
@@ -196,7 +196,9 @@ class PastCopiesTest {
     }
 
     assertThat(secondsFor(1_000)).hasValue(100L);
-    assertThat(new PastCopies(state, ALICE, new RegionId("far"), EAST, false).secondsFor(1_000))
+    assertThat(
+            new PastCopies(state, ALICE, new RegionId("far"), EAST, Optional.empty(), false)
+                .secondsFor(1_000))
         .hasValue(1L);
   }
 
@@ -222,7 +224,9 @@ class PastCopiesTest {
     copied("alice", "east", CopyMode.VERBATIM, 1_000, 0, new TargetState.Available(at(10), 800));
     copied(1_000, 20, 21);
 
-    assertThat(new PastCopies(state, ALICE, NORTH, EAST, false).transferredFor(1_000))
+    assertThat(
+            new PastCopies(state, ALICE, NORTH, EAST, Optional.empty(), false)
+                .transferredFor(1_000))
         .hasValue(400L);
   }
 }

@@ -14,7 +14,6 @@ import io.sealift.coordinator.command.CopyOption;
 import io.sealift.coordinator.rules.CopyRules;
 import io.sealift.protocol.CopyRequest;
 import io.sealift.protocol.CopyTargetRequest;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -75,7 +74,7 @@ record CopyImageActions(EcsServices services) {
             Optional.empty(),
             Optional.empty(),
             given.text("Transfer"));
-    Set<CopyOption> options = EnumSet.allOf(CopyOption.class);
+    Set<CopyOption> options = CopyOption.ECS;
     if (given.flag("DryRun").orElse(false)) {
       throw services.dryRun(
           state ->

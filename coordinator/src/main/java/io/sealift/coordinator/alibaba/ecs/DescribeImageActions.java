@@ -12,13 +12,12 @@ import io.sealift.coordinator.alibaba.rpc.Product;
 import io.sealift.coordinator.alibaba.rpc.RpcActions;
 import io.sealift.coordinator.alibaba.rpc.RpcCall;
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.FamilyId;
+import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.ImageIndex.Relation;
 import io.sealift.coordinator.state.ImageIndex.Stage;
-import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.copy.RegionId;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** {@code DescribeImages} and {@code DescribeImageFromFamily}. */
@@ -109,29 +108,22 @@ record DescribeImageActions(EcsServices services) {
 
   private CompletionStage<ObjectNode> fromFamily(RpcCall call) {
     RegionId region = services.region(call.parameters());
-    Optional<String> family = call.parameters().text("ImageFamily");
+    String name = call.required("ImageFamily");
     Fields answer = new Fields();
-    services
-        .view()
-        .read(
-            state ->
-                state
-                    .images()
-                    .seenBy(
-                        call.account(),
-                        region,
-                        List.of(Relation.values()),
-                        List.of(Stage.AVAILABLE))
-                    .stream()
-                    .filter(
-                        image ->
-                            ImageProfile.of(state, image.imageId())
-                                .traits()
-                                .family()
-                                .equals(family))
-                    .findFirst()
-                    .map(image -> fields(state, call).of(image)))
-        .ifPresent(image -> answer.put("Image", image));
+    if (!name.isEmpty() && !name.contains("/")) {
+      services
+          .view()
+          .read(
+              state -> {
+                FamilyVersions family =
+                    new FamilyVersions(state, new FamilyId(call.account(), name));
+                return family
+                    .latestIn(region)
+                    .filter(image -> Stage.of(state, image) == Stage.AVAILABLE)
+                    .map(image -> fields(state, call).of(image).put("ImageFamily", name));
+              })
+          .ifPresent(image -> answer.put("Image", image));
+    }
     return completedFuture(answer.node());
   }
 }

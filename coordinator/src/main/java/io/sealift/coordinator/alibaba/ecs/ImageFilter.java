@@ -166,7 +166,8 @@ final class ImageFilter {
   private void traits(RpcParameters given) {
     given
         .text("ImageFamily")
-        .ifPresent(family -> trait(traits -> traits.family().equals(Optional.of(family))));
+        .ifPresent(
+            family -> tests.add((state, image) -> image.version().family().name().equals(family)));
     given
         .oneOf("OSType", SnapshotFilter.notFound("InvalidOSType"), "windows", "linux")
         .ifPresent(type -> trait(traits -> traits.osType().orElse("linux").equals(type)));

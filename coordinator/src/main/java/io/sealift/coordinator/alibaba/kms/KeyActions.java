@@ -113,7 +113,8 @@ record KeyActions(KmsServices services, KeyOperations operations) {
     Map<String, String> tags = KeyTags.parse(given, "Tags");
     RegionId region = services.region(call);
     return operations
-        .carryOut(call, new Command.CreateKey(region.value(), description, rotation))
+        .carryOut(
+            call, new Command.CreateKey(region.value(), description, rotation, Optional.empty()))
         .thenApply(KeyActions::keyOf)
         .thenCompose(keyId -> tagged(call, keyId, tags))
         .thenApply(

@@ -33,6 +33,7 @@ public interface DryRun {
   /**
    * The plan for one target.
    *
+   * @param present whether the region has this version under this key, so that nothing is copied
    * @param bytes plain bytes of the blocks that contain data; the most data that the region will
    *     receive
    * @param queuePlace 0 if the target would start at once, 1 if it would be next in its region
@@ -52,10 +53,12 @@ public interface DryRun {
   @JsonInclude(JsonInclude.Include.NON_ABSENT)
   record PlannedTarget(
       RegionId region,
+      boolean present,
       long bytes,
       int queuePlace,
       Optional<CopyMode> mode,
       Optional<KeyReference> keyId,
+      Optional<String> keyName,
       Optional<String> baseId,
       Optional<Long> estimatedTransferBytes,
       Optional<Long> estimatedSeconds,
@@ -63,13 +66,34 @@ public interface DryRun {
       Optional<Long> storeFreeBytes,
       Optional<KeyCheck> keyCheck,
       Optional<Problem> problem) {
+    /** Returns the plan for a region that needs no copy. */
+    public static PlannedTarget present(RegionId region, String keyName) {
+      return new PlannedTarget(
+          region,
+          true,
+          0,
+          0,
+          Optional.empty(),
+          Optional.empty(),
+          Optional.of(keyName),
+          Optional.empty(),
+          Optional.of(0L),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty());
+    }
+
     PlannedTarget with(KeyCheck check, Optional<Problem> found) {
       return new PlannedTarget(
           region,
+          present,
           bytes,
           queuePlace,
           mode,
           keyId,
+          keyName,
           baseId,
           estimatedTransferBytes,
           estimatedSeconds,

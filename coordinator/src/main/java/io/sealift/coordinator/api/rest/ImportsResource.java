@@ -16,9 +16,11 @@ import io.sealift.coordinator.job.OlderVersions;
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.coordinator.view.JobReader;
 import io.sealift.copy.AccountId;
@@ -56,7 +58,13 @@ public final class ImportsResource {
    * @param transfer how to send the blocks: {@code auto}, {@code plain}, {@code compact} or {@code
    *     full}
    */
-  private record ImportAccepted(CopyJobId jobId, ImageId imageId, String transfer) {}
+  @JsonInclude(JsonInclude.Include.NON_ABSENT)
+  private record ImportAccepted(
+      CopyJobId jobId,
+      ImageId imageId,
+      Optional<String> family,
+      Optional<Integer> version,
+      String transfer) {}
 
   private record UploadComplete(List<UploadedDisk> disks) {}
 
@@ -125,8 +133,14 @@ public final class ImportsResource {
 
   private ImportAccepted accepted(AccountId account, CopyJobId id) {
     TargetCopy target = view.read(state -> target(state, account, id));
+    Optional<VersionId> version =
+        view.read(state -> state.image(imageOf(target)).map(Image::version));
     return new ImportAccepted(
-        id, imageOf(target), target.transfer().name().toLowerCase(Locale.ROOT));
+        id,
+        imageOf(target),
+        version.map(found -> found.family().name()),
+        version.map(VersionId::number),
+        target.transfer().name().toLowerCase(Locale.ROOT));
   }
 
   private static ImageId imageOf(TargetCopy target) {

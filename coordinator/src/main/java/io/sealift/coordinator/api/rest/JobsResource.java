@@ -11,7 +11,9 @@ import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.Command.Action;
 import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.coordinator.view.JobJson;
@@ -42,7 +44,11 @@ public final class JobsResource {
 
   @JsonInclude(JsonInclude.Include.NON_ABSENT)
   private record AcceptedTarget(
-      RegionId region, Optional<ImageId> imageId, List<SnapshotId> snapshotIds) {}
+      RegionId region,
+      Optional<ImageId> imageId,
+      List<SnapshotId> snapshotIds,
+      Optional<Integer> version,
+      boolean present) {}
 
   private record PlannedJob(boolean dryRun, List<DryRun.PlannedTarget> targets) {}
 
@@ -158,13 +164,22 @@ public final class JobsResource {
     return view.read(
         state ->
             JobReader.find(state, account, id)
-                .map(job -> JobReader.targets(state, job).stream().map(JobsResource::accepted))
+                .map(
+                    job ->
+                        JobReader.targets(state, job).stream()
+                            .map(target -> accepted(state, target)))
                 .map(targets -> new AcceptedJob(id, targets.toList()))
                 .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id)));
   }
 
-  private static AcceptedTarget accepted(TargetCopy target) {
-    return new AcceptedTarget(target.region(), target.imageId(), target.snapshots());
+  private static AcceptedTarget accepted(ClusterState state, TargetCopy target) {
+    Optional<Image> image = target.imageId().flatMap(state::image);
+    return new AcceptedTarget(
+        target.region(),
+        target.imageId(),
+        target.snapshots(),
+        image.map(found -> found.version().number()),
+        image.filter(found -> !found.jobId().equals(target.jobId())).isPresent());
   }
 
   private Endpoint controlJob(Action action) {
@@ -173,7 +188,7 @@ public final class JobsResource {
       return commands.send(
           call,
           new Command.ControlJob(id, call.body(JobControl.class).region(), action),
-          subject -> Response.ok(job(call.account(), id)));
+          subject -> Response.ok(job(call.account(), new CopyJobId(subject))));
     };
   }
 

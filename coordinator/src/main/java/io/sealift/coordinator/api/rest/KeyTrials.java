@@ -36,7 +36,7 @@ public final class KeyTrials {
       PlannedTarget target = targets.get(i);
       String field = "targets[" + i + "].keyId";
       asked.add(
-          target.problem().isPresent()
+          target.problem().isPresent() || target.present()
               ? completedFuture(target)
               : tried(account, trace, target, field).toCompletableFuture());
     }

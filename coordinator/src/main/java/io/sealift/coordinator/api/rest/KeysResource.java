@@ -36,7 +36,10 @@ public final class KeysResource {
    * @param rotationSeconds 604800 to 63072000: how often a new version is created; never by default
    */
   private record NewKey(
-      String region, Optional<String> description, Optional<Long> rotationSeconds) {}
+      String region,
+      Optional<String> name,
+      Optional<String> description,
+      Optional<Long> rotationSeconds) {}
 
   private record KeyDescription(String description) {}
 
@@ -90,7 +93,9 @@ public final class KeysResource {
 
   private CompletionStage<Response> createKey(Call call) {
     NewKey body = call.body(NewKey.class);
-    return send(call, new CreateKey(body.region(), body.description(), body.rotationSeconds()));
+    return send(
+        call,
+        new CreateKey(body.region(), body.description(), body.rotationSeconds(), body.name()));
   }
 
   private CompletionStage<Response> describeKey(Call call) {

@@ -17,15 +17,21 @@ import java.util.function.Predicate;
 
 /** {@code /v1/regions} and {@code /v1/agents}. */
 public final class RegionsResource {
-  private record RegionsJson(List<RegionJson> regions) {}
+  /**
+   * @param maxTargets how many regions one copy request may name
+   */
+  private record RegionsJson(List<RegionJson> regions, int maxTargets) {}
 
   private record AgentsJson(List<AgentJson> agents) {}
 
   private final ClusterView view;
   private final RegionReader regions;
+  private final int maxTargets;
   private final InstantSource clock;
 
-  public RegionsResource(ClusterView view, RegionReader regions, InstantSource clock) {
+  public RegionsResource(
+      ClusterView view, RegionReader regions, int maxTargets, InstantSource clock) {
+    this.maxTargets = maxTargets;
     this.view = view;
     this.regions = regions;
     this.clock = clock;
@@ -38,7 +44,8 @@ public final class RegionsResource {
   private Response listRegions(Call call) {
     Instant now = clock.instant();
     Predicate<AccountId> counted = counted(call.identity());
-    return Response.ok(new RegionsJson(view.read(state -> regions.regions(state, counted, now))));
+    return Response.ok(
+        new RegionsJson(view.read(state -> regions.regions(state, counted, now)), maxTargets));
   }
 
   // Only administrators see how much other accounts copy.

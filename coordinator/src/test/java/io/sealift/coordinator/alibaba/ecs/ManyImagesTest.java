@@ -7,6 +7,7 @@ import io.sealift.coordinator.alibaba.rpc.Paging;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
@@ -48,7 +49,8 @@ class ManyImagesTest {
               List.of(new SnapshotId("s-1")),
               new CopyJobId("j-1"),
               Optional.empty(),
-              NOON.plusSeconds(i));
+              NOON.plusSeconds(i),
+              VersionId.unnamed(ALICE, new ImageId("m-%05d".formatted(i))));
       state.apply(image.key(), image);
     }
   }

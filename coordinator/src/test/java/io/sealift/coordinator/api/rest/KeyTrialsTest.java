@@ -36,10 +36,12 @@ class KeyTrialsTest {
       String region, Optional<KeyReference> key, Optional<Problem> problem) {
     return new PlannedTarget(
         new RegionId(region),
+        false,
         1,
         0,
         Optional.of(CopyMode.RESEALED),
         key,
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),

@@ -6,6 +6,7 @@ import io.sealift.coordinator.job.Policy;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
+import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.AttemptId;
@@ -163,7 +164,8 @@ final class Decisions {
             image.snapshots(),
             image.jobId(),
             image.source(),
-            image.createdAt());
+            image.createdAt(),
+            VersionId.unnamed(image.account(), new ImageId(ImageId.PREFIX + engine.newId())));
     engine.state.apply(twin.key(), twin);
     return twin;
   }
@@ -198,6 +200,8 @@ final class Decisions {
             "bench",
             Optional.empty(),
             List.of(new ImportRequest.Disk(segments * (64L << 20))),
+            Optional.empty(),
+            Optional.empty(),
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),

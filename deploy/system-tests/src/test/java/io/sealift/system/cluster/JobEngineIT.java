@@ -96,7 +96,8 @@ class JobEngineIT {
                   .send(
                       TestEngine.ACCOUNT,
                       traces.begin(),
-                      new Command.CreateKey("east", Optional.of("a key"), Optional.empty()))
+                      new Command.CreateKey(
+                          "east", Optional.of("a key"), Optional.empty(), Optional.empty()))
                   .get();
           first = made.subject().orElseThrow();
           assertThat(engine.isOwner()).isTrue();
@@ -108,7 +109,8 @@ class JobEngineIT {
                   .send(
                       TestEngine.ACCOUNT,
                       traces.begin(),
-                      new Command.CreateKey("west", Optional.empty(), Optional.empty()))
+                      new Command.CreateKey(
+                          "west", Optional.empty(), Optional.empty(), Optional.empty()))
                   .get();
           assertThat(refused.refusal().orElseThrow().message()).startsWith("region: ");
           assertThat(
@@ -181,7 +183,9 @@ class JobEngineIT {
         }
       }
 
-      decide(kafka, new Command.CreateKey("east", Optional.empty(), Optional.empty()));
+      decide(
+          kafka,
+          new Command.CreateKey("east", Optional.empty(), Optional.empty(), Optional.empty()));
 
       try (TestEngine engine = engine(kafka, "coordinator-2")) {
         Awaitility.await()
@@ -201,7 +205,8 @@ class JobEngineIT {
 
   @Test
   void aCommandThatKafkaDidNotTakeInTimeIsNotSentLater() throws Exception {
-    Command.CreateKey command = new Command.CreateKey("east", Optional.empty(), Optional.empty());
+    Command.CreateKey command =
+        new Command.CreateKey("east", Optional.empty(), Optional.empty(), Optional.empty());
     EmbeddedKafka broker = new EmbeddedKafka(directory, 0);
     KafkaSettings kafka = KafkaSettings.of(broker.bootstrapServers());
     new TopicProvisioner(kafka.admin()).provision(List.of(REGION), (short) 1);
@@ -294,7 +299,7 @@ class JobEngineIT {
   @Test
   void offsetsThatKafkaForgotToCommitHoldNothingUp() throws Exception {
     Command.CreateKey command =
-        new Command.CreateKey("east", Optional.of("a key"), Optional.empty());
+        new Command.CreateKey("east", Optional.of("a key"), Optional.empty(), Optional.empty());
     try (EmbeddedKafka broker = new EmbeddedKafka(directory, 0)) {
       KafkaSettings kafka = KafkaSettings.of(broker.bootstrapServers());
       new TopicProvisioner(kafka.admin()).provision(List.of(REGION), (short) 1);
@@ -333,7 +338,8 @@ class JobEngineIT {
                   health,
                   new JournalFollower(view, sender::seen))) {
         Command.CreateKey command =
-            new Command.CreateKey(ADDED.value(), Optional.empty(), Optional.empty());
+            new Command.CreateKey(
+                ADDED.value(), Optional.empty(), Optional.empty(), Optional.empty());
         CopyJobId operation =
             new CopyJobId(
                 sender

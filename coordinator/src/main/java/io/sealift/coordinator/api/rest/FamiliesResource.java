@@ -1,0 +1,237 @@
+package io.sealift.coordinator.api.rest;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.coordinator.api.http.Call;
+import io.sealift.coordinator.api.http.Commands;
+import io.sealift.coordinator.api.http.Endpoint;
+import io.sealift.coordinator.api.http.Response;
+import io.sealift.coordinator.api.http.Routes;
+import io.sealift.coordinator.command.CatalogCommand.Retention;
+import io.sealift.coordinator.command.VersionCommand;
+import io.sealift.coordinator.command.VersionCommand.VersionAction;
+import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.rules.FieldRules;
+import io.sealift.coordinator.rules.ImageReference;
+import io.sealift.coordinator.rules.KeptVersions;
+import io.sealift.coordinator.rules.ReplicationRules;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Family;
+import io.sealift.coordinator.state.FamilyId;
+import io.sealift.coordinator.state.FamilyVersions;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.view.CatalogReader;
+import io.sealift.coordinator.view.ClusterView;
+import io.sealift.coordinator.view.FamilyJson;
+import io.sealift.coordinator.view.FamilyQuery;
+import io.sealift.coordinator.view.FamilyReader;
+import io.sealift.coordinator.view.ImageJson;
+import io.sealift.coordinator.view.ListPage;
+import io.sealift.copy.RegionId;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * {@code /v1/families}, {@code /v1/versions} and {@code /v1/lookup}. Names are in the query or the
+ * body, because paths allow only a few characters.
+ */
+public record FamiliesResource(
+    ClusterView view, FamilyReader families, Commands commands, InstantSource clock) {
+
+  private record FamiliesJson(List<FamilyJson> families, int total) {}
+
+  /**
+   * The family under its new rule.
+   *
+   * @param copies the copies that the rule still has to make, in each region's order
+   * @param deletions the versions that it deletes after their grace period
+   */
+  private record ReplicationPlan(
+      FamilyJson family, List<PlannedCopy> copies, List<Integer> deletions) {}
+
+  private record PlannedCopy(int version, RegionId region) {}
+
+  private record FamilyName(String name) {}
+
+  /**
+   * @param image a version, as {@code web:7}, or the id of one of its images
+   * @param force withdraws the latest version also if no earlier one is complete
+   */
+  private record VersionChange(String image, Optional<Boolean> force) {}
+
+  /**
+   * @param image a version, as {@code web:7}. A bare name needs a single version, or allVersions
+   * @param region deletes only there; by default, in all regions
+   */
+  private record VersionDeletion(
+      String image,
+      Optional<String> region,
+      Optional<Boolean> allVersions,
+      Optional<Boolean> keepSnapshots) {}
+
+  private record VersionsDeleted(int deletedImages) {}
+
+  /**
+   * @param image an id, or a name as {@code web}, {@code web:7} or {@code ACCOUNT/web}
+   * @param region by default, a region with a usable image
+   */
+  private record ImageLookup(Optional<String> image, Optional<String> region) {}
+
+  /**
+   * @param copies all images of the same version
+   * @param notice says that the region is behind, or that the version is withdrawn
+   */
+  @JsonInclude(JsonInclude.Include.NON_ABSENT)
+  private record ImageFound(ImageJson image, List<ImageJson> copies, Optional<String> notice) {}
+
+  public void addTo(Routes routes) {
+    routes
+        .get("/v1/families", this::listFamilies, FamilyQuery.class)
+        .post("/v1/families/replicate", this::replicateFamily)
+        .post("/v1/families/stop", this::stopReplication)
+        .post("/v1/versions/rollback", changeVersion(VersionAction.ROLLBACK))
+        .post("/v1/versions/withdraw", changeVersion(VersionAction.WITHDRAW))
+        .post("/v1/versions/release", changeVersion(VersionAction.RELEASE))
+        .post("/v1/versions/pin", changeVersion(VersionAction.PIN))
+        .post("/v1/versions/unpin", changeVersion(VersionAction.UNPIN))
+        .post("/v1/versions/delete", this::deleteVersions)
+        .get("/v1/lookup", this::lookUpImage, ImageLookup.class);
+  }
+
+  /** Returns each name with its rule, its versions, and their states in all regions. */
+  private Response listFamilies(Call call) {
+    FamilyQuery query = call.query(FamilyQuery.class);
+    ListPage.Part<FamilyJson> found =
+        view.read(state -> families.families(state, call.account(), query, clock.instant()));
+    return Response.ok(new FamiliesJson(found.shown(), found.total()));
+  }
+
+  /** Sets or changes the replication rule of a name. */
+  private CompletionStage<Response> replicateFamily(Call call) {
+    VersionCommand.Replicate request = call.body(VersionCommand.Replicate.class);
+    if (request.dryRun().orElse(false)) {
+      ReplicationPlan planned =
+          view.read(
+              state ->
+                  plan(
+                      state,
+                      new ReplicationRules(state, families.policy(), call.account())
+                          .check(request)));
+      return CompletableFuture.completedFuture(Response.ok(planned));
+    }
+    return commands.send(
+        call,
+        request,
+        name -> {
+          ReplicationPlan planned =
+              view.read(state -> plan(state, Family.of(state, new FamilyId(call.account(), name))));
+          return Response.ok(planned);
+        });
+  }
+
+  private ReplicationPlan plan(ClusterState state, Family wanted) {
+    FamilyVersions family = new FamilyVersions(state, wanted.id());
+    List<PlannedCopy> copies = new ArrayList<>();
+    List<Integer> deletions = new ArrayList<>();
+    wanted
+        .rule()
+        .ifPresent(
+            rule -> {
+              KeptVersions kept = KeptVersions.of(family, rule);
+              for (VersionId version : kept.wanted()) {
+                rule.regions(families.policy().regions()).stream()
+                    .filter(
+                        region ->
+                            family
+                                .in(version, region)
+                                .filter(
+                                    image -> image.isFinished() && !FamilyVersions.isVacant(image))
+                                .isEmpty())
+                    .forEach(region -> copies.add(new PlannedCopy(version.number(), region)));
+              }
+              kept.expired().forEach(version -> deletions.add(version.number()));
+            });
+    return new ReplicationPlan(
+        families.json(family, wanted.rule(), Integer.MAX_VALUE, clock.instant()),
+        copies,
+        deletions);
+  }
+
+  /** Removes the replication rule of a name. All images stay, and waiting versions are released. */
+  private CompletionStage<Response> stopReplication(Call call) {
+    return send(call, new VersionCommand.StopReplication(call.body(FamilyName.class).name()));
+  }
+
+  private Endpoint changeVersion(VersionAction action) {
+    return call -> {
+      VersionChange body = call.body(VersionChange.class);
+      return send(
+          call, new VersionCommand.ChangeVersion(body.image(), action, body.force().orElse(false)));
+    };
+  }
+
+  private CompletionStage<Response> send(Call call, VersionCommand command) {
+    return commands.send(
+        call,
+        command,
+        name -> {
+          FamilyJson changed =
+              view.read(
+                  state -> {
+                    FamilyVersions family =
+                        new FamilyVersions(state, new FamilyId(call.account(), name));
+                    return families.json(family, family.rule(), Integer.MAX_VALUE, clock.instant());
+                  });
+          return Response.ok(changed);
+        });
+  }
+
+  /** Deletes a version or all versions of a name. If one image must stay, none is deleted. */
+  private CompletionStage<Response> deleteVersions(Call call) {
+    VersionDeletion body = call.body(VersionDeletion.class);
+    return commands.send(
+        call,
+        new VersionCommand.DeleteVersions(
+            body.image(),
+            body.region(),
+            body.allVersions().orElse(false),
+            body.keepSnapshots().orElse(false) ? Retention.KEEP : Retention.DELETE),
+        count -> Response.ok(new VersionsDeleted(Integer.parseInt(count))));
+  }
+
+  /** Returns the image that a name means. */
+  private Response lookUpImage(Call call) {
+    ImageLookup query = call.query(ImageLookup.class);
+    String text =
+        query.image().orElseThrow(() -> RefusedException.invalid("image", "must be given"));
+    Optional<RegionId> region =
+        query
+            .region()
+            .map(named -> FieldRules.region("region", named, families.policy().regions()));
+    ImageFound found =
+        view.read(state -> found(ImageReference.require(state, call.account(), text), region));
+    return Response.ok(found);
+  }
+
+  private ImageFound found(ImageReference reference, Optional<RegionId> region) {
+    Instant now = clock.instant();
+    CatalogReader catalog = families.catalog();
+    FamilyVersions family = reference.family();
+    Function<Image, ImageJson> shown =
+        image -> catalog.image(family.state(), family.viewer(), image.imageId(), now).orElseThrow();
+    Image image =
+        region
+            .map(reference::in)
+            .orElseGet(() -> reference.anywhere(each -> catalog.agents().isAlive(each, now)));
+    return new ImageFound(
+        shown.apply(image),
+        family.images(image.version()).map(shown).toList(),
+        reference.notice(image));
+  }
+}

@@ -1,0 +1,80 @@
+package io.sealift.coordinator.command;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The commands about versions and replication rules. The outcome is the family's name, unless a
+ * command says otherwise.
+ */
+public sealed interface VersionCommand extends Command {
+
+  /**
+   * Sets or changes the rule of a family. Absent fields keep their values.
+   *
+   * @param name the name of one of your images
+   * @param allRegions true for all regions, also those that are added later
+   * @param targets the regions; with allRegions, only those that need a key
+   * @param optional the regions that a release does not wait for
+   * @param keep 1 to 10000 released versions stay; older ones are deleted
+   * @param keepAll true to delete nothing, as a new rule does
+   * @param graceSeconds 0 to 31622400 seconds from the expiry of a version to its deletion; at
+   *     first one day
+   * @param manual true if a complete version waits for its release
+   * @param dryRun true to change nothing
+   */
+  @JsonInclude(JsonInclude.Include.NON_ABSENT)
+  record Replicate(
+      String name,
+      Optional<Boolean> allRegions,
+      Optional<List<Target>> targets,
+      Optional<List<String>> optional,
+      Optional<Integer> keep,
+      Optional<Boolean> keepAll,
+      Optional<Long> graceSeconds,
+      Optional<Boolean> manual,
+      Optional<Boolean> dryRun)
+      implements VersionCommand {
+
+    /**
+     * A region of the rule.
+     *
+     * @param keyId the name or id of a key there; the default key if absent
+     */
+    @JsonInclude(JsonInclude.Include.NON_ABSENT)
+    public record Target(String region, Optional<String> keyId) {}
+  }
+
+  /** Removes the rule of a family, if it has one. Its images stay. */
+  record StopReplication(String name) implements VersionCommand {}
+
+  /**
+   * Changes the standing of a version. A repeated command changes nothing more.
+   *
+   * @param force whether the latest version may be withdrawn without an earlier complete one
+   */
+  record ChangeVersion(String image, VersionAction action, boolean force)
+      implements VersionCommand {}
+
+  /**
+   * Deletes a version or all versions, in one region or in all. Outcome: the number of deleted
+   * images.
+   */
+  record DeleteVersions(
+      String image,
+      Optional<String> region,
+      boolean allVersions,
+      CatalogCommand.Retention snapshots)
+      implements VersionCommand {}
+
+  /** The actions of {@link ChangeVersion}. */
+  enum VersionAction {
+    /** Withdraws the latest version, if an earlier one can take its place. */
+    ROLLBACK,
+    WITHDRAW,
+    RELEASE,
+    PIN,
+    UNPIN
+  }
+}

@@ -1,0 +1,192 @@
+package io.sealift.coordinator.job;
+
+import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.coordinator.state.FamilyVersions;
+import io.sealift.coordinator.state.ImageProfile;
+import io.sealift.coordinator.state.ReplicationRule;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.Version.Standing;
+import io.sealift.coordinator.state.VersionId;
+import io.sealift.copy.RegionId;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Moves {@code latest}. Under a rule, it moves only to a version that all required regions have,
+ * unless a user forces it.
+ */
+record Releases(
+    Changes changes, VersionLedger ledger, FamilyVersions family, CatalogPolicy policy) {
+
+  private static final String FIELD = "imageId";
+
+  private List<RegionId> required() {
+    return family.rule().map(rule -> rule.required(policy.regions())).orElse(List.of());
+  }
+
+  private boolean isComplete(Version version) {
+    return family.isComplete(version.id(), required());
+  }
+
+  private int latest() {
+    return family.latest().map(Version::number).orElse(0);
+  }
+
+  private List<Version> with(Standing standing) {
+    return family.newestFirst().filter(version -> version.has(standing)).toList();
+  }
+
+  /**
+   * Takes the rule's next step towards a release. Returns false if there is none.
+   *
+   * @param needsUser whether a version cannot become complete by itself
+   */
+  boolean advance(ReplicationRule rule, Predicate<VersionId> needsUser) {
+    if (required().stream().anyMatch(region -> Restore.holds(changes.state(), region))) {
+      return false;
+    }
+    int latest = latest();
+    List<Version> ready =
+        with(Standing.READY).stream().filter(version -> version.number() > latest).toList();
+    Optional<Version> due =
+        ready.stream().filter(this::isComplete).min(Comparator.comparing(Version::number));
+    if (due.isPresent() && !rule.manual() && !Restore.isUnconfirmed(changes.state())) {
+      ledger.move(due.get(), Standing.RELEASED);
+      return true;
+    }
+    List<Version> open =
+        family
+            .newestFirst()
+            .filter(version -> version.has(Standing.WAITING) || version.has(Standing.CANDIDATE))
+            .toList();
+    Optional<Version> complete =
+        open.stream()
+            .filter(version -> version.number() > latest && isComplete(version))
+            .min(Comparator.comparing(Version::number));
+    if (complete.isPresent()) {
+      ledger.move(complete.get(), Standing.READY);
+      return true;
+    }
+    chooseCandidate(open, ready.isEmpty() ? latest : ready.get(0).number(), needsUser);
+    return false;
+  }
+
+  /**
+   * A candidate keeps its turn, however many versions follow. Otherwise slow links would never
+   * complete one.
+   */
+  private void chooseCandidate(List<Version> open, int passed, Predicate<VersionId> needsUser) {
+    List<Version> able =
+        open.stream()
+            .filter(version -> version.number() > passed && family.isFinished(version))
+            .toList();
+    Optional<Version> candidate =
+        able.stream()
+            .filter(version -> version.has(Standing.CANDIDATE) && !needsUser.test(version.id()))
+            .findFirst()
+            .or(() -> able.stream().findFirst());
+    candidate.ifPresent(version -> ledger.move(version, Standing.CANDIDATE));
+    int turn = candidate.map(Version::number).orElse(passed);
+    open.stream()
+        .filter(version -> version.number() < turn)
+        .forEach(version -> ledger.move(version, Standing.SKIPPED));
+  }
+
+  void release(Version version) {
+    if (!family.isFinished(version)) {
+      throw RefusedException.conflict(
+          FIELD, "%s is not finished in any region".formatted(version.id()));
+    }
+    if (family.rule().isPresent() && version.number() > latest()) {
+      if (Restore.isUnconfirmed(changes.state())) {
+        throw RefusedException.conflict(
+            FIELD, "releases wait until an administrator runs: sealift confirm-restore");
+      }
+      if (!isComplete(version)) {
+        String lacking =
+            family.lacking(version.id(), required()).stream()
+                .map(RegionId::value)
+                .collect(Collectors.joining(","));
+        throw RefusedException.conflict(
+            FIELD,
+            lacking.isEmpty()
+                ? "no region has a usable copy of " + version.id()
+                : "%1$s is not available in %2$s; wait, or run: sealift image copy %1$s --to %2$s"
+                    .formatted(version.id(), lacking));
+      }
+    }
+    ledger.move(version, Standing.RELEASED);
+    family
+        .images(version.id())
+        .map(image -> ImageProfile.of(changes.state(), image.imageId()))
+        .filter(profile -> profile.standing() == ImageProfile.Standing.DEPRECATED)
+        .toList()
+        .forEach(
+            profile ->
+                changes.put(
+                    new ImageProfile(
+                        profile.imageId(),
+                        ImageProfile.Standing.CURRENT,
+                        profile.traits(),
+                        profile.shares())));
+  }
+
+  void rollBack(Version version, boolean force) {
+    if (version.has(Standing.WITHDRAWN)) {
+      return;
+    }
+    if (version.number() != latest()) {
+      throw RefusedException.conflict(
+          FIELD,
+          "a rollback withdraws the latest version, and %s is not the latest%s"
+              .formatted(
+                  version.id(),
+                  family.latest().map(latest -> "; that is " + latest.id()).orElse("")));
+    }
+    stepBack(version, force);
+    ledger.move(version, Standing.WITHDRAWN);
+  }
+
+  void withdraw(Version version, boolean force) {
+    leave(version, force);
+    ledger.move(version, Standing.WITHDRAWN);
+  }
+
+  /**
+   * Must precede the end of a version's release. Under a rule, {@code latest} must not move to an
+   * incomplete version.
+   */
+  void leave(Version version, boolean force) {
+    if (family.rule().isPresent() && version.number() == latest() && !earlier(version).isEmpty()) {
+      stepBack(version, force);
+    }
+  }
+
+  private List<Version> earlier(Version version) {
+    return family
+        .newestFirst()
+        .filter(other -> other.number() < version.number() && family.isReleased(other))
+        .toList();
+  }
+
+  /** Skips the released versions between the latest and the next complete one. */
+  private void stepBack(Version latest, boolean force) {
+    List<Version> earlier = earlier(latest);
+    if (earlier.stream().anyMatch(this::isComplete)) {
+      earlier.stream()
+          .takeWhile(version -> !isComplete(version))
+          .toList()
+          .forEach(version -> ledger.move(version, Standing.SKIPPED));
+    } else if (!force) {
+      throw RefusedException.conflict(
+          FIELD,
+          "%1$s has no earlier version that is complete%2$s; to withdraw it anyway: sealift image withdraw %1$s --force"
+              .formatted(latest.id(), required().isEmpty() ? "" : " in all required regions"));
+    }
+  }
+}

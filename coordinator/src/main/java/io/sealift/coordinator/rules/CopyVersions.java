@@ -1,0 +1,89 @@
+package io.sealift.coordinator.rules;
+
+import io.sealift.coordinator.command.CopyOption;
+import io.sealift.coordinator.refusal.Reason;
+import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.FamilyId;
+import io.sealift.coordinator.state.FamilyVersions;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.KeyAlias;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Unusable;
+import io.sealift.coordinator.state.VersionId;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.KeyReference;
+import io.sealift.copy.RegionId;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** The rules for the version of a copy. A region has one image for each version. */
+record CopyVersions(ClusterState state, AccountId account, Set<CopyOption> options) {
+
+  /** Returns the version that a copy gets. Empty if it has no name. */
+  Optional<VersionId> of(String field, Image source, Optional<String> name, RegionId region) {
+    boolean isOwn = source.account().equals(account);
+    String family = source.version().family().name();
+    if (options.contains(CopyOption.ALWAYS_NEW_IMAGE)) {
+      return name.map(
+              given ->
+                  isOwn && given.equals(family)
+                      ? source.version()
+                      : Numbering.under(state, new FamilyId(account, given), source))
+          .map(version -> Numbering.freeIn(state, version, region));
+    }
+    Optional<String> other =
+        name.filter(given -> !given.equals(family) && !given.equals(source.attributes().name()));
+    other.ifPresent(given -> ImageReference.requireNoVersion(field + ".name", given));
+    return Optional.of(
+        isOwn && other.isEmpty()
+            ? source.version()
+            : Numbering.under(state, new FamilyId(account, other.orElse(family)), source));
+  }
+
+  /**
+   * Returns the region's image of the version: one that makes the copy unnecessary, or one that it
+   * replaces.
+   *
+   * @param keys the keys that fit the request
+   */
+  Optional<Image> existing(
+      String field, VersionId version, RegionId region, List<KeyReference> keys) {
+    Optional<Image> found = new FamilyVersions(state, version.family()).in(version, region);
+    found.ifPresent(image -> check(field, image, keys));
+    return found;
+  }
+
+  private void check(String field, Image image, List<KeyReference> keys) {
+    if (FamilyVersions.isVacant(image)) {
+      DeletionRules.requireUnused(state, image);
+      return;
+    }
+    if (!keys.contains(image.keyReference())) {
+      throw new RefusedException(
+          Reason.VERSION_HAS_OTHER_KEY,
+          field + ".keyId",
+          image.region(),
+          image.version(),
+          KeyAlias.nameOf(state, image.keyReference()));
+    }
+    if (image.isBeingMade()) {
+      throw new RefusedException(
+          Reason.COPY_RUNNING, field + ".region", image.jobId(), image.region());
+    }
+    Optional<String> problem =
+        Unusable.of(state, image)
+            .map(Unusable::reason)
+            .or(
+                () ->
+                    Optional.of("it is not compared with its storage yet")
+                        .filter(text -> Restore.holds(state, image.region())));
+    if (problem.isPresent()) {
+      throw RefusedException.conflict(
+          field + ".region",
+          "region %s has %s, but it cannot be used: %s"
+              .formatted(image.region(), image.version(), problem.get()));
+    }
+  }
+}

@@ -1,0 +1,215 @@
+package io.sealift.coordinator.rules;
+
+import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.FamilyId;
+import io.sealift.coordinator.state.FamilyVersions;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.VersionId;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.RegionId;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * A user's name for an image: {@code web}, {@code web:latest}, {@code web:7}, {@code
+ * ACCOUNT/web:7}, or an id. A name without an account is always the caller's own.
+ *
+ * @param number empty for the latest version
+ * @param image present if the user gave an id
+ */
+public record ImageReference(
+    FamilyVersions family, Optional<Integer> number, Optional<Image> image) {
+
+  private static final Pattern FORM = Pattern.compile("(?:([^/]+)/)?([^/]+?)(?::([0-9]+|latest))?");
+  private static final String FIELD = "imageId";
+  private static final int MAX_DIGITS = 9;
+  private static final int NAMED_VERSIONS = 12;
+
+  /** Returns empty unless the caller sees an image of this id or name. */
+  public static Optional<ImageReference> find(ClusterState state, AccountId caller, String text) {
+    Optional<Image> byId =
+        state.image(text).filter(image -> state.images().relation(caller, image).isPresent());
+    if (byId.isPresent()) {
+      VersionId version = byId.get().version();
+      return Optional.of(
+          new ImageReference(
+              new FamilyVersions(state, version.family(), caller),
+              Optional.of(version.number()),
+              byId));
+    }
+    Matcher parts = FORM.matcher(text);
+    if (!parts.matches()) {
+      return Optional.empty();
+    }
+    Optional<Integer> number =
+        Optional.ofNullable(parts.group(3))
+            .filter(digits -> !digits.equals("latest"))
+            .map(digits -> digits.length() > MAX_DIGITS ? 0 : Integer.parseInt(digits));
+    return (parts.group(1) == null
+            ? Optional.of(caller)
+            : state.account(parts.group(1)).map(Account::accountId))
+        .map(owner -> new FamilyVersions(state, new FamilyId(owner, parts.group(2)), caller))
+        .filter(family -> family.newestFirst().findAny().isPresent())
+        .map(family -> new ImageReference(family, number, Optional.empty()));
+  }
+
+  /** Like {@link #find}, but refuses an unknown name. */
+  public static ImageReference require(ClusterState state, AccountId caller, String text) {
+    return find(state, caller, text).orElseThrow(() -> AccountResources.noImage(text));
+  }
+
+  /** Like {@link #require}, but also refuses an image of another account. */
+  public static ImageReference requireOwn(ClusterState state, AccountId caller, String text) {
+    ImageReference found = require(state, caller, text);
+    if (!found.family.id().account().equals(caller)) {
+      throw RefusedException.forbidden(FIELD, "only the owner of %s can change it".formatted(text));
+    }
+    return found;
+  }
+
+  /** Refuses a new name that would read as a version of another one. */
+  static void requireNoVersion(String field, String name) {
+    Matcher parts = FORM.matcher(name);
+    if (parts.matches() && parts.group(3) != null) {
+      throw RefusedException.invalid(
+          field,
+          "must not end in \":%s\", because Sealift numbers the versions; use a label"
+              .formatted(parts.group(3)));
+    }
+  }
+
+  /** Returns the named version, or the latest. */
+  public Version version() {
+    if (number.isEmpty()) {
+      return family.latest().or(() -> unfinished(any -> true)).orElseThrow(() -> unreleased(""));
+    }
+    return number
+        .filter(given -> given > 0)
+        .flatMap(family::find)
+        .orElseThrow(
+            () ->
+                RefusedException.notFound(
+                    FIELD, "%s has no such version; there are: %s".formatted(name(), numbers())));
+  }
+
+  /** Returns the image in a region. Without a number, it is the newest released one there. */
+  public Image in(RegionId region) {
+    if (image.isPresent()) {
+      return image
+          .filter(found -> found.region().equals(region))
+          .orElseThrow(
+              () ->
+                  RefusedException.notFound(
+                      FIELD,
+                      "image %s is in region %s, not in %s"
+                          .formatted(image.get().imageId(), image.get().region(), region)));
+    }
+    if (number.isEmpty()) {
+      return family
+          .latestIn(region)
+          .or(
+              () ->
+                  unfinished(version -> family.in(version.id(), region).isPresent())
+                      .flatMap(version -> family.in(version.id(), region)))
+          .orElseThrow(() -> unreleased(" in region " + region));
+    }
+    return exactlyIn(region);
+  }
+
+  /** Returns a region's image of {@link #version}, and never an older one. */
+  public Image exactlyIn(RegionId region) {
+    VersionId version = version().id();
+    return family
+        .in(version, region)
+        .orElseThrow(
+            () ->
+                RefusedException.notFound(
+                    FIELD,
+                    "region %s does not have %s; it is in: %s"
+                        .formatted(
+                            region,
+                            version,
+                            family
+                                .images(version)
+                                .map(found -> found.region().value())
+                                .sorted()
+                                .distinct()
+                                .collect(Collectors.joining(", ")))));
+  }
+
+  /** Returns the best image to read: usable, in a region with an agent, and the oldest. */
+  public Image anywhere(Predicate<RegionId> hasAgent) {
+    return image.orElseGet(
+        () ->
+            family
+                .images(version().id())
+                .min(
+                    Comparator.<Image, Boolean>comparing(found -> !family.isUsable(found))
+                        .thenComparing(found -> !hasAgent.test(found.region()))
+                        .thenComparing(found -> !found.isFinished())
+                        .thenComparing(found -> found.source().isPresent())
+                        .thenComparing(Image::createdAt)
+                        .thenComparing(Image::imageId))
+                .orElseThrow());
+  }
+
+  /**
+   * Returns a line if a bare name gave an older version than the latest, or a number gave a
+   * withdrawn one.
+   */
+  public Optional<String> notice(Image found) {
+    if (Version.of(family.state(), found.version()).has(Version.Standing.WITHDRAWN)) {
+      return Optional.of(found.version() + " is withdrawn");
+    }
+    return family
+        .latest()
+        .filter(latest -> number.isEmpty() && latest.number() > found.version().number())
+        .map(
+            latest ->
+                "region %s is behind: it has %s, and the latest is %s"
+                    .formatted(found.region(), found.version(), latest.id()));
+  }
+
+  /**
+   * A version that will be released by itself. Its refusal then says that it is unfinished or has
+   * failed.
+   */
+  private Optional<Version> unfinished(Predicate<Version> fits) {
+    return family
+        .newestFirst()
+        .filter(version -> version.has(Version.Standing.RELEASED))
+        .filter(fits)
+        .findFirst();
+  }
+
+  private RefusedException unreleased(String where) {
+    return RefusedException.notFound(
+        FIELD,
+        "%s has no released version%s; its versions are: %s".formatted(name(), where, numbers()));
+  }
+
+  private String name() {
+    return family.id().name();
+  }
+
+  /** Lists the newest versions for a refusal. */
+  public String numbers() {
+    List<String> newest =
+        family
+            .newestFirst()
+            .limit(NAMED_VERSIONS + 1)
+            .map(version -> version.id().toString())
+            .toList();
+    return newest.size() > NAMED_VERSIONS
+        ? String.join(", ", newest.subList(0, NAMED_VERSIONS)) + " and older ones"
+        : String.join(", ", newest);
+  }
+}

@@ -1,0 +1,83 @@
+package io.sealift.coordinator.rules;
+
+import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.state.FamilyVersions;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ReplicationRule;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.Version.Standing;
+import io.sealift.coordinator.state.VersionId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The versions that a rule keeps and copies, at one moment.
+ *
+ * @param wanted the versions that each region of the rule should have, in the order of their
+ *     copies: the latest, the candidate, then from new to old
+ * @param expired the versions that the rule does not keep, newest first
+ */
+public record KeptVersions(List<VersionId> wanted, Set<VersionId> expired) {
+
+  private static final Set<Standing> COPIED =
+      EnumSet.of(Standing.CANDIDATE, Standing.READY, Standing.RELEASED);
+
+  /** Keeps the newest released versions, all that are newer than the latest, and pinned ones. */
+  public static KeptVersions of(FamilyVersions family, ReplicationRule rule) {
+    int latest = family.latest().map(Version::number).orElse(0);
+    int room = rule.keep().orElse(Integer.MAX_VALUE);
+    List<Version> copied = new ArrayList<>();
+    Set<VersionId> expired = new LinkedHashSet<>();
+    for (Version version : family.newestFirst().toList()) {
+      boolean counts = room > 0 && family.isReleased(version);
+      // A version that is lost everywhere must not push out one that is there.
+      if (counts && !family.images(version.id()).allMatch(FamilyVersions::isVacant)) {
+        room--;
+      }
+      if (!counts && rule.keep().isPresent() && version.number() < latest && !version.pinned()) {
+        expired.add(version.id());
+      } else if (COPIED.contains(version.standing()) && family.isFinished(version)) {
+        copied.add(version);
+      }
+    }
+    copied.sort(
+        Comparator.<Version, Boolean>comparing(version -> version.number() != latest)
+            .thenComparing(version -> !version.has(Standing.CANDIDATE)));
+    return new KeptVersions(copied.stream().map(Version::id).toList(), expired);
+  }
+
+  /** Returns why retention must not delete an image of an expired version now. */
+  public static Optional<String> protection(FamilyVersions family, Image image) {
+    if (Restore.holds(family.state(), image.region())) {
+      return Optional.of("the region is not compared with its storage yet");
+    }
+    if (isNewestOfRegion(family, image)) {
+      return Optional.of("it is the newest released version in this region");
+    }
+    try {
+      DeletionRules.requireUnused(family.state(), image);
+      return Optional.empty();
+    } catch (RefusedException e) {
+      return Optional.of(e.refusal().text());
+    }
+  }
+
+  /** Whether the image is released, and its region has no newer released one that is intact. */
+  public static boolean isNewestOfRegion(FamilyVersions family, Image image) {
+    return image.isFinished()
+        && !FamilyVersions.isVacant(image)
+        && Version.of(family.state(), image.version()).has(Standing.RELEASED)
+        && family
+            .newestFirst()
+            .takeWhile(version -> version.number() > image.version().number())
+            .filter(version -> version.has(Standing.RELEASED))
+            .flatMap(version -> family.in(version.id(), image.region()).stream())
+            .noneMatch(newer -> newer.status() == Image.Status.AVAILABLE);
+  }
+}

@@ -1,0 +1,81 @@
+package io.sealift.coordinator.rules;
+
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.FamilyId;
+import io.sealift.coordinator.state.FamilyVersions;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageProfile;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.UnknownStore;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.VersionId;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.RegionId;
+import java.util.Optional;
+
+/** Gives images their versions. */
+public final class Numbering {
+
+  /** More versions than a family gets between a backup and a disaster. */
+  private static final int UNKNOWN_VERSIONS = 1_000;
+
+  private Numbering() {}
+
+  /**
+   * Returns the version of new content. A store that the journal does not know yet may hold higher
+   * numbers, so some are left out then.
+   */
+  public static VersionId next(ClusterState state, FamilyId id) {
+    FamilyVersions family = new FamilyVersions(state, id);
+    return id.version(family.highestNumber() + 1 + (mayHaveUnknown(family) ? UNKNOWN_VERSIONS : 0));
+  }
+
+  private static boolean mayHaveUnknown(FamilyVersions family) {
+    ClusterState state = family.state();
+    if (!state.byPrefix(UnknownStore.KIND).isEmpty() && family.highestNumber() < UNKNOWN_VERSIONS) {
+      return true;
+    }
+    return Restore.of(state)
+        .filter(
+            restore ->
+                restore.confirmed() || !restore.compared().containsAll(state.images().regions()))
+        .filter(
+            restore ->
+                family
+                    .newestFirst()
+                    .limit(1)
+                    .flatMap(newest -> family.images(newest.id()))
+                    .allMatch(image -> image.createdAt().isBefore(restore.at())))
+        .isPresent();
+  }
+
+  /**
+   * Returns the version of an existing image under another name: the newest one if it has the same
+   * bytes, or else the next.
+   */
+  static VersionId under(ClusterState state, FamilyId id, Image content) {
+    FamilyVersions family = new FamilyVersions(state, id);
+    return family
+        .newestFirst()
+        .findFirst()
+        .map(Version::id)
+        .filter(newest -> family.descendsFrom(newest, family.origins(content)))
+        .orElseGet(() -> next(state, id));
+  }
+
+  /** Returns the version, or the next one if the region has an image of it. */
+  static VersionId freeIn(ClusterState state, VersionId wanted, RegionId region) {
+    return new FamilyVersions(state, wanted.family()).in(wanted, region).isEmpty()
+        ? wanted
+        : next(state, wanted.family());
+  }
+
+  /**
+   * Returns the version of a new image of the ECS interface. Empty if it has neither a family nor a
+   * name.
+   */
+  static Optional<VersionId> next(
+      ClusterState state, AccountId account, ImageProfile.Traits traits, Optional<String> name) {
+    return traits.family().or(() -> name).map(family -> next(state, new FamilyId(account, family)));
+  }
+}

@@ -1,0 +1,118 @@
+package io.sealift.coordinator.rules;
+
+import io.sealift.coordinator.command.VersionCommand.Replicate;
+import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Family;
+import io.sealift.coordinator.state.ReplicationRule;
+import io.sealift.coordinator.state.ReplicationRule.Target;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.KeyReference;
+import io.sealift.copy.RegionId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/** Checks a request that sets or changes a replication rule. Checking changes nothing. */
+public record ReplicationRules(ClusterState state, CatalogPolicy policy, AccountId account) {
+
+  private static final int MAX_KEEP = 10_000;
+  private static final Duration MAX_GRACE = Duration.ofDays(366);
+
+  /** Returns the family with its new rule. Fields that the request leaves out keep their values. */
+  public Family check(Replicate request) {
+    ImageReference reference = ImageReference.requireOwn(state, account, request.name());
+    if (reference.number().isPresent() && reference.image().isEmpty()) {
+      throw RefusedException.invalid(
+          "name",
+          "a rule holds for all versions: give %s without a number"
+              .formatted(reference.family().id().name()));
+    }
+    Family family = Family.of(state, reference.family().id());
+    ReplicationRule old = family.rule().orElse(ReplicationRule.DEFAULTS);
+    boolean namesRegions = request.targets().isPresent() || request.allRegions().isPresent();
+    boolean all = namesRegions ? request.allRegions().orElse(false) : old.allRegions();
+    List<Target> targets =
+        new ArrayList<>(
+            namesRegions ? targets(request.targets().orElse(List.of())) : old.targets());
+    Predicate<RegionId> isCovered =
+        region -> all || targets.stream().anyMatch(target -> target.region().equals(region));
+    List<RegionId> optional =
+        request
+            .optional()
+            .map(
+                named ->
+                    named.stream()
+                        .map(region -> FieldRules.region("optional", region, policy.regions()))
+                        .distinct()
+                        .sorted()
+                        .toList())
+            .orElseGet(() -> old.optional().stream().filter(isCovered).toList());
+    optional.stream()
+        .filter(isCovered.negate())
+        .toList()
+        .forEach(region -> targets.add(new Target(region, KeyReference.STORAGE)));
+    if (targets.isEmpty() && !all) {
+      throw RefusedException.invalid(
+          "targets", "name the regions that must have %s".formatted(family.id().name()));
+    }
+    targets.sort(Comparator.comparing(Target::region));
+    return family.with(
+        Optional.of(
+            new ReplicationRule(
+                all,
+                targets,
+                optional,
+                keep(request, old),
+                grace(request, old),
+                request.manual().orElse(old.manual()))));
+  }
+
+  private List<Target> targets(List<Replicate.Target> wanted) {
+    Map<RegionId, Target> targets = new TreeMap<>();
+    for (int i = 0; i < wanted.size(); i++) {
+      String field = "targets[" + i + "]";
+      RegionId region =
+          FieldRules.region(field + ".region", wanted.get(i).region(), policy.regions());
+      KeyReference key =
+          wanted
+              .get(i)
+              .keyId()
+              .map(
+                  named ->
+                      new AccountResources(state, account)
+                          .requireKey(field + ".keyId", region, named))
+              .orElse(KeyReference.STORAGE);
+      if (targets.put(region, new Target(region, key)) != null) {
+        throw RefusedException.invalid(field + ".region", region + " is named twice");
+      }
+    }
+    return List.copyOf(targets.values());
+  }
+
+  private static Optional<Integer> keep(Replicate request, ReplicationRule old) {
+    if (request.keep().filter(keep -> keep < 1 || keep > MAX_KEEP).isPresent()) {
+      throw RefusedException.invalid(
+          "keep", "must be 1 to %d, not %d".formatted(MAX_KEEP, request.keep().get()));
+    }
+    boolean keepsAll = request.keepAll().orElse(false);
+    if (keepsAll && request.keep().isPresent()) {
+      throw RefusedException.invalid("keep", "must not be given with keepAll");
+    }
+    return keepsAll ? Optional.empty() : request.keep().or(old::keep);
+  }
+
+  private static long grace(Replicate request, ReplicationRule old) {
+    long seconds = request.graceSeconds().orElse(old.graceSeconds());
+    if (seconds < 0 || seconds > MAX_GRACE.toSeconds()) {
+      throw RefusedException.invalid(
+          "graceSeconds", "must be 0 to %d days".formatted(MAX_GRACE.toDays()));
+    }
+    return seconds;
+  }
+}

@@ -1,0 +1,193 @@
+package io.sealift.coordinator.rules;
+
+import io.sealift.coordinator.command.CopyOption;
+import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.FamilyVersions;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageIndex.Stage;
+import io.sealift.coordinator.state.ReplicationRule;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TargetId;
+import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.Unusable;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.VersionId;
+import io.sealift.copy.KeyReference;
+import io.sealift.copy.RegionId;
+import io.sealift.protocol.CopyRequest;
+import io.sealift.protocol.CopyTargetRequest;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Says how a rule gets a version to a region, or why it cannot now. The engine follows the answer,
+ * and users see it.
+ *
+ * @param hasAgent whether a region has a running agent
+ */
+public record RuleCopies(
+    FamilyVersions family,
+    ReplicationRule rule,
+    CatalogPolicy policy,
+    Predicate<RegionId> hasAgent,
+    Instant now) {
+
+  /** The pauses after failures. The last one repeats. */
+  private static final List<Duration> PAUSES =
+      Stream.of(1, 5, 30, 60).map(Duration::ofMinutes).toList();
+
+  /** The state of one version in one region. */
+  public sealed interface Step {}
+
+  /** The region has a usable image. */
+  public record Present() implements Step {}
+
+  /** A job makes the image. */
+  public record Running(TargetCopy target) implements Step {}
+
+  /** A copy can start, unless the region has no agent or is busy with another version. */
+  public record Start(CopyPlan plan, int tries) implements Step {}
+
+  /**
+   * No copy can start now.
+   *
+   * @param reason one line for users
+   */
+  public record Blocked(String reason, boolean needsUser) implements Step {}
+
+  private ClusterState state() {
+    return family.state();
+  }
+
+  /** Whether a required region will not get the version unless a user acts. */
+  public boolean needsUser(VersionId version) {
+    return rule.required(policy.regions()).stream()
+        .anyMatch(
+            region -> step(version, region) instanceof Blocked blocked && blocked.needsUser());
+  }
+
+  public Step step(VersionId version, RegionId region) {
+    if (Restore.holds(state(), region)) {
+      return new Blocked("the region is not compared with its storage yet", false);
+    }
+    Optional<Image> there =
+        family.in(version, region).filter(image -> !FamilyVersions.isVacant(image));
+    if (there.isPresent() && there.get().isBeingMade()) {
+      return new Running(state().target(new TargetId(there.get().jobId(), region)).orElseThrow());
+    }
+    Optional<Unusable> unusable =
+        there
+            .flatMap(image -> Unusable.of(state(), image))
+            .or(() -> Unusable.ofRegion(state(), region));
+    if (unusable.isPresent()) {
+      // Damage is repaired, and a store comes back with its agent.
+      Stage stage = unusable.get().stage();
+      return new Blocked(
+          unusable.get().reason(), stage != Stage.DAMAGED && stage != Stage.UNREACHABLE);
+    }
+    return there.isPresent() ? new Present() : nextTry(Version.of(state(), version), region);
+  }
+
+  private Step nextTry(Version version, RegionId region) {
+    Optional<Version.Copy> last = version.copyTo(region);
+    Optional<TargetState> ended =
+        last.flatMap(copy -> state().target(new TargetId(copy.jobId(), region)))
+            .map(TargetCopy::state);
+    if (ended.orElse(null) instanceof TargetState.Cancelled) {
+      return new Blocked(
+          "its copy was cancelled; to start it again: sealift job retry "
+              + last.orElseThrow().jobId(),
+          true);
+    }
+    int tries = last.map(Version.Copy::tries).orElse(0);
+    Step start = start(version.id(), region, tries);
+    if (start instanceof Start && ended.orElse(null) instanceof TargetState.CreateFailed failed) {
+      // A clock that was set back must not make the pause longer.
+      Duration left =
+          PAUSES
+              .get(Math.min(tries, PAUSES.size()) - 1)
+              .minus(Duration.between(failed.since(), now).abs());
+      if (left.compareTo(Duration.ZERO) > 0) {
+        return new Blocked(
+            "%s; next try in %d min".formatted(failed.reason(), left.minusNanos(1).toMinutes() + 1),
+            false);
+      }
+    }
+    return start;
+  }
+
+  /** Returns the images that a copy can read now, the oldest first. */
+  public List<Image> sources(VersionId version) {
+    return usable(version)
+        .filter(image -> hasAgent.test(image.region()))
+        .sorted(Comparator.comparing(Image::createdAt).thenComparing(Image::imageId))
+        .toList();
+  }
+
+  private Stream<Image> usable(VersionId version) {
+    return family
+        .images(version)
+        .filter(image -> family.isUsable(image) && Stage.of(state(), image) == Stage.AVAILABLE);
+  }
+
+  /** Each try takes another source. */
+  private Step start(VersionId version, RegionId region, int tries) {
+    List<Image> sources = sources(version);
+    if (sources.isEmpty()) {
+      boolean mayReturn =
+          usable(version).findAny().isPresent()
+              || family
+                  .images(version)
+                  .anyMatch(
+                      image ->
+                          Restore.holds(state(), image.region())
+                              || Stage.of(state(), image) == Stage.UNREACHABLE);
+      return new Blocked(
+          mayReturn ? "no region that has it can be reached" : "no region has a usable copy of it",
+          !mayReturn);
+    }
+    Image source = sources.get(tries % sources.size());
+    Optional<String> key =
+        Optional.of(rule.keyIn(region))
+            .filter(named -> !named.equals(KeyReference.STORAGE))
+            .map(KeyReference::value);
+    CopyTargetRequest target =
+        new CopyTargetRequest(
+            region.value(),
+            key.map(named -> true),
+            key,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
+    CopyRequest request =
+        new CopyRequest(
+            "rule",
+            source.region().value(),
+            Optional.of(source.imageId().value()),
+            Optional.empty(),
+            List.of(target),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
+    try {
+      return new Start(
+          new CopyRules(state(), policy, 1, family.id().account())
+              .check(request, Set.of(CopyOption.DEFAULT_KEY)),
+          tries + 1);
+    } catch (RefusedException e) {
+      return new Blocked(e.refusal().text(), true);
+    }
+  }
+}

@@ -1,0 +1,123 @@
+package io.sealift.coordinator.state;
+
+import io.sealift.coordinator.state.Version.Standing;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.SnapshotId;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Reads a family's versions from the state. It holds the meaning of {@code latest} for all
+ * interfaces.
+ *
+ * @param viewer sees only its own images and those that are shared with it
+ */
+public record FamilyVersions(ClusterState state, FamilyId id, AccountId viewer) {
+
+  /** After a restore, a region can have two images of a version. */
+  private static final Comparator<Image> MOST_USEFUL =
+      Comparator.<Image, Boolean>comparing(image -> image.status() == Image.Status.AVAILABLE)
+          .thenComparing(image -> !isVacant(image))
+          .thenComparing(Image::createdAt)
+          .thenComparing(Image::imageId);
+
+  /** Reads a family as its owner sees it. */
+  public FamilyVersions(ClusterState state, FamilyId id) {
+    this(state, id, id.account());
+  }
+
+  public Optional<ReplicationRule> rule() {
+    return Family.of(state, id).rule();
+  }
+
+  public Stream<Version> newestFirst() {
+    return state.families().numbers(id).flatMap(number -> find(number).stream());
+  }
+
+  public Optional<Version> find(int number) {
+    return Optional.of(id.version(number))
+        .filter(version -> images(version).findAny().isPresent())
+        .map(version -> Version.of(state, version));
+  }
+
+  /** Returns the highest number that was ever given; 0 if there is none. */
+  public int highestNumber() {
+    return Math.max(
+        Family.of(state, id).deletedUpTo(), state.families().numbers(id).findFirst().orElse(0));
+  }
+
+  public Stream<Image> images(VersionId version) {
+    return state.families().images(version).stream()
+        .flatMap(image -> state.image(image).stream())
+        .filter(image -> state.images().relation(viewer, image).isPresent());
+  }
+
+  public Optional<Image> in(VersionId version, RegionId region) {
+    return images(version).filter(image -> image.region().equals(region)).max(MOST_USEFUL);
+  }
+
+  /** Whether the image has failed or is lost, so that a new copy takes its place. */
+  public static boolean isVacant(Image image) {
+    return image.status() == Image.Status.CREATE_FAILED || image.status() == Image.Status.LOST;
+  }
+
+  /** Whether one of the version's images was complete once. */
+  public boolean isFinished(Version version) {
+    return images(version.id()).anyMatch(Image::isFinished);
+  }
+
+  /** Whether a bare name can mean the version. */
+  public boolean isReleased(Version version) {
+    return version.has(Standing.RELEASED) && isFinished(version);
+  }
+
+  /**
+   * Returns the highest released version. Damage or a disabled key does not change it: users must
+   * not get an older version without asking.
+   */
+  public Optional<Version> latest() {
+    return newestFirst().filter(this::isReleased).findFirst();
+  }
+
+  /** Returns a region's image of the highest released version that it has. */
+  public Optional<Image> latestIn(RegionId region) {
+    return newestFirst()
+        .filter(version -> version.has(Standing.RELEASED))
+        .flatMap(version -> in(version.id(), region).filter(Image::isFinished).stream())
+        .findFirst();
+  }
+
+  /** Returns those of the regions that cannot give the version to a user now. */
+  public List<RegionId> lacking(VersionId version, List<RegionId> regions) {
+    return regions.stream()
+        .filter(region -> in(version, region).filter(this::isUsable).isEmpty())
+        .toList();
+  }
+
+  /** Whether each of the regions can give the version to a user, and at least one region at all. */
+  public boolean isComplete(VersionId version, List<RegionId> required) {
+    return lacking(version, required).isEmpty() && images(version).anyMatch(this::isUsable);
+  }
+
+  public boolean isUsable(Image image) {
+    return image.status() == Image.Status.AVAILABLE
+        && Unusable.of(state, image).isEmpty()
+        && !Restore.holds(state, image.region());
+  }
+
+  /** Returns the imports that an image's disks descend from. Empty for a failed image. */
+  public List<SnapshotId> origins(Image image) {
+    return image.snapshots().stream()
+        .flatMap(disk -> state.snapshot(disk).stream())
+        .map(Snapshot::origin)
+        .toList();
+  }
+
+  /** Whether the version has the plain bytes of these imports. */
+  public boolean descendsFrom(VersionId version, List<SnapshotId> origins) {
+    return images(version).map(this::origins).anyMatch(origins::equals);
+  }
+}

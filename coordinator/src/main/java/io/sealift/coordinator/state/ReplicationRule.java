@@ -1,0 +1,64 @@
+package io.sealift.coordinator.state;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.copy.KeyReference;
+import io.sealift.copy.RegionId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Which regions must have the versions of a family, and how many versions stay.
+ *
+ * @param allRegions whether it covers all regions, also those that are added later
+ * @param targets the regions that it names
+ * @param optional the regions that a release does not wait for
+ * @param keep how many released versions stay, 1 or more. Without it, nothing is deleted
+ * @param graceSeconds the time from the expiry of a version to its deletion
+ * @param manual whether a complete version waits until a user releases it
+ */
+@JsonInclude(JsonInclude.Include.NON_ABSENT)
+public record ReplicationRule(
+    boolean allRegions,
+    List<Target> targets,
+    List<RegionId> optional,
+    Optional<Integer> keep,
+    long graceSeconds,
+    boolean manual) {
+
+  /** The values of a new rule that its request leaves out. */
+  public static final ReplicationRule DEFAULTS =
+      new ReplicationRule(
+          false, List.of(), List.of(), Optional.empty(), Duration.ofDays(1).toSeconds(), false);
+
+  public ReplicationRule {
+    targets = List.copyOf(targets);
+    optional = List.copyOf(optional);
+  }
+
+  /** A region, and the key of its later copies. */
+  public record Target(RegionId region, KeyReference keyReference) {}
+
+  public boolean covers(RegionId region) {
+    return allRegions || targets.stream().anyMatch(target -> target.region().equals(region));
+  }
+
+  /** Returns the covered regions among those of the cluster, in order. */
+  public List<RegionId> regions(Set<RegionId> ofCluster) {
+    return ofCluster.stream().filter(this::covers).sorted().toList();
+  }
+
+  /** Returns the regions that must have a version before its release. */
+  public List<RegionId> required(Set<RegionId> ofCluster) {
+    return regions(ofCluster).stream().filter(region -> !optional.contains(region)).toList();
+  }
+
+  public KeyReference keyIn(RegionId region) {
+    return targets.stream()
+        .filter(target -> target.region().equals(region))
+        .map(Target::keyReference)
+        .findFirst()
+        .orElse(KeyReference.STORAGE);
+  }
+}

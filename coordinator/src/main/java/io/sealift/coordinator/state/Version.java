@@ -1,0 +1,117 @@
+package io.sealift.coordinator.state;
+
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import io.sealift.copy.CopyJobId;
+import io.sealift.copy.RegionId;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The standing of a version. It exists as long as one of its images does. A version without a
+ * record is released.
+ *
+ * @param label free text of the user, such as a build number
+ * @param pinned whether retention must keep it
+ * @param expiredAt when retention stopped keeping it
+ * @param copies the rule's last job for each region that lacks it
+ */
+@JsonTypeName("image-version")
+public record Version(
+    VersionId id,
+    Standing standing,
+    Optional<String> label,
+    boolean pinned,
+    Optional<Instant> expiredAt,
+    List<Copy> copies)
+    implements Entity {
+
+  public static final String KIND = "version/";
+
+  public Version {
+    copies = List.copyOf(copies);
+  }
+
+  /**
+   * The way of a version under a rule. Without a rule, a version is released from its start.
+   *
+   * <pre>
+   *   WAITING ──► CANDIDATE ──► READY ──► RELEASED ◄──► WITHDRAWN
+   *      └────────────┴──► SKIPPED
+   * </pre>
+   */
+  public enum Standing {
+    /** Its import runs, or another version is the candidate. */
+    WAITING,
+    /** The one version that is being copied for its release. */
+    CANDIDATE,
+    /** All required regions had it. */
+    READY,
+    RELEASED,
+    /** A newer version took its turn, or a rollback passed it. */
+    SKIPPED,
+    WITHDRAWN
+  }
+
+  /**
+   * A job of the rule.
+   *
+   * @param tries 1 for the first job, and one more after each failure
+   */
+  public record Copy(RegionId region, CopyJobId jobId, int tries) {}
+
+  public static Version of(ClusterState state, VersionId id) {
+    return state
+        .find(Version.class, key(id))
+        .orElseGet(
+            () ->
+                new Version(
+                    id, Standing.RELEASED, Optional.empty(), false, Optional.empty(), List.of()));
+  }
+
+  public static String key(VersionId id) {
+    return KIND + id.family() + "/" + id.number();
+  }
+
+  @Override
+  public String key() {
+    return key(id);
+  }
+
+  public int number() {
+    return id.number();
+  }
+
+  public boolean has(Standing wanted) {
+    return standing == wanted;
+  }
+
+  public Optional<Copy> copyTo(RegionId region) {
+    return copies.stream().filter(copy -> copy.region().equals(region)).findFirst();
+  }
+
+  public Version with(Standing other) {
+    return new Version(id, other, label, pinned, expiredAt, copies);
+  }
+
+  public Version withPin(boolean other) {
+    return new Version(id, standing, label, other, expiredAt.filter(at -> !other), copies);
+  }
+
+  public Version withExpiry(Optional<Instant> other) {
+    return new Version(id, standing, label, pinned, other, copies);
+  }
+
+  /** Replaces or removes the job for a region. */
+  public Version withCopy(RegionId region, Optional<Copy> other) {
+    return new Version(
+        id,
+        standing,
+        label,
+        pinned,
+        expiredAt,
+        Stream.concat(copies.stream().filter(copy -> !copy.region().equals(region)), other.stream())
+            .toList());
+  }
+}

@@ -1,0 +1,39 @@
+package io.sealift.coordinator.state;
+
+import io.sealift.copy.AccountId;
+import io.sealift.copy.ImageId;
+import java.util.Comparator;
+
+/**
+ * Names one version, as {@code web:7}. All its images have the same plain bytes.
+ *
+ * @param number 1 to 999,999,999, in the order of acceptance
+ */
+public record VersionId(FamilyId family, int number) implements Comparable<VersionId> {
+
+  private static final int MAX_NUMBER = 999_999_999;
+  private static final Comparator<VersionId> ORDER =
+      Comparator.comparing(VersionId::family).thenComparingInt(VersionId::number);
+
+  public VersionId {
+    if (number < 1 || number > MAX_NUMBER) {
+      throw new IllegalArgumentException(
+          "a version must be 1 to %d, not %d".formatted(MAX_NUMBER, number));
+    }
+  }
+
+  /** Returns the version of an image without a name. Its id names its family. */
+  public static VersionId unnamed(AccountId account, ImageId image) {
+    return new FamilyId(account, image.value()).version(1);
+  }
+
+  @Override
+  public int compareTo(VersionId other) {
+    return ORDER.compare(this, other);
+  }
+
+  @Override
+  public String toString() {
+    return family.name() + ":" + number;
+  }
+}

@@ -1,0 +1,79 @@
+package io.sealift.coordinator.view;
+
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.FamilyId;
+import io.sealift.coordinator.state.FamilyVersions;
+import io.sealift.coordinator.state.ImageIndex;
+import io.sealift.coordinator.state.ImageIndex.Relation;
+import io.sealift.copy.AccountId;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Selects families and a page. They are ordered by name.
+ *
+ * @param name the exact name
+ * @param search a part of the name, or of an image's id or tag
+ * @param owner the account's own families (default), or those with an image that is shared with it
+ * @param versions 1 to 100000; how many of the newest versions each family shows, besides its
+ *     latest. By default, all
+ */
+public record FamilyQuery(
+    Optional<String> name,
+    Optional<TextSearch> search,
+    Optional<Relation> owner,
+    Optional<Integer> versions,
+    @JsonUnwrapped ListPage page) {
+
+  private static final int MOST = 100_000;
+
+  public FamilyQuery {
+    if (versions.filter(count -> count < 1 || count > MOST).isPresent()) {
+      throw new IllegalArgumentException("versions: must be 1 to 100000, not " + versions.get());
+    }
+  }
+
+  List<FamilyId> select(ClusterState state, AccountId account) {
+    List<FamilyId> all =
+        owner.orElse(Relation.OWN) == Relation.SHARED
+            ? shared(state, account)
+            : state.families().of(account);
+    if (name.isEmpty() && search.isEmpty()) {
+      return all;
+    }
+    return all.stream()
+        .filter(id -> name.isEmpty() || name.get().equals(id.name()))
+        .filter(
+            id -> search.isEmpty() || isFound(new FamilyVersions(state, id, account), search.get()))
+        .toList();
+  }
+
+  private static List<FamilyId> shared(ClusterState state, AccountId account) {
+    return state.images().regions().stream()
+        .flatMap(
+            region ->
+                state
+                    .images()
+                    .seenBy(
+                        account,
+                        region,
+                        Set.of(Relation.SHARED),
+                        EnumSet.allOf(ImageIndex.Stage.class))
+                    .stream())
+        .map(image -> image.version().family())
+        .distinct()
+        .sorted(Comparator.comparing(FamilyId::name).thenComparing(FamilyId::account))
+        .toList();
+  }
+
+  private static boolean isFound(FamilyVersions family, TextSearch search) {
+    return family
+        .newestFirst()
+        .flatMap(version -> family.images(version.id()))
+        .anyMatch(image -> ImageQuery.isFound(image.seenBy(family.viewer()), search));
+  }
+}

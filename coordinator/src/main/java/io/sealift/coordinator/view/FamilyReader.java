@@ -1,0 +1,251 @@
+package io.sealift.coordinator.view;
+
+import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.coordinator.rules.KeptVersions;
+import io.sealift.coordinator.rules.RuleCopies;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.FamilyVersions;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.KeyAlias;
+import io.sealift.coordinator.state.ReplicationRule;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.TargetId;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.view.VersionJson.CopyState;
+import io.sealift.coordinator.view.VersionJson.VersionCopy;
+import io.sealift.coordinator.view.VersionJson.VersionState;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.KeyReference;
+import io.sealift.copy.RegionId;
+import io.sealift.protocol.CommittedSnapshot;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** Reads families for a user. Safe for use by many threads, each inside a read of the view. */
+public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy policy) {
+
+  /** A rule with the versions that it keeps and its next copies. */
+  private record Ruled(RuleCopies copies, KeptVersions kept) {}
+
+  public ListPage.Part<FamilyJson> families(
+      ClusterState state, AccountId account, FamilyQuery query, Instant now) {
+    return query
+        .page()
+        .of(
+            query.select(state, account),
+            id -> {
+              FamilyVersions family = new FamilyVersions(state, id, account);
+              return json(
+                  family,
+                  family.rule().filter(rule -> id.account().equals(account)),
+                  query.versions().orElse(Integer.MAX_VALUE),
+                  now);
+            });
+  }
+
+  /**
+   * Returns a family under a rule, which need not be its current one.
+   *
+   * @param newest how many of the newest versions are shown, besides the latest
+   */
+  public FamilyJson json(
+      FamilyVersions family, Optional<ReplicationRule> rule, int newest, Instant now) {
+    Optional<Ruled> ruled =
+        rule.map(
+            found ->
+                new Ruled(
+                    new RuleCopies(
+                        family,
+                        found,
+                        policy,
+                        region -> catalog.agents().isAlive(region, now),
+                        now),
+                    KeptVersions.of(family, found)));
+    List<Version> all = family.newestFirst().toList();
+    Optional<Version> latest = family.latest();
+    return new FamilyJson(
+        family.id().name(),
+        family.id().account(),
+        latest.map(Version::number),
+        all.size(),
+        rule.map(found -> json(family.state(), found)),
+        Stream.concat(all.stream().limit(newest), latest.stream())
+            .distinct()
+            .map(version -> json(family, ruled, version, latest.equals(Optional.of(version)), now))
+            .toList());
+  }
+
+  private FamilyJson.Rule json(ClusterState state, ReplicationRule rule) {
+    List<FamilyJson.RuleRegion> regions = new ArrayList<>();
+    for (RegionId region : rule.regions(policy.regions())) {
+      KeyReference named = rule.keyIn(region);
+      KeyReference key =
+          named.equals(KeyReference.STORAGE) && policy.encrypts(region)
+              ? KeyReference.SERVICE
+              : named;
+      regions.add(
+          new FamilyJson.RuleRegion(
+              region,
+              Optional.of(named).filter(found -> !found.equals(KeyReference.STORAGE)),
+              KeyAlias.nameOf(state, key),
+              rule.optional().contains(region)));
+    }
+    return new FamilyJson.Rule(
+        rule.allRegions(),
+        regions,
+        rule.keep(),
+        rule.graceSeconds(),
+        rule.manual(),
+        Restore.isUnconfirmed(state));
+  }
+
+  private VersionJson json(
+      FamilyVersions family,
+      Optional<Ruled> ruled,
+      Version version,
+      boolean isLatest,
+      Instant now) {
+    List<Image> images = family.images(version.id()).toList();
+    Optional<RuleCopies> wanted =
+        ruled.filter(rule -> rule.kept().wanted().contains(version.id())).map(Ruled::copies);
+    Optional<Instant> deleteAt =
+        ruled
+            .filter(
+                rule ->
+                    rule.kept().expired().contains(version.id())
+                        && !Restore.isUnconfirmed(family.state()))
+            .map(
+                rule ->
+                    version
+                        .expiredAt()
+                        .orElse(now)
+                        .plusSeconds(rule.copies().rule().graceSeconds()));
+    Set<RegionId> regions = new TreeSet<>(images.stream().map(Image::region).toList());
+    wanted.ifPresent(copies -> regions.addAll(copies.rule().regions(policy.regions())));
+    List<VersionCopy> shown = new ArrayList<>();
+    for (RegionId region : regions) {
+      Optional<Image> image = family.in(version.id(), region);
+      Optional<String> reason =
+          wanted
+              .filter(copies -> copies.rule().covers(region))
+              .flatMap(copies -> waiting(copies, version.id(), region))
+              .or(
+                  () ->
+                      deleteAt
+                          .flatMap(at -> image)
+                          .flatMap(found -> KeptVersions.protection(family, found))
+                          .map(why -> "not deleted: " + why));
+      shown.add(
+          image
+              .map(found -> copy(family, found, reason, now))
+              .orElseGet(
+                  () ->
+                      new VersionCopy(
+                          region,
+                          CopyState.MISSING,
+                          Optional.empty(),
+                          version.copyTo(region).map(Version.Copy::jobId),
+                          0,
+                          Optional.empty(),
+                          reason,
+                          Optional.empty(),
+                          Optional.empty())));
+    }
+    return new VersionJson(
+        version.number(),
+        version.label(),
+        state(version, images),
+        isLatest,
+        version.pinned() && family.viewer().equals(family.id().account()),
+        images.stream().map(Image::createdAt).min(Comparator.naturalOrder()).orElseThrow(),
+        images.stream()
+            .mapToLong(
+                image ->
+                    disks(family.state(), image)
+                        .mapToLong(disk -> disk.geometry().sizeBytes())
+                        .sum())
+            .max()
+            .orElse(0),
+        deleteAt,
+        wanted
+            .map(copies -> family.lacking(version.id(), copies.rule().required(policy.regions())))
+            .orElse(List.of()),
+        wanted.filter(copies -> copies.needsUser(version.id())).isPresent(),
+        shown);
+  }
+
+  private static VersionState state(Version version, List<Image> images) {
+    if (images.stream().anyMatch(Image::isFinished) || version.has(Version.Standing.WITHDRAWN)) {
+      return VersionState.valueOf(version.standing().name());
+    }
+    return images.stream().anyMatch(Image::isBeingMade)
+        ? VersionState.CREATING
+        : VersionState.FAILED;
+  }
+
+  /** Returns why the rule has not started a copy. */
+  private static Optional<String> waiting(RuleCopies copies, VersionId version, RegionId region) {
+    RuleCopies.Step step = copies.step(version, region);
+    if (step instanceof RuleCopies.Blocked blocked) {
+      return Optional.of(blocked.reason());
+    }
+    return step instanceof RuleCopies.Start
+        ? Optional.of(
+            copies.hasAgent().test(region)
+                ? "waits for its turn"
+                : "the region has no running agent")
+        : Optional.empty();
+  }
+
+  private VersionCopy copy(
+      FamilyVersions family, Image image, Optional<String> ofRule, Instant now) {
+    ClusterState state = family.state();
+    ImageJson shown = catalog.image(state, family.viewer(), image.imageId(), now).orElseThrow();
+    Optional<String> reason =
+        (image.status() == Image.Status.AVAILABLE
+                ? shown.statusReason().or(() -> ofRule)
+                : ofRule.or(shown::statusReason))
+            .or(
+                () ->
+                    shown
+                        .jobId()
+                        .filter(job -> !image.isFinished())
+                        .flatMap(job -> jobs.problem(state, new TargetId(job, image.region()))));
+    List<Snapshot> disks = disks(state, image).toList();
+    Optional<Long> total =
+        Optional.of(
+                disks.stream()
+                    .flatMap(disk -> disk.committed().stream())
+                    .mapToLong(CommittedSnapshot::plainBytes)
+                    .sum())
+            .filter(bytes -> image.isFinished());
+    long sent = disks.stream().mapToLong(Snapshot::transferredBytes).sum();
+    // A rebuild knows neither the job nor how much it sent.
+    boolean isKnown =
+        sent > 0
+            || disks.stream().anyMatch(disk -> disk.base().isPresent())
+            || state.job(image.jobId()).isPresent();
+    return new VersionCopy(
+        image.region(),
+        CopyState.valueOf(shown.status().name()),
+        Optional.of(image.imageId()),
+        shown.jobId(),
+        shown.progress(),
+        shown.keyName(),
+        reason,
+        total,
+        total.filter(bytes -> isKnown).map(bytes -> sent));
+  }
+
+  private static Stream<Snapshot> disks(ClusterState state, Image image) {
+    return image.snapshots().stream().flatMap(id -> state.snapshot(id).stream());
+  }
+}
