@@ -106,12 +106,16 @@ record JobControl(
           "jobId", "a failed import cannot be retried; import the image again");
     }
     for (TargetCopy target : targets) {
+      AccountResources own = new AccountResources(changes.state(), job.account());
+      job.sourceImage()
+          .ifPresent(source -> own.requireNotCopied("region", source, target.region()));
       Optional<ImageId> deleted =
           target.imageId().filter(id -> changes.state().image(id).isEmpty());
       if (deleted.isPresent()) {
         throw RefusedException.conflict(
             "region",
-            "image %s in region %s was deleted".formatted(deleted.get(), target.region()));
+            "image %s in region %s was deleted, or replaced by a later copy"
+                .formatted(deleted.get(), target.region()));
       }
       Optional<Image> found =
           target.imageId().flatMap(changes.state()::image).filter(Image::isFinished);
@@ -121,9 +125,6 @@ record JobControl(
             "image %s was found in the store of region %s"
                 .formatted(found.get().imageId(), target.region()));
       }
-      AccountResources own = new AccountResources(changes.state(), job.account());
-      job.sourceImage()
-          .ifPresent(source -> own.requireNotCopied("region", source, target.region()));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.sealift.coordinator.state;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
@@ -30,7 +31,8 @@ public record Image(
     CopyJobId jobId,
     Optional<Source> source,
     Instant createdAt,
-    VersionId version)
+    // Every record has a field "version" for its format.
+    @JsonProperty("imageVersion") VersionId version)
     implements Entity {
   public static final String KIND = "image/";
 

@@ -104,6 +104,7 @@ final class TestEntities {
     all.putAll(TestTasks.all());
     all.put("garbage", new Garbage(SOUTH, TARGET, false));
     all.putAll(TestRecovery.all());
+    all.putAll(TestVersions.all());
     all.put(
         "key",
         new RegionKey(

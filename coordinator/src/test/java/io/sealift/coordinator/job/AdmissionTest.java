@@ -96,11 +96,12 @@ class AdmissionTest {
   }
 
   @Test
-  void theSourcesOwnRegionNeedsEncrypt() {
+  void anotherNameInTheSourcesOwnRegionNeedsEncrypt() {
     Image image = cluster.image(0);
 
-    assertThat(refused(copy("t", image, to(NORTH)))).startsWith("INVALID targets[0].encrypt: ");
-    assertThat(admitted(image, to(NORTH, Optional.of(true), Optional.empty())).mode())
+    assertThat(refused(copy("t", image, TestImages.named(NORTH, "other", Optional.empty()))))
+        .startsWith("INVALID targets[0].encrypt: ");
+    assertThat(admitted(image, TestImages.named(NORTH, "other", Optional.of(true))).mode())
         .isEqualTo(CopyMode.RESEALED);
   }
 

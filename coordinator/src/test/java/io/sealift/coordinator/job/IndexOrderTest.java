@@ -123,7 +123,7 @@ class IndexOrderTest {
         cluster.accepted(
             ACME,
             new Command.SubmitCopy(
-                copy("t", image, to(NORTH, Optional.of(true), Optional.empty()))));
+                copy("t", image, TestImages.named(NORTH, "other", Optional.of(true)))));
     cluster.work();
     putInGroup(cluster.target(job, NORTH).snapshots().get(0));
 

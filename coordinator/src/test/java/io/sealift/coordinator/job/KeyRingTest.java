@@ -257,7 +257,7 @@ class KeyRingTest {
     assertThat(((Operation.KeyRingReplacement) accept(Effect.TELL).kind()).lines())
         .endsWith(
             "version 2 of key %s of account acme would be lost".formatted(key),
-            "image %s (web) of account acme would be lost".formatted(second.imageId()));
+            "image %s (web:3) of account acme would be lost".formatted(second.imageId()));
     assertStages(Stage.AVAILABLE, Stage.AVAILABLE, Stage.KEY_MISSING);
 
     accept(Effect.ADD);

@@ -219,7 +219,7 @@ class LifecycleTest {
                 + " or cancel it");
 
     cluster.work();
-    cluster.done(ACME, retry);
+    assertThat(cluster.refusal(ACME, retry)).endsWith("or replaced by a later copy");
   }
 
   @Test

@@ -93,16 +93,23 @@ final class OlderVersionsTest {
   }
 
   @Test
-  void aSimilarNameIsBetterThanANewerImage() {
-    TargetCopy similar = copied(cluster.image(0), named("web-2026-12-14"));
-    copied(cluster.image(0), named("db-2026-12-20"));
+  void anUnrelatedImageIsNeverUsedHoweverSimilarItsName() {
+    copied(cluster.image(0), named("web-2026-12-14"));
 
-    assertThat(baseOf(cluster.image(0), named("web-2026-12-21")))
-        .contains(similar.snapshots().get(0));
+    assertThat(baseOf(cluster.image(0), named("web-2026-12-21"))).isEmpty();
   }
 
   @Test
-  void aCopyOfTheSameImageIsBetterThanASimilarName() {
+  void theNearestVersionIsUsed() {
+    Image first = cluster.image(0);
+    TargetCopy second = copied(cluster.image(0), TestCluster.to(SOUTH));
+    copied(cluster.image(0), TestCluster.to(SOUTH));
+
+    assertThat(baseOf(first, TestCluster.to(SOUTH))).contains(second.snapshots().get(0));
+  }
+
+  @Test
+  void aCopyOfTheSameImageIsBetterThanAnotherVersion() {
     Image image = cluster.image(0);
     TargetCopy same = copied(image, named("old-name"));
     copied(cluster.image(0), named("web"));
@@ -133,7 +140,7 @@ final class OlderVersionsTest {
   @Test
   void aCopyWithinItsRegionCrossesNoLink() {
     Image image = cluster.image(0);
-    CopyTargetRequest here = TestCluster.to(image.region(), Optional.of(true), Optional.empty());
+    CopyTargetRequest here = TestImages.named(image.region(), "other", Optional.of(true));
 
     assertThat(baseOf(image, here)).isEmpty();
   }
@@ -232,7 +239,7 @@ final class OlderVersionsTest {
     TargetCopy older = copied(image, TestCluster.to(SOUTH));
     String id = older.imageId().orElseThrow().value();
 
-    assertThat(baseOf(full(image, TestCluster.to(SOUTH)))).isEmpty();
+    assertThat(baseOf(full(cluster.image(0), TestCluster.to(SOUTH)))).isEmpty();
     assertThat(refusal(full(cluster.image(0), basedOn(id))))
         .isEqualTo("INVALID targets[0].baseId: a full transfer uses no older version");
   }

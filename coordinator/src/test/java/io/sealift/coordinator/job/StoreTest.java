@@ -183,8 +183,8 @@ class StoreTest {
         .contains("region north-1 now uses another store; 2 images and 2 snapshots are lost");
     assertThat(((Operation.StoreReplacement) operation.kind()).lines())
         .containsExactlyInAnyOrder(
-            "image %s (web) of account acme is lost".formatted(image.imageId()),
-            "image %s (web) of account acme is lost".formatted(copied.imageId()));
+            "image %s (web:1) of account acme is lost".formatted(image.imageId()),
+            "image %s (web:2) of account acme is lost".formatted(copied.imageId()));
     assertThat(known(NORTH).storeId()).isEqualTo(new StoreId("st-new"));
     assertThat(Stage.of(cluster.state, now(image))).isEqualTo(Stage.LOST);
     assertThat(cluster.again(away).state())

@@ -279,10 +279,7 @@ final class TestCluster {
   }
 
   KeyId key(AccountId account, RegionId region) {
-    accepted(
-        account,
-        new Command.CreateKey(
-            region.value(), Optional.empty(), Optional.empty(), Optional.empty()));
+    accepted(account, new Command.CreateKey(region.value(), empty(), empty(), empty()));
     TaskMessage.ChangeKey task = take(TaskMessage.ChangeKey.class);
     perform(task);
     return task.keyId();
@@ -351,16 +348,9 @@ final class TestCluster {
       String token, Image image, int priority, Optional<Long> rate, CopyTargetRequest... targets) {
     String region = image.region().value();
     Optional<String> id = Optional.of(image.imageId().value());
+    List<CopyTargetRequest> to = List.of(targets);
     return new CopyRequest(
-        token,
-        region,
-        id,
-        empty(),
-        List.of(targets),
-        Optional.of(priority),
-        rate,
-        empty(),
-        empty());
+        token, region, id, empty(), to, Optional.of(priority), rate, empty(), empty());
   }
 
   /** A copy with segments that can be dispatched. */

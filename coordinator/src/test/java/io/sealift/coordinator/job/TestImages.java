@@ -7,7 +7,9 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.ImageId;
+import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.CopyTargetRequest;
 import io.sealift.protocol.SourceSnapshot;
 import java.util.Map;
 import java.util.Optional;
@@ -81,5 +83,19 @@ final class TestImages {
             Optional.empty(),
             Map.of(),
             cluster.next()));
+  }
+
+  /** Returns a target whose copy gets a name, and the service key if it is encrypted. */
+  static CopyTargetRequest named(RegionId region, String name, Optional<Boolean> encrypt) {
+    return new CopyTargetRequest(
+        region.value(),
+        encrypt,
+        Optional.empty(),
+        Optional.of(name),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 }

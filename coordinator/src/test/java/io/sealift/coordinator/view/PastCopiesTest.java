@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.FamilyId;
+import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
+import io.sealift.copy.ImageId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.RequestToken;
@@ -19,6 +22,7 @@ import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.Transfer;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -28,6 +32,7 @@ class PastCopiesTest {
   private static final RegionId EAST = new RegionId("east");
   private static final RegionId NORTH = new RegionId("north");
 
+  private static final FamilyId WEB = new FamilyId(ALICE, "web");
   private final ClusterState state = new ClusterState();
   private int jobs;
 
@@ -40,7 +45,7 @@ class PastCopiesTest {
             new AccountId(account),
             mode,
             KeyReference.STORAGE,
-            Optional.empty(),
+            Optional.of(new ImageId("m-" + jobs)),
             List.of(),
             end,
             bytes,
@@ -61,7 +66,7 @@ class PastCopiesTest {
   }
 
   private Optional<Long> secondsFor(long bytes) {
-    return new PastCopies(state, ALICE, NORTH, EAST, Optional.empty(), false).secondsFor(bytes);
+    return new PastCopies(state, ALICE, NORTH, EAST, Optional.of(WEB), false).secondsFor(bytes);
   }
 
   @Test
@@ -115,7 +120,7 @@ class PastCopiesTest {
             ALICE,
             CopyMode.RESEALED,
             KeyReference.SERVICE,
-            Optional.empty(),
+            Optional.of(new ImageId("m-new")),
             List.of(disk),
             new TargetState.Available(at(110), 50),
             1_000,
@@ -130,8 +135,8 @@ class PastCopiesTest {
   void aNewVersionIsComparedWithOtherNewVersions() {
     copied("alice", "east", CopyMode.VERBATIM, 1_000, 0, new TargetState.Available(at(100), 1_000));
     copiedFromOlderVersion();
-    PastCopies full = new PastCopies(state, ALICE, NORTH, EAST, Optional.empty(), false);
-    PastCopies changes = new PastCopies(state, ALICE, NORTH, EAST, Optional.empty(), true);
+    PastCopies full = new PastCopies(state, ALICE, NORTH, EAST, Optional.of(WEB), false);
+    PastCopies changes = new PastCopies(state, ALICE, NORTH, EAST, Optional.of(WEB), true);
 
     assertThat(full.transferredFor(2_000)).hasValue(2_000L);
     assertThat(full.secondsFor(2_000)).hasValue(200L);
@@ -142,7 +147,7 @@ class PastCopiesTest {
   @Test
   void newVersionsTellOfAFullCopyOnlyHowFastTheLinkIs() {
     copiedFromOlderVersion();
-    PastCopies full = new PastCopies(state, ALICE, NORTH, EAST, Optional.empty(), false);
+    PastCopies full = new PastCopies(state, ALICE, NORTH, EAST, Optional.of(WEB), false);
 
     assertThat(full.transferredFor(1_000)).isEmpty();
     assertThat(full.secondsFor(1_000)).hasValue(200L);
@@ -172,6 +177,20 @@ class PastCopiesTest {
             Optional.empty());
     state.apply(job.key(), job);
     state.apply(target.key(), target);
+    Image image =
+        new Image(
+            target.imageId().orElseThrow(),
+            target.region(),
+            target.account(),
+            new Image.Attributes("web", Optional.empty(), Optional.empty(), Map.of()),
+            Image.Status.AVAILABLE,
+            target.keyReference(),
+            target.snapshots(),
+            job.jobId(),
+            Optional.empty(),
+            target.createdAt(),
+            new FamilyId(target.account(), "web").version(jobs + 1));
+    state.apply(image.key(), image);
   }
 
   @Test
@@ -197,7 +216,7 @@ class PastCopiesTest {
 
     assertThat(secondsFor(1_000)).hasValue(100L);
     assertThat(
-            new PastCopies(state, ALICE, new RegionId("far"), EAST, Optional.empty(), false)
+            new PastCopies(state, ALICE, new RegionId("far"), EAST, Optional.of(WEB), false)
                 .secondsFor(1_000))
         .hasValue(1L);
   }
@@ -213,10 +232,20 @@ class PastCopiesTest {
   }
 
   @Test
-  void aCopyThatTookNoTimeIsNoDefect() {
+  void aCopyThatTheRegionHadAlreadySaysNothing() {
     copied(1_000, 5, 5);
 
-    assertThat(secondsFor(2_000)).hasValue(1L);
+    assertThat(secondsFor(2_000)).isEmpty();
+  }
+
+  @Test
+  void copiesOfAnotherNameSayOnlyHowFastTheLinkIs() {
+    copiedFromOlderVersion();
+    PastCopies other =
+        new PastCopies(state, ALICE, NORTH, EAST, Optional.of(new FamilyId(ALICE, "db")), true);
+
+    assertThat(other.transferredFor(1_000)).isEmpty();
+    assertThat(other.secondsFor(1_000)).hasValue(200L);
   }
 
   @Test
@@ -225,7 +254,7 @@ class PastCopiesTest {
     copied(1_000, 20, 21);
 
     assertThat(
-            new PastCopies(state, ALICE, NORTH, EAST, Optional.empty(), false)
+            new PastCopies(state, ALICE, NORTH, EAST, Optional.of(WEB), false)
                 .transferredFor(1_000))
         .hasValue(400L);
   }

@@ -1,0 +1,45 @@
+package io.sealift.coordinator.engine;
+
+import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.Family;
+import io.sealift.coordinator.state.FamilyId;
+import io.sealift.coordinator.state.ReplicationRule;
+import io.sealift.coordinator.state.Version;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.CopyJobId;
+import io.sealift.copy.KeyId;
+import io.sealift.copy.KeyReference;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The records about versions and rules, by the name of their golden files. */
+final class TestVersions {
+  private static final FamilyId WEB = new FamilyId(new AccountId("acme"), "web");
+
+  private TestVersions() {}
+
+  static Map<String, Entity> all() {
+    ReplicationRule rule =
+        new ReplicationRule(
+            true,
+            List.of(
+                new ReplicationRule.Target(
+                    TestEntities.SOUTH, KeyReference.of(new KeyId("key-1")))),
+            List.of(TestEntities.SOUTH),
+            Optional.of(3),
+            86_400,
+            true);
+    return Map.of(
+        "family", new Family(WEB, 7, Optional.of(rule)),
+        "family-without-rule", new Family(WEB, 7, Optional.empty()),
+        "image-version",
+            new Version(
+                WEB.version(8),
+                Version.Standing.CANDIDATE,
+                Optional.of("build 1041"),
+                true,
+                Optional.of(TestEntities.AT),
+                List.of(new Version.Copy(TestEntities.SOUTH, new CopyJobId("j-1"), 2))));
+  }
+}
