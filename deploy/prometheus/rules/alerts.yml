@@ -289,6 +289,15 @@ groups:
           summary: >-
             The scrub of region {{ $labels.region }} is {{ $value | humanizeDuration }} late
           runbook: docs/operations/alerts.md#sealiftscrublate
+      - alert: SealiftRegionLags
+        expr: max by (region) (sealift_replication_lag_seconds) > 6 * 3600
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            Region {{ $labels.region }} lacks a version that is {{ $value | humanizeDuration }} old
+          runbook: docs/operations/alerts.md#sealiftregionlags
       - alert: SealiftCertificateExpires
         expr: >-
           min by (job, instance, certificate) (sealift_certificate_remaining_seconds) <

@@ -735,6 +735,32 @@ tests:
     alert_rule_test:
       - eval_time: 5m
         alertname: SealiftScrubLate
+  - name: SealiftRegionLags
+    interval: 1m
+    input_series:
+      - series: 'sealift_replication_lag_seconds{region="west",instance="c:1"}'
+        values: '21600+60x130'
+    alert_rule_test:
+      - eval_time: 2h
+        alertname: SealiftRegionLags
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              region: "west"
+            exp_annotations:
+              summary: "Region west lacks a version that is 8h 0m 0s old"
+              runbook: "docs/operations/alerts.md#sealiftregionlags"
+  - name: SealiftRegionLags is quiet
+    interval: 1m
+    input_series:
+      - series: 'sealift_replication_lag_seconds{region="west",instance="c:1"}'
+        values: '0+60x130'
+      # A new region catches up with old versions.
+      - series: 'sealift_replication_lag_seconds{region="east",instance="c:1"}'
+        values: '0x80 900000x50'
+    alert_rule_test:
+      - eval_time: 2h
+        alertname: SealiftRegionLags
   - name: SealiftCertificateExpires
     interval: 1m
     input_series:

@@ -28,6 +28,10 @@ final class NamedThings {
   private static final Set<String> ACCOUNTS =
       Set.of("addaccount", "removeaccount", "addaccounts", "removeaccounts");
 
+  // These fields take an id or a name.
+  private static final Set<String> REFERENCES = Set.of("image", "imageid", "baseid");
+  private static final Pattern IMAGE_OR_SNAPSHOT = Pattern.compile("[ms]-[a-z0-9]{1,32}");
+
   private final KeyNames keyNames;
   private final Set<String> jobs = new LinkedHashSet<>();
   private final Set<String> keys = new LinkedHashSet<>();
@@ -56,9 +60,19 @@ final class NamedThings {
       put(keys, value.substring(value.lastIndexOf('/') + 1));
     } else if (name.endsWith("region") || name.endsWith("regionid")) {
       put(regions, value);
+    } else if (REFERENCES.contains(name)) {
+      if (IMAGE_OR_SNAPSHOT.matcher(value).matches()) {
+        put(resources, value);
+      }
     } else if (isResource(name)) {
       put(resources, value);
     }
+  }
+
+  /** Adds a version as its number and the ids of its images, because its name must stay out. */
+  void add(int version, List<String> imageIds) {
+    put(resources, "version:" + version);
+    imageIds.forEach(id -> put(resources, id));
   }
 
   private static boolean isResource(String name) {

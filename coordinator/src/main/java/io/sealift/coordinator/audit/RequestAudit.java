@@ -7,7 +7,10 @@ import io.sealift.audit.AuditEntry.What;
 import io.sealift.audit.AuditEntry.Who;
 import io.sealift.copy.TraceParent;
 import io.sealift.protocol.StrictJson;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Collects facts about one request and writes one record when the outcome is known. Requests that
@@ -26,6 +29,7 @@ public final class RequestAudit {
   private String action;
   private boolean changes;
   private boolean denied;
+  private Optional<Map<Integer, List<String>>> versions = Optional.empty();
   private Optional<TraceParent> trace = Optional.empty();
   private Optional<String> account = Optional.empty();
   private Optional<String> role = Optional.empty();
@@ -82,10 +86,18 @@ public final class RequestAudit {
   }
 
   /**
+   * Sets the versions that the request is about, with the ids of their images. The record has them
+   * in place of the response, which shows other versions too.
+   */
+  public void concerns(Map<Integer, List<String>> imagesByVersion) {
+    versions = Optional.of(new TreeMap<>(imagesByVersion));
+  }
+
+  /**
    * Adds the fields of a response. Skips read requests, because their responses are never recorded.
    */
   public void answers(Object body) {
-    if (changes) {
+    if (changes && versions.isEmpty()) {
       names(StrictJson.mapper().valueToTree(body));
     }
   }
@@ -115,6 +127,7 @@ public final class RequestAudit {
   }
 
   private AuditEntry entry(Outcome outcome, Optional<String> code) {
+    versions.ifPresent(all -> all.forEach(things::add));
     return new AuditEntry(
         new Who(
             account,

@@ -50,7 +50,8 @@ public sealed interface VersionCommand extends Command {
   record StopReplication(String name) implements VersionCommand {}
 
   /**
-   * Changes the standing of a version. A repeated command changes nothing more.
+   * Changes the standing of a version. A repeated command changes nothing more. Outcome: the
+   * version, as {@code web:7}.
    *
    * @param force whether the latest version may be withdrawn without an earlier complete one
    */

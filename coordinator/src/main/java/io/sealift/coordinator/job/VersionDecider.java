@@ -119,7 +119,7 @@ record VersionDecider(
       case PIN -> changes.ensure(version.withPin(true));
       case UNPIN -> changes.ensure(version.withPin(false));
     }
-    return version.id().family().name();
+    return version.id().toString();
   }
 
   private String delete(VersionCommand.DeleteVersions delete) {

@@ -30,6 +30,7 @@ public final class ClusterGauges {
   private final ClusterView view;
   private final RegionGauges regionGauges;
   private final HealthGauges healthGauges;
+  private final RuleGauges ruleGauges;
   private final TargetGauges targetGauges;
   private final MultiGauge targets;
   private final MultiGauge jobs;
@@ -46,6 +47,7 @@ public final class ClusterGauges {
     this.view = view;
     this.regionGauges = new RegionGauges(agents, regions, registry);
     this.healthGauges = new HealthGauges(regions, registry);
+    this.ruleGauges = new RuleGauges(regions, registry);
     this.targetGauges = new TargetGauges(progress, registry);
     this.targets = MultiGauge.builder(MetricNames.TARGETS).register(registry);
     this.jobs = MultiGauge.builder(MetricNames.JOBS).register(registry);
@@ -80,6 +82,7 @@ public final class ClusterGauges {
     queueAge.register(ageRows, true);
     regionGauges.refresh(view.read(RegionGauges::keys), now);
     healthGauges.refresh(view, now);
+    ruleGauges.refresh(view, now);
     regionGauges.refreshKeyRings(view);
     targetGauges.refresh(view, now);
   }

@@ -2,6 +2,7 @@ package io.sealift.coordinator.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,15 @@ class NamedThingsTest {
         .extracting(key -> key.region().orElse(""))
         .containsExactly("south", "");
     assertThat(things.resources()).containsExactly("s-1", "m-1", "alias/new", "bob");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"image", "imageId", "baseId"})
+  void aFieldThatTakesANameOrAnIdIsRecordedOnlyAsAnId(String field) {
+    List.of("payroll", "payroll:7", "bob/payroll", "m-1")
+        .forEach(value -> things.add(field, value));
+
+    assertThat(things.resources()).containsExactly("m-1");
   }
 
   @Test
@@ -83,7 +93,7 @@ class NamedThingsTest {
   @Test
   void aRecordDoesNotGrowWithItsRequest() {
     for (int i = 0; i < 10_000; i++) {
-      things.add("imageId", i + "m".repeat(1_000));
+      things.add("stackId", i + "m".repeat(1_000));
     }
 
     assertThat(things.resources()).hasSize(50).allMatch(id -> id.length() <= 131);

@@ -1,6 +1,7 @@
 package io.sealift.coordinator.api.http;
 
 import io.sealift.coordinator.account.Identity;
+import io.sealift.coordinator.audit.RequestAudit;
 import io.sealift.coordinator.refusal.Reason;
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.Account.Role;
@@ -30,7 +31,8 @@ public record Call(
     HttpExchange exchange,
     Map<String, String> pathParameters,
     Map<String, String> query,
-    Buffer body)
+    Buffer body,
+    RequestAudit audit)
     implements AuthenticatedRequest {
   @Override
   public AccountId account() {

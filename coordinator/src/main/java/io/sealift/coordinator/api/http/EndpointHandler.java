@@ -101,7 +101,7 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
         .thenComposeAsync(
             admitted ->
                 endpoint
-                    .handle(call(admitted, exchange, path, query))
+                    .handle(call(admitted, request, path, query))
                     .thenApply(response -> whileAccepted(admitted.caller(), response)),
             request.workers())
         .thenApply(
@@ -156,19 +156,17 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
   }
 
   private static Call call(
-      Admitted admitted,
-      HttpExchange exchange,
-      Map<String, String> path,
-      Map<String, String> query) {
+      Admitted admitted, Request request, Map<String, String> path, Map<String, String> query) {
     Caller caller = admitted.caller();
     return new Call(
         caller.identity(),
         Right.accessKey(caller.accessKeyId()),
         caller.session(),
-        exchange,
+        request.exchange(),
         path,
         query,
-        admitted.body());
+        admitted.body(),
+        request.audit());
   }
 
   /** Ends an event stream when its access key, token or session becomes invalid. */

@@ -19,6 +19,7 @@ import io.sealift.coordinator.state.Family;
 import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.view.CatalogReader;
 import io.sealift.coordinator.view.ClusterView;
@@ -31,11 +32,14 @@ import io.sealift.copy.RegionId;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * {@code /v1/families}, {@code /v1/versions} and {@code /v1/lookup}. Names are in the query or the
@@ -115,6 +119,7 @@ public record FamiliesResource(
   /** Sets or changes the replication rule of a name. */
   private CompletionStage<Response> replicateFamily(Call call) {
     VersionCommand.Replicate request = call.body(VersionCommand.Replicate.class);
+    audit(call, request.name(), FamiliesResource::newest);
     if (request.dryRun().orElse(false)) {
       ReplicationPlan planned =
           view.read(
@@ -165,36 +170,78 @@ public record FamiliesResource(
 
   /** Removes the replication rule of a name. All images stay, and waiting versions are released. */
   private CompletionStage<Response> stopReplication(Call call) {
-    return send(call, new VersionCommand.StopReplication(call.body(FamilyName.class).name()));
+    String name = call.body(FamilyName.class).name();
+    audit(call, name, FamiliesResource::newest);
+    return commands.send(
+        call,
+        new VersionCommand.StopReplication(name),
+        stopped -> Response.ok(family(call, stopped)));
   }
 
   private Endpoint changeVersion(VersionAction action) {
     return call -> {
       VersionChange body = call.body(VersionChange.class);
-      return send(
-          call, new VersionCommand.ChangeVersion(body.image(), action, body.force().orElse(false)));
+      audit(call, body.image(), FamiliesResource::named);
+      return commands.send(
+          call,
+          new VersionCommand.ChangeVersion(body.image(), action, body.force().orElse(false)),
+          version -> {
+            // The latest may have moved before the engine decided.
+            audit(call, version, FamiliesResource::named);
+            return Response.ok(family(call, version.substring(0, version.lastIndexOf(':'))));
+          });
     };
   }
 
-  private CompletionStage<Response> send(Call call, VersionCommand command) {
-    return commands.send(
-        call,
-        command,
-        name -> {
-          FamilyJson changed =
-              view.read(
-                  state -> {
-                    FamilyVersions family =
-                        new FamilyVersions(state, new FamilyId(call.account(), name));
-                    return families.json(family, family.rule(), Integer.MAX_VALUE, clock.instant());
-                  });
-          return Response.ok(changed);
+  private FamilyJson family(Call call, String name) {
+    return view.read(
+        state -> {
+          FamilyVersions family = new FamilyVersions(state, new FamilyId(call.account(), name));
+          return families.json(family, family.rule(), Integer.MAX_VALUE, clock.instant());
         });
+  }
+
+  /** Tells the audit log which versions and images a reference means. */
+  private void audit(Call call, String text, Function<ImageReference, Stream<Version>> chosen) {
+    Map<Integer, List<String>> images = new HashMap<>();
+    view.visit(
+        state -> {
+          Optional<ImageReference> found = ImageReference.find(state, call.account(), text);
+          for (Version version : found.stream().flatMap(chosen).toList()) {
+            images.put(
+                version.number(),
+                found
+                    .get()
+                    .family()
+                    .images(version.id())
+                    .map(image -> image.imageId().value())
+                    .toList());
+          }
+        });
+    call.audit().concerns(images);
+  }
+
+  /** The images of the newest version identify a name. */
+  private static Stream<Version> newest(ImageReference reference) {
+    return reference.family().newestFirst().limit(1);
+  }
+
+  private static Stream<Version> named(ImageReference reference) {
+    return reference.number().isEmpty() ? reference.family().latest().stream() : all(reference);
+  }
+
+  /** Returns the named version, or all versions of a bare name. */
+  private static Stream<Version> all(ImageReference reference) {
+    return reference
+        .family()
+        .newestFirst()
+        .filter(version -> reference.number().orElse(version.number()) == version.number());
   }
 
   /** Deletes a version or all versions of a name. If one image must stay, none is deleted. */
   private CompletionStage<Response> deleteVersions(Call call) {
     VersionDeletion body = call.body(VersionDeletion.class);
+    audit(call, body.image(), FamiliesResource::all);
     return commands.send(
         call,
         new VersionCommand.DeleteVersions(

@@ -212,6 +212,7 @@ public final class OpenApiPage {
       case "", "openapi.json" -> "meta";
       case "audit", "sessions", "tokens" -> "accounts";
       case "agents" -> "regions";
+      case "lookup" -> "images";
       case "uploads" -> "imports";
       default -> parts[2];
     };

@@ -257,6 +257,10 @@ record AccountAttacks(Scene scene) {
             "POST /v1/images/{image}/tags {\"tags\":{\"a%sb\":\"c\"}}",
             "POST /v1/images/{image}/tags {\"tags\":{\"note\":\"" + Scene.NOTE + "%s\"}}",
             "POST /v1/keys {\"region\":\"{region}\",\"description\":\"a%sb\"}",
+            "POST /v1/keys {\"region\":\"{region}\",\"name\":\"a%sb\"}",
+            "POST /v1/imports"
+                + " {\"requestToken\":\"{token}\",\"region\":\"{region}\",\"name\":\"web\","
+                + "\"label\":\"a%sb\",\"disks\":[{\"sizeBytes\":4096}]}",
             "POST /v1/imports"
                 + " {\"requestToken\":\"{token}\",\"region\":\"{region}\",\"name\":\"a%sb\","
                 + "\"disks\":[{\"sizeBytes\":4096}]}");

@@ -97,6 +97,7 @@ class AttackIT {
             .or(() -> directory.map(d -> d.resolve("kafka.properties")))
             .filter(Files::isRegularFile);
     AccountAttacks accounts = new AccountAttacks(scene);
+    NameAttacks names = new NameAttacks(scene);
     RequestAttacks requests = new RequestAttacks(scene);
     TicketAttacks tickets = new TicketAttacks(scene);
     RightsAttacks rights = new RightsAttacks(scene);
@@ -106,6 +107,8 @@ class AttackIT {
         new Kind("another account over RPC", accounts::overRpc),
         new Kind("more than the role allows", accounts::aboveTheirRole),
         new Kind("notes of a shared image", accounts::byAShare),
+        new Kind("versions of another account", names::onVersions),
+        new Kind("an image planted under a name", names::byAPlantedImage),
         new Kind("text that steers a terminal", accounts::byText),
         new Kind("forged and repeated signatures", requests::bySignature),
         new Kind("forged tokens", requests::byToken),

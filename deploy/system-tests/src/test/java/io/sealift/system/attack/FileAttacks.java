@@ -236,7 +236,7 @@ record FileAttacks(Scene scene, Path work) {
   /** Copies an image of Bob and returns the state at the end. */
   private String copy(String image) throws Exception {
     ClusterClient bob = scene.client(scene.bob);
-    ObjectNode request = ClusterClient.copy(image, scene.name("region"), scene.name("other"));
+    ObjectNode request = ClusterClient.newCopy(image, scene.name("region"), scene.name("other"));
     // Otherwise, the region takes the block from the copy that it has.
     String job = bob.submit(request.put("transfer", "full"));
     return bob.awaitEnd(job).path("state").asText();

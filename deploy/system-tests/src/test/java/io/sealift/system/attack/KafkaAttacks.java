@@ -95,7 +95,9 @@ record KafkaAttacks(Scene scene, Properties client) {
   private Request request(AccessKey signer, String token) {
     ObjectNode request = ClusterClient.copy(scene.name("image"), scene.name("region"));
     request.put("version", 1).put("requestToken", token);
-    String value = ClusterClient.withEncrypted(request, scene.name("other"), "").toString();
+    String value =
+        ClusterClient.renamed(ClusterClient.withEncrypted(request, scene.name("other"), ""))
+            .toString();
     return new Request(signer, value, Topics.COPY_REQUESTS, Instant.now());
   }
 

@@ -70,6 +70,7 @@ final class Scene {
     ClusterClient owner = client(alice);
     String image = importImage(alice, "shared", "--tag", "note=" + NOTE);
     names.put("image", image);
+    names.put("name", run + "-shared");
     JsonNode seen = owner.get("/v1/images/" + image);
     names.put("import", seen.path("jobId").asText());
     names.put("snapshot", seen.path("disks").path(0).path("snapshotId").asText());
@@ -140,7 +141,8 @@ final class Scene {
   String slowCopy(User user, String region, String keyId) throws Exception {
     var request =
         ClusterClient.copy(name("image"), name("region")).put("maxBytesPerSecond", 65_536);
-    return client(user).submit(ClusterClient.withEncrypted(request, region, keyId));
+    return client(user)
+        .submit(ClusterClient.renamed(ClusterClient.withEncrypted(request, region, keyId)));
   }
 
   User user(User of, AccessKey key) {

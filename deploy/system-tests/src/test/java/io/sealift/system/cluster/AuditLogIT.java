@@ -78,7 +78,8 @@ class AuditLogIT {
   void aCopyItsCancelAndWhatItsAgentsDidWithKeysAreRecorded() throws Exception {
     String keyId = client.createKey(SOUTH);
     ObjectNode request =
-        ClusterClient.withEncrypted(ClusterClient.copy(imageId, NORTH), SOUTH, keyId);
+        ClusterClient.renamed(
+            ClusterClient.withEncrypted(ClusterClient.copy(imageId, NORTH), SOUTH, keyId));
 
     Answer submitted = caller.rest("POST", "/v1/jobs", request.toString());
 
@@ -119,7 +120,8 @@ class AuditLogIT {
 
   @Test
   void aCancelIsRecordedOnce() throws Exception {
-    ObjectNode request = ClusterClient.copy(imageId, NORTH, SOUTH).put("maxBytesPerSecond", 65_536);
+    ObjectNode request =
+        ClusterClient.newCopy(imageId, NORTH, SOUTH).put("maxBytesPerSecond", 65_536);
     String jobId = client.submit(request);
 
     Answer cancelled = caller.rest("POST", "/v1/jobs/" + jobId + "/cancel", "");
@@ -170,7 +172,7 @@ class AuditLogIT {
             cluster.endpoint(), new AccessKey(cluster.administratorKey().id(), "not the secret"));
 
     Answer forbidden =
-        looker.rest("POST", "/v1/jobs", ClusterClient.copy(imageId, NORTH, SOUTH).toString());
+        looker.rest("POST", "/v1/jobs", ClusterClient.newCopy(imageId, NORTH, SOUTH).toString());
     Answer forbiddenAction = looker.rpc(ECS, "DeleteImage", "RegionId", NORTH, "ImageId", imageId);
     Answer forged = forger.rest("GET", "/v1/images", "");
     Answer forgedAction = forger.rpc(ECS, "DescribeRegions");
@@ -234,7 +236,9 @@ class AuditLogIT {
   private static byte[] request(String token, String imageId) throws Exception {
     return StrictJson.mapper()
         .writeValueAsBytes(
-            ClusterClient.copy(imageId, NORTH, SOUTH).put("requestToken", token).put("version", 1));
+            ClusterClient.newCopy(imageId, NORTH, SOUTH)
+                .put("requestToken", token)
+                .put("version", 1));
   }
 
   private static String send(KafkaProducer<String, byte[]> producer, AccessKey key, byte[] value)

@@ -170,6 +170,20 @@ public final class ClusterClient {
     return request;
   }
 
+  /**
+   * Gives each target a new name. Without that, a region that has the image would receive nothing.
+   */
+  public static ObjectNode renamed(ObjectNode request) {
+    String name = "copy-" + UUID.randomUUID();
+    request.withArray("targets").forEach(target -> ((ObjectNode) target).put("name", name));
+    return request;
+  }
+
+  /** A request of a copy that also goes to regions that have the image. */
+  public static ObjectNode newCopy(String imageId, String sourceRegion, String... targets) {
+    return renamed(copy(imageId, sourceRegion, targets));
+  }
+
   /** Adds an encrypted target, under the region's service key where the key is empty. */
   public static ObjectNode withEncrypted(ObjectNode request, String region, String keyId) {
     ObjectNode target =

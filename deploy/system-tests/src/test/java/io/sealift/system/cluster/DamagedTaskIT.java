@@ -57,7 +57,7 @@ class DamagedTaskIT {
   }
 
   private String submit() throws Exception {
-    return client.submit(ClusterClient.copy(imageId, NORTH, SOUTH));
+    return client.submit(ClusterClient.newCopy(imageId, NORTH, SOUTH));
   }
 
   private void assertEqualToSource(String jobId) throws Exception {

@@ -59,7 +59,7 @@ class DrainIT {
     cluster.startAgent(region, LEAVING, grace);
     String jobId =
         client.submit(
-            ClusterClient.copy(imageId, NORTH, SOUTH).put("maxBytesPerSecond", bytesPerSecond));
+            ClusterClient.newCopy(imageId, NORTH, SOUTH).put("maxBytesPerSecond", bytesPerSecond));
     client.awaitState(jobId, SOUTH, "CREATING");
     Awaitility.await()
         .atMost(ClusterClient.PATIENCE)

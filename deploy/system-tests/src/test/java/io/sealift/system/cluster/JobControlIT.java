@@ -57,7 +57,7 @@ class JobControlIT {
 
   private String submitSlow(String... regions) throws Exception {
     return client.submit(
-        ClusterClient.copy(imageId, NORTH, regions).put("maxBytesPerSecond", SLOW));
+        ClusterClient.newCopy(imageId, NORTH, regions).put("maxBytesPerSecond", SLOW));
   }
 
   /** An image can only be copied to a region once at a time, so this copies another one. */
@@ -165,7 +165,7 @@ class JobControlIT {
       cluster.startAgent(WEST, 1);
     }
     // What comes after it in the topic is done: the agent has passed the cancelled target's task.
-    String later = client.submit(ClusterClient.copy(imageId, NORTH, WEST));
+    String later = client.submit(ClusterClient.newCopy(imageId, NORTH, WEST));
     client.awaitSucceeded(later);
     assertNothingIsLeft(jobId, WEST);
     assertNeverAvailable(jobId);
@@ -190,7 +190,7 @@ class JobControlIT {
 
   @Test
   void aCancelAtTheLastMomentEndsOneWayOrTheOther() throws Exception {
-    String jobId = client.submit(ClusterClient.copy(imageId, NORTH, SOUTH));
+    String jobId = client.submit(ClusterClient.newCopy(imageId, NORTH, SOUTH));
     client.awaitJob(
         jobId,
         job ->
@@ -221,7 +221,8 @@ class JobControlIT {
   @Test
   void aPauseHoldsWithinASecondAndAResumedCopySendsOnlyWhatIsMissing() throws Exception {
     String jobId =
-        client.submit(ClusterClient.copy(imageId, NORTH, SOUTH).put("maxBytesPerSecond", 2 * SLOW));
+        client.submit(
+            ClusterClient.newCopy(imageId, NORTH, SOUTH).put("maxBytesPerSecond", 2 * SLOW));
     String snapshot = client.snapshotOf(jobId, SOUTH);
     Awaitility.await().atMost(ClusterClient.PATIENCE).until(() -> !sealed(snapshot).isEmpty());
     awaitRunning(SOUTH);
@@ -259,7 +260,8 @@ class JobControlIT {
   @Test
   void aHigherLimitActsWithinASecond() throws Exception {
     String jobId =
-        client.submit(ClusterClient.copy(imageId, NORTH, SOUTH).put("maxBytesPerSecond", 64 << 10));
+        client.submit(
+            ClusterClient.newCopy(imageId, NORTH, SOUTH).put("maxBytesPerSecond", 64 << 10));
     client.awaitState(jobId, SOUTH, "CREATING");
     awaitRunning(SOUTH);
     double sent = cluster.metrics(NORTH, 1).bytes("sendfile");
@@ -277,7 +279,8 @@ class JobControlIT {
   void aKeyThatIsDisabledMidwayFailsItsTargetAloneAndARetryMakesItGood() throws Exception {
     String key = client.createKey(WEST);
     ObjectNode request =
-        ClusterClient.withEncrypted(ClusterClient.copy(imageId, NORTH, SOUTH), WEST, key);
+        ClusterClient.renamed(
+            ClusterClient.withEncrypted(ClusterClient.copy(imageId, NORTH, SOUTH), WEST, key));
     String jobId = client.submit(request.put("maxBytesPerSecond", SLOW));
     client.awaitState(jobId, WEST, "CREATING");
     client.awaitState(jobId, SOUTH, "CREATING");

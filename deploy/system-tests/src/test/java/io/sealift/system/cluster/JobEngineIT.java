@@ -105,13 +105,7 @@ class JobEngineIT {
         try (TestEngine standby = engine(kafka, "coordinator-2")) {
           Awaitility.await().atMost(Duration.ofSeconds(30)).until(standby::isOwner);
           CommandOutcome refused =
-              sender
-                  .send(
-                      TestEngine.ACCOUNT,
-                      traces.begin(),
-                      new Command.CreateKey(
-                          "west", Optional.empty(), Optional.empty(), Optional.empty()))
-                  .get();
+              sender.send(TestEngine.ACCOUNT, traces.begin(), createKey("west")).get();
           assertThat(refused.refusal().orElseThrow().message()).startsWith("region: ");
           assertThat(
                   view.<Optional<Operation>>read(
@@ -183,9 +177,7 @@ class JobEngineIT {
         }
       }
 
-      decide(
-          kafka,
-          new Command.CreateKey("east", Optional.empty(), Optional.empty(), Optional.empty()));
+      decide(kafka, createKey("east"));
 
       try (TestEngine engine = engine(kafka, "coordinator-2")) {
         Awaitility.await()
@@ -205,8 +197,7 @@ class JobEngineIT {
 
   @Test
   void aCommandThatKafkaDidNotTakeInTimeIsNotSentLater() throws Exception {
-    Command.CreateKey command =
-        new Command.CreateKey("east", Optional.empty(), Optional.empty(), Optional.empty());
+    Command.CreateKey command = createKey("east");
     EmbeddedKafka broker = new EmbeddedKafka(directory, 0);
     KafkaSettings kafka = KafkaSettings.of(broker.bootstrapServers());
     new TopicProvisioner(kafka.admin()).provision(List.of(REGION), (short) 1);
@@ -298,8 +289,7 @@ class JobEngineIT {
 
   @Test
   void offsetsThatKafkaForgotToCommitHoldNothingUp() throws Exception {
-    Command.CreateKey command =
-        new Command.CreateKey("east", Optional.of("a key"), Optional.empty(), Optional.empty());
+    Command.CreateKey command = createKey("east");
     try (EmbeddedKafka broker = new EmbeddedKafka(directory, 0)) {
       KafkaSettings kafka = KafkaSettings.of(broker.bootstrapServers());
       new TopicProvisioner(kafka.admin()).provision(List.of(REGION), (short) 1);
@@ -337,9 +327,7 @@ class JobEngineIT {
                   List.of(Topics.JOURNAL),
                   health,
                   new JournalFollower(view, sender::seen))) {
-        Command.CreateKey command =
-            new Command.CreateKey(
-                ADDED.value(), Optional.empty(), Optional.empty(), Optional.empty());
+        Command.CreateKey command = createKey(ADDED.value());
         CopyJobId operation =
             new CopyJobId(
                 sender
@@ -400,5 +388,9 @@ class JobEngineIT {
       assertThat(made.subject()).isPresent();
       assertThat(reader.failure()).isEmpty();
     }
+  }
+
+  private static Command.CreateKey createKey(String region) {
+    return new Command.CreateKey(region, Optional.empty(), Optional.empty(), Optional.empty());
   }
 }

@@ -78,7 +78,9 @@ class KafkaRequestsIT {
   }
 
   private ObjectNode request(String token, String region) {
-    return ClusterClient.copy(imageId, NORTH, region).put("requestToken", token).put("version", 1);
+    return ClusterClient.newCopy(imageId, NORTH, region)
+        .put("requestToken", token)
+        .put("version", 1);
   }
 
   /** What {@code sealift request sign --with-key} prints for this request. */
@@ -198,6 +200,23 @@ class KafkaRequestsIT {
             "sealift-signature: the access key is unknown or disabled, or the signature is wrong");
     assertThat(new String(letters.get(0).value(), StandardCharsets.UTF_8)).isEqualTo("{not json");
     assertThat(TopicRecords.header(letters.get(1), "x")).as("headers as sent").isEqualTo("y");
+  }
+
+  @Test
+  void aRepeatedCopyOfANameSucceedsWithTheSameImage() throws Exception {
+    List<String> images = new ArrayList<>();
+    for (String token : List.of("weekly-1", "weekly-2")) {
+      produce(
+          signed(
+              ClusterClient.copy("web:1", NORTH, WEST)
+                  .put("requestToken", token)
+                  .put("version", 1)));
+      images.add(
+          client.imageOf(
+              awaitEvent("io.sealift.job.succeeded", token).path("subject").asText(), WEST));
+    }
+
+    assertThat(images.get(1)).isEqualTo(images.get(0));
   }
 
   @Test

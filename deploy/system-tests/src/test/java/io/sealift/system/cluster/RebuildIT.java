@@ -150,7 +150,7 @@ class RebuildIT {
           .startsWith("snapshots: 0 added, 1 known, 0 lost");
       assertThat(ALL).allSatisfy(region -> assertThat(client.images(region)).hasSize(1));
 
-      String job = client.submit(ClusterClient.copy(client.images(SOUTH).get(0), SOUTH, NORTH));
+      String job = client.submit(ClusterClient.newCopy(client.images(SOUTH).get(0), SOUTH, NORTH));
       client.awaitSucceeded(job);
       requireSame(client, NORTH, client.imageOf(job, NORTH), disk);
 

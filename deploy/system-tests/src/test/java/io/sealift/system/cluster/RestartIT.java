@@ -83,7 +83,7 @@ class RestartIT {
 
   private void copyThrough(Interruption interruption) throws Exception {
     String jobId =
-        client.submit(ClusterClient.copy(imageId, NORTH, SOUTH).put("maxBytesPerSecond", SLOW));
+        client.submit(ClusterClient.newCopy(imageId, NORTH, SOUTH).put("maxBytesPerSecond", SLOW));
     String snapshot = client.snapshotOf(jobId, SOUTH);
     Awaitility.await().atMost(ClusterClient.PATIENCE).until(() -> !sealed(snapshot).isEmpty());
 

@@ -71,7 +71,7 @@ class SealedCopyIT {
     ObjectNode request = ClusterClient.copy(imageId, NORTH, SOUTH);
     ClusterClient.withEncrypted(request, WEST, client.createKey(WEST));
     ClusterClient.withEncrypted(request, NORTH, "");
-    this.jobId = client.submit(request);
+    this.jobId = client.submit(ClusterClient.renamed(request));
     client.awaitSucceeded(jobId);
   }
 

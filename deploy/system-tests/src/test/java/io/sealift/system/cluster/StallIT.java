@@ -41,7 +41,7 @@ class StallIT {
         Files.createLink(segment, pipe);
       }
 
-      String job = client.submit(ClusterClient.copy(source, NORTH, SOUTH));
+      String job = client.submit(ClusterClient.newCopy(source, NORTH, SOUTH));
 
       client.awaitJob(
           job, shown -> shown.at("/targets/0/waitingReason/code").asText().equals("STALLED"));

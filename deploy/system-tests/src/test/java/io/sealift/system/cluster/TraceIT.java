@@ -66,7 +66,8 @@ class TraceIT {
   }
 
   private ObjectNode request() {
-    return ClusterClient.withEncrypted(ClusterClient.copy(imageId, NORTH), SOUTH, keyId);
+    return ClusterClient.renamed(
+        ClusterClient.withEncrypted(ClusterClient.copy(imageId, NORTH), SOUTH, keyId));
   }
 
   private Answer submit(ObjectNode request, String header) throws Exception {

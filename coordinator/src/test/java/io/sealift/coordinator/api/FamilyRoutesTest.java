@@ -1,0 +1,337 @@
+package io.sealift.coordinator.api;
+
+import static io.sealift.coordinator.api.TestCluster.ALICE;
+import static io.sealift.coordinator.api.TestCluster.BOB;
+import static io.sealift.coordinator.api.TestCluster.EAST;
+import static io.sealift.coordinator.api.TestCluster.WEST;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.coordinator.api.ApiFixture.Reply;
+import io.sealift.coordinator.state.FamilyId;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.CopyJobId;
+import io.sealift.copy.ImageId;
+import io.sealift.copy.KeyReference;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.SnapshotId;
+import io.sealift.signature.AccessKey;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Families, versions and names over REST and ECS; decided by the real rules. */
+final class FamilyRoutesTest extends WithApi {
+  private DecidingEngine engine;
+
+  /** The east has web:1 to web:3, and the west has web:1 and web:2. */
+  @BeforeEach
+  void seed() {
+    IntStream.rangeClosed(1, 3).forEach(number -> image(ALICE, "web", number, EAST));
+    IntStream.rangeClosed(1, 2).forEach(number -> image(ALICE, "web", number, WEST));
+    image(ALICE, "db", 1, EAST);
+    engine = new DecidingEngine(api.view);
+    api.engine.decides(engine);
+  }
+
+  /** The id is like m-aliceweb1east. */
+  private void image(AccountId owner, String name, int number, RegionId region) {
+    String id = owner.value() + name + number + region;
+    api.cluster.put(
+        api.cluster.snapshot("s-" + id, owner, KeyReference.STORAGE, Snapshot.Status.AVAILABLE));
+    api.cluster.put(
+        new Image(
+            new ImageId("m-" + id),
+            region,
+            owner,
+            new Image.Attributes(
+                name, Optional.empty(), Optional.empty(), Map.of("note", "initech")),
+            Image.Status.AVAILABLE,
+            KeyReference.STORAGE,
+            List.of(new SnapshotId("s-" + id)),
+            new CopyJobId("j-" + id),
+            Optional.empty(),
+            TestCluster.NOW,
+            new FamilyId(owner, name).version(number)));
+  }
+
+  /** The body has single quotes. */
+  private Reply post(String path, String body) throws Exception {
+    return api.post("/v1/" + path, body.replace('\'', '"'));
+  }
+
+  private static JsonNode ok(Reply reply) {
+    assertThat(reply.status()).as(reply.text()).isEqualTo(200);
+    return reply.json();
+  }
+
+  private String meant(AccessKey key, String query) throws Exception {
+    return ok(api.get(key, "/v1/lookup?" + query)).at("/image/imageId").asText();
+  }
+
+  private JsonNode web() throws Exception {
+    return ok(api.get("/v1/families?name=web")).at("/families/0");
+  }
+
+  private void shareWithBob(String imageId) throws Exception {
+    ok(post("images/" + imageId + "/share", "{'addAccounts':['bob']}"));
+  }
+
+  @Test
+  void familiesAreListedByNameWithTheirNewestVersionsFirst() throws Exception {
+    JsonNode all = ok(api.get("/v1/families"));
+    JsonNode page = ok(api.get("/v1/families?offset=1&limit=1&versions=1"));
+
+    assertThat(all.findValuesAsText("name")).containsExactly("db", "web");
+    assertThat(web().findValuesAsText("version")).containsExactly("3", "2", "1");
+    assertThat(web().at("/versions/1").findValuesAsText("region")).containsExactly("east", "west");
+    assertThat(page.path("total").asInt()).isEqualTo(2);
+    assertThat(page.findValuesAsText("version")).containsExactly("3");
+    assertThat(page.at("/families/0/versionCount").asInt()).isEqualTo(3);
+    assertThat(ok(api.get("/v1/families?search=m-alicedb")).findValuesAsText("name"))
+        .containsExactly("db");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "image=web, m-aliceweb3east",
+    "image=web:latest, m-aliceweb3east",
+    "image=alice/web:1&region=west, m-aliceweb1west",
+    "image=m-aliceweb2west, m-aliceweb2west"
+  })
+  void aReferenceMeansOneImage(String query, String imageId) throws Exception {
+    assertThat(meant(ApiFixture.ALICE_KEY, query)).isEqualTo(imageId);
+  }
+
+  @Test
+  void aRegionThatLacksTheLatestSaysSo() throws Exception {
+    JsonNode found = ok(api.get("/v1/lookup?image=web&region=west"));
+
+    assertThat(found.at("/image/version").asInt()).isEqualTo(2);
+    assertThat(found.path("copies")).hasSize(2);
+    assertThat(found.path("notice").asText()).contains("behind", "web:3");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "lookup|400|image: must be given",
+        "lookup?image=web:9|404|web:3, web:2, web:1",
+        "lookup?image=web:99999999999|404|no such version",
+        "lookup?image=web:3&region=west|404|it is in: east",
+        "lookup?image=web&region=moon|404|region: ",
+        "lookup?image=a/b/c|404|imageId: ",
+        "lookup?image=|404|imageId: ",
+        "families?versions=0|400|versions: "
+      })
+  void aBadQuestionGetsOneLine(String target, int status, String message) throws Exception {
+    Reply reply = api.get("/v1/" + target);
+
+    assertThat(reply.status()).as(reply.text()).isEqualTo(status);
+    assertThat(reply.message()).contains(message).doesNotContain("\n");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "families/replicate|{}|400|name: is missing",
+        "families/replicate|{'name':'none','allRegions':true}|404|none",
+        "families/replicate|{'name':'web','allRegions':true,'keep':0}|400|keep: ",
+        "families/replicate|{'name':'web','allRegions':true,'graceSeconds':-1}|400|graceSeconds: ",
+        "families/replicate|{'name':'web','targets':[{'region':'moon'}]}|404|moon",
+        "families/replicate|{'name':'web','targets':[{'region':'west','keyId':'none'}]}|404|keyId:"
+            + " ",
+        "families/stop|{'name':''}|404|imageId: ",
+        "versions/rollback|{'image':'db'}|409|earlier",
+        "versions/withdraw|{'image':'web'}|400|name the version",
+        "versions/release|{'image':'web:0'}|404|no such version",
+        "versions/pin|{'image':'web:9'}|404|web:3, web:2, web:1",
+        "versions/unpin|{'image':7}|400|image: must be text",
+        "versions/delete|{'image':'web'}|400|--all-versions",
+        "versions/delete|{'image':'web:1','allVersions':true}|400|allVersions: ",
+        "versions/delete|{'image':'web:3','region':'west'}|404|does not have web:3"
+      })
+  void aBadChangeGetsOneLineAndChangesNothing(String path, String body, int status, String message)
+      throws Exception {
+    Reply reply = post(path, body);
+
+    assertThat(reply.status()).as(reply.text()).isEqualTo(status);
+    assertThat(reply.message()).contains(message).doesNotContain("\n");
+    assertThat(engine.takeBack()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"\\u0000", "web\\u001b[2J", "web\\n:1", "\\u202e/web", "/", "alice/", ":1"})
+  void aHostileReferenceIsNotFoundAndNotQuotedAsItIs(String text) throws Exception {
+    for (Reply reply :
+        List.of(
+            post("versions/delete", "{'image':'%s'}".formatted(text)),
+            post("families/replicate", "{'name':'%s','allRegions':true}".formatted(text)))) {
+      assertThat(reply.status()).as(reply.text()).isIn(400, 404);
+      assertThat(reply.message()).doesNotContainPattern("[\\p{Cc}\\p{Cf}]");
+    }
+  }
+
+  @Test
+  void aDryRunOfARuleNamesItsCopiesAndDeletionsAndChangesNothing() throws Exception {
+    JsonNode plan =
+        ok(post("families/replicate", "{'name':'web','allRegions':true,'keep':2,'dryRun':true}"));
+
+    assertThat(plan.path("copies").toString()).isEqualTo("[{\"version\":3,\"region\":\"west\"}]");
+    assertThat(plan.path("deletions").toString()).isEqualTo("[1]");
+    assertThat(api.engine.sent()).isEmpty();
+  }
+
+  @Test
+  void aRuleKeepsTheValuesThatAChangeLeavesOutUntilItStops() throws Exception {
+    ok(post("families/replicate", "{'name':'web','allRegions':true,'keep':2}"));
+    ok(post("families/replicate", "{'name':'web','manual':true}"));
+
+    assertThat(web().at("/rule/keep").asInt()).isEqualTo(2);
+    assertThat(web().at("/rule/manual").asBoolean()).isTrue();
+    assertThat(web().at("/versions/0/waitsFor").toString()).isEqualTo("[\"west\"]");
+    assertThat(ok(post("families/stop", "{'name':'web'}")).has("rule")).isFalse();
+  }
+
+  @Test
+  void aRollbackOfANumberCanBeRepeated() throws Exception {
+    for (int i = 0; i < 2; i++) {
+      assertThat(ok(post("versions/rollback", "{'image':'web:3'}")).path("latest").asInt())
+          .isEqualTo(2);
+    }
+    assertThat(ok(api.get("/v1/lookup?image=web:3")).path("notice").asText())
+        .isEqualTo("web:3 is withdrawn");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "versions/rollback|{'image':'web'}|version:3 m-aliceweb3east",
+        "versions/withdraw|{'image':'web:1'}|version:1 m-aliceweb1east m-aliceweb1west",
+        "versions/release|{'image':'web:3'}|version:3 m-aliceweb3east",
+        "versions/pin|{'image':'web:2'}|version:2 m-aliceweb2east m-aliceweb2west",
+        "versions/unpin|{'image':'m-aliceweb3east'}|m-aliceweb3east version:3",
+        "versions/delete|{'image':'web:1'}|version:1 m-aliceweb1east m-aliceweb1west",
+        "families/replicate|{'name':'web','allRegions':true}|version:3 m-aliceweb3east",
+        "families/stop|{'name':'web'}|version:3 m-aliceweb3east"
+      })
+  void theAuditLogHasTheNumberAndTheImagesOfTheChangedVersionButNoName(
+      String path, String body, String resources) throws Exception {
+    ok(post(path, body));
+
+    assertThat(api.audits.records()).hasSize(1);
+    JsonNode what = api.audits.records().get(0).path("what");
+    assertThat(what.path("resources"))
+        .extracting(JsonNode::asText)
+        .containsExactly(resources.split(" ", -1));
+    assertThat(what.has("jobId")).isFalse();
+    assertThat(what.toString()).doesNotContain("\"web");
+  }
+
+  @Test
+  void anotherAccountSeesOnlyTheSharedImagesOfAFamily() throws Exception {
+    ok(post("families/replicate", "{'name':'web','allRegions':true}"));
+    ok(post("versions/pin", "{'image':'web:2'}"));
+    assertThat(api.get(ApiFixture.BOB_KEY, "/v1/lookup?image=alice/web").status()).isEqualTo(404);
+
+    shareWithBob("m-aliceweb2east");
+
+    JsonNode family =
+        ok(api.get(ApiFixture.BOB_KEY, "/v1/families?owner=others")).at("/families/0");
+    JsonNode found = ok(api.get(ApiFixture.BOB_KEY, "/v1/lookup?image=alice/web"));
+    assertThat(family.findValuesAsText("imageId")).containsExactly("m-aliceweb2east");
+    assertThat(family.path("versionCount").asInt()).isEqualTo(1);
+    assertThat(family.at("/versions/0/pinned").asBoolean()).isFalse();
+    assertThat(found.findValuesAsText("imageId")).containsOnly("m-aliceweb2east");
+    assertThat(family.toString() + found)
+        .doesNotContain("rule", "jobId", "initech", "west", "web:3");
+    assertThat(api.get(ApiFixture.BOB_KEY, "/v1/lookup?image=alice/web:3").message())
+        .endsWith("there are: web:2");
+    assertThat(
+            ok(api.get(ApiFixture.BOB_KEY, "/v1/families?owner=others&search=initech"))
+                .path("families"))
+        .isEmpty();
+    assertThat(
+            api.send(
+                    ApiFixture.BOB_KEY,
+                    "POST",
+                    "/v1/versions/withdraw",
+                    "{\"image\":\"alice/web:2\"}")
+                .status())
+        .isEqualTo(403);
+  }
+
+  @Test
+  void aBareNameNeverMeansASharedImage() throws Exception {
+    shareWithBob("m-aliceweb3east");
+
+    assertThat(api.get(ApiFixture.BOB_KEY, "/v1/lookup?image=web").status()).isEqualTo(404);
+    assertThat(fromFamily(ApiFixture.BOB_KEY, "east")).isEmpty();
+
+    image(BOB, "web", 1, EAST);
+    assertThat(meant(ApiFixture.BOB_KEY, "image=web")).isEqualTo("m-bobweb1east");
+    assertThat(fromFamily(ApiFixture.BOB_KEY, "east")).isEqualTo("m-bobweb1east");
+  }
+
+  private JsonNode ecs(AccessKey key, String action, String... parameters) throws Exception {
+    RpcClient rpc = new RpcClient(api);
+    return ok(rpc.get(RpcClient.signed(key, "GET", rpc.old(key, action, parameters))));
+  }
+
+  private String fromFamily(AccessKey key, String region) throws Exception {
+    return ecs(key, "DescribeImageFromFamily", "RegionId", region, "ImageFamily", "web")
+        .at("/Image/ImageId")
+        .asText();
+  }
+
+  private void modify(String imageId, String name, String value) throws Exception {
+    ecs(
+        ApiFixture.ALICE_KEY,
+        "ModifyImageAttribute",
+        "RegionId",
+        "east",
+        "ImageId",
+        imageId,
+        name,
+        value);
+  }
+
+  @Test
+  void deprecatingAnImageOverEcsWithdrawsItsVersionInAllRegions() throws Exception {
+    modify("m-aliceweb3east", "Status", "Deprecated");
+    modify("m-aliceweb2east", "Status", "Deprecated");
+
+    assertThat(fromFamily(ApiFixture.ALICE_KEY, "west")).isEqualTo("m-aliceweb1west");
+    assertThat(web().at("/versions/1/state").asText()).isEqualTo("WITHDRAWN");
+
+    modify("m-aliceweb2east", "Status", "Available");
+    assertThat(fromFamily(ApiFixture.ALICE_KEY, "west")).isEqualTo("m-aliceweb2west");
+  }
+
+  @Test
+  void anImageThatJoinsAFamilyOverEcsIsItsNextVersion() throws Exception {
+    modify("m-alicedb1east", "ImageFamily", "web");
+
+    assertThat(meant(ApiFixture.ALICE_KEY, "image=web:4")).isEqualTo("m-alicedb1east");
+    assertThat(fromFamily(ApiFixture.ALICE_KEY, "east")).isEqualTo("m-alicedb1east");
+    assertThat(
+            ecs(ApiFixture.ALICE_KEY, "DescribeImages", "RegionId", "east", "ImageFamily", "web")
+                .path("TotalCount")
+                .asInt())
+        .isEqualTo(4);
+  }
+}
