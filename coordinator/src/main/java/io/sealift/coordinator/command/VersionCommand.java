@@ -28,7 +28,7 @@ public sealed interface VersionCommand extends Command {
   record Replicate(
       String name,
       Optional<Boolean> allRegions,
-      Optional<List<Target>> targets,
+      Optional<List<RuleTarget>> targets,
       Optional<List<String>> optional,
       Optional<Integer> keep,
       Optional<Boolean> keepAll,
@@ -43,7 +43,7 @@ public sealed interface VersionCommand extends Command {
      * @param keyId the name or id of a key there; the default key if absent
      */
     @JsonInclude(JsonInclude.Include.NON_ABSENT)
-    public record Target(String region, Optional<String> keyId) {}
+    public record RuleTarget(String region, Optional<String> keyId) {}
   }
 
   /** Removes the rule of a family, if it has one. Its images stay. */

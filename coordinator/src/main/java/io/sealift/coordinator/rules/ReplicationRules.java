@@ -73,7 +73,7 @@ public record ReplicationRules(ClusterState state, CatalogPolicy policy, Account
                 request.manual().orElse(old.manual()))));
   }
 
-  private List<Target> targets(List<Replicate.Target> wanted) {
+  private List<Target> targets(List<Replicate.RuleTarget> wanted) {
     Map<RegionId, Target> targets = new TreeMap<>();
     for (int i = 0; i < wanted.size(); i++) {
       String field = "targets[" + i + "]";
