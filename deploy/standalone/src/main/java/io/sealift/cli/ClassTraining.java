@@ -26,6 +26,8 @@ final class ClassTraining {
        "jobs":[{"jobId":"j-1","state":"SUCCEEDED","createdAt":"2026-01-01T00:00:00Z",
          "targets":[{"region":"b","state":"AVAILABLE"}]}],
        "images":[{"imageId":"m-1","region":"a","name":"web","createdAt":"2026-01-01T00:00:00Z"}],
+       "families":[{"name":"web","versions":[{"version":1,"createdAt":"2026-01-01T00:00:00Z",
+                    "regions":[{"region":"a","state":"AVAILABLE"}]}]}],
        "jobId":"j-1","state":"SUCCEEDED","targets":[]}
       """;
 

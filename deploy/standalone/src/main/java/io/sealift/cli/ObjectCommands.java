@@ -1,7 +1,6 @@
 package io.sealift.cli;
 
 import io.sealift.cli.command.CopyCommand;
-import io.sealift.cli.command.DeleteCommand;
 import io.sealift.cli.command.ImageRepair;
 import io.sealift.cli.command.JobAction;
 import io.sealift.cli.command.JobLimit;
@@ -13,9 +12,14 @@ import io.sealift.cli.command.ListCommand;
 import io.sealift.cli.command.Listing;
 import io.sealift.cli.command.ObjectFinder.Kind;
 import io.sealift.cli.command.ShowCommand;
+import io.sealift.cli.command.SnapshotDelete;
 import io.sealift.cli.command.image.ImageExport;
 import io.sealift.cli.command.image.ImageImport;
 import io.sealift.cli.command.image.ImageVerify;
+import io.sealift.cli.command.version.ImageDelete;
+import io.sealift.cli.command.version.ImageList;
+import io.sealift.cli.command.version.ImageReplicate;
+import io.sealift.cli.command.version.VersionAction;
 import java.io.InputStream;
 import java.util.Map;
 import picocli.CommandLine;
@@ -32,15 +36,43 @@ final class ObjectCommands {
   }
 
   CommandGroup image() {
-    CommandGroup image = new CommandGroup("image", "Import, copy, export and delete images.");
+    CommandGroup image = new CommandGroup("image", "Import, replicate, export and delete images.");
     image.add("import", () -> new ImageImport(environment, input));
-    image.add("list", () -> list(Listing.IMAGES, "List images."));
+    image.add("list", () -> new ImageList(environment));
     image.add("show", () -> show(Kind.IMAGE, "Show an image."));
     image.add("copy", () -> copy(Kind.IMAGE, "Copy an image to one or several regions."));
+    image.add("replicate", () -> new ImageReplicate(environment));
+    image.add(
+        "rollback",
+        () ->
+            forcible(
+                versionAction(
+                    "rollback",
+                    "withdrawn",
+                    "Withdraw the latest version, so that the one before it is the latest.",
+                    "web withdraws the latest each time. Scripts name it: web:8 can be"
+                        + " repeated.")));
+    image.add(
+        "withdraw",
+        () ->
+            forcible(
+                versionAction(
+                    "withdraw",
+                    "withdrawn",
+                    "Withdraw a version. Only its number still reaches it.")));
+    image.add(
+        "release",
+        () ->
+            versionAction(
+                "release", "released", "Release a version that is ready or was withdrawn."));
+    image.add("pin", () -> versionAction("pin", "pinned", "Keep a version, however old it is."));
+    image.add(
+        "unpin",
+        () -> versionAction("unpin", "not pinned", "Let retention delete a version again."));
     image.add("export", () -> new ImageExport(environment));
     image.add("verify", () -> new ImageVerify(environment));
     image.add("repair", () -> new ImageRepair(environment));
-    image.add("delete", this::deleteImage);
+    image.add("delete", () -> new ImageDelete(environment));
     return image;
   }
 
@@ -63,7 +95,7 @@ final class ObjectCommands {
     snapshot.add("list", () -> list(Listing.SNAPSHOTS, "List snapshots."));
     snapshot.add("show", () -> show(Kind.SNAPSHOT, "Show a snapshot."));
     snapshot.add("copy", () -> copy(Kind.SNAPSHOT, "Copy a snapshot to one or several regions."));
-    snapshot.add("delete", () -> delete(Kind.SNAPSHOT, "Delete a snapshot."));
+    snapshot.add("delete", () -> new SnapshotDelete(environment));
     return snapshot;
   }
 
@@ -85,16 +117,19 @@ final class ObjectCommands {
     return key;
   }
 
-  private CommandLine deleteImage() {
-    CommandLine delete = delete(Kind.IMAGE, "Delete an image and its snapshots.");
-    delete
+  private CommandLine versionAction(String action, String outcome, String... description) {
+    return described(new VersionAction(environment, action, outcome), description);
+  }
+
+  private static CommandLine forcible(CommandLine command) {
+    command
         .getCommandSpec()
         .addOption(
-            OptionSpec.builder("--keep-snapshots")
-                .description("Keep its snapshots.")
+            OptionSpec.builder("--force")
+                .description("Also if no earlier version is complete.")
                 .arity("0")
                 .build());
-    return delete;
+    return command;
   }
 
   private CommandLine scheduleDeletion() {
@@ -130,10 +165,6 @@ final class ObjectCommands {
     return described(new ShowCommand(environment, kind), description);
   }
 
-  private CommandLine delete(Kind kind, String description) {
-    return described(new DeleteCommand(environment, kind), description);
-  }
-
   private CommandLine copy(Kind kind, String description) {
     return described(new CopyCommand(environment, kind), description);
   }
@@ -146,7 +177,7 @@ final class ObjectCommands {
     return described(new KeyAction(environment, action), description);
   }
 
-  static CommandLine described(Object command, String description) {
+  static CommandLine described(Object command, String... description) {
     CommandLine line = new CommandLine(command);
     line.getCommandSpec().usageMessage().description(description);
     return line;

@@ -141,9 +141,10 @@ final class FakeCoordinator implements AutoCloseable {
       return prepared;
     }
     String[] steps = path.split("/", -1);
-    if (path.equals("/v1/regions")) {
-      return new Reply(200, "{\"regions\":[{\"region\":\"a\"}]}");
+    if (path.equals("/v1/regions") || path.equals("/v1/families")) {
+      return new Reply(200, "{\"regions\":[{\"region\":\"a\"}],\"families\":[]}");
     }
+
     if (path.equals("/v1/imports")) {
       JsonNode request = StrictJson.mapper().readTree(body);
       String token = request.path("requestToken").asText();
@@ -151,8 +152,8 @@ final class FakeCoordinator implements AutoCloseable {
       String id = token.replaceAll("[^a-z0-9]", "");
       return new Reply(
           202,
-          "{\"jobId\":\"j-%s\",\"imageId\":\"m-%s\",\"transfer\":\"%s\"}"
-              .formatted(id, id, transfer));
+          "{\"jobId\":\"j-%s\",\"imageId\":\"m-%s\",\"family\":%s,\"version\":1,\"transfer\":\"%s\"}"
+              .formatted(id, id, request.path("name"), transfer));
     }
     if (path.startsWith("/v1/imports/") && path.endsWith("/upload")) {
       return cancelled.contains(steps[3]) || paused.get() > 0

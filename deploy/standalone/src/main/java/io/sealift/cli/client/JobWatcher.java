@@ -1,13 +1,18 @@
 package io.sealift.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.ProgressDisplay;
 import io.sealift.cli.terminal.Wording;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Follows one job to its end, through restarts of the coordinator, and shows each target's
@@ -38,8 +43,14 @@ public final class JobWatcher {
 
   /** Returns the job once it has ended. */
   public JsonNode untilEnd(ProgressDisplay display) throws IOException, InterruptedException {
+    return untilEnd(display, region -> true);
+  }
+
+  /** Does the same for some of the job's regions, as if it had no others. */
+  public JsonNode untilEnd(ProgressDisplay display, Predicate<String> regions)
+      throws IOException, InterruptedException {
     while (true) {
-      JsonNode job = client.get("/v1/jobs/" + jobId, UNTIL_END);
+      JsonNode job = part(client.get("/v1/jobs/" + jobId, UNTIL_END), regions);
       show(job, display);
       if (hasEnded(job)) {
         return job;
@@ -60,6 +71,29 @@ public final class JobWatcher {
       }
       pauses.sleep();
     }
+  }
+
+  private static JsonNode part(JsonNode job, Predicate<String> regions) {
+    List<JsonNode> targets =
+        job.path("targets")
+            .valueStream()
+            .filter(target -> regions.test(target.path("region").asText()))
+            .toList();
+    if (targets.size() == job.path("targets").size()) {
+      return job;
+    }
+    Set<String> states =
+        targets.stream().map(target -> target.path("state").asText()).collect(Collectors.toSet());
+    ObjectNode part = job.deepCopy();
+    part.putArray("targets").addAll(targets);
+    if (!Set.of("AVAILABLE", "CREATE_FAILED", "CANCELLED").containsAll(states)) {
+      return part;
+    }
+    return part.put(
+        "state",
+        states.equals(Set.of("AVAILABLE"))
+            ? "SUCCEEDED"
+            : states.equals(Set.of("CANCELLED")) ? "CANCELLED" : "FAILED");
   }
 
   private JsonNode current() throws IOException, InterruptedException {

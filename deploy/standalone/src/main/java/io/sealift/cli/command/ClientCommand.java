@@ -1,5 +1,6 @@
 package io.sealift.cli.command;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.cli.client.ClusterFinder;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.terminal.CommandFailure;
@@ -123,6 +124,13 @@ public abstract class ClientCommand implements Callable<Integer> {
             err().println(ForeignText.printable(line));
             err().flush();
           });
+    }
+  }
+
+  /** Prints an image's notice about its version, if it has one. */
+  protected final void noteVersion(JsonNode image) {
+    if (image.has("notice")) {
+      note(image.path("notice").asText());
     }
   }
 

@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -24,8 +25,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "confirm-restore",
     description = {
-      "Confirm the access keys and shares of a restored backup.",
-      "Lists them first. They do not work until you confirm.",
+      "Confirm a restore or a rebuild.",
+      "Lists the access keys, shares and replication rules first. They do not work until you"
+          + " confirm.",
       "Some of them may have been withdrawn after the backup. Name these with --except.",
       "Administrators only."
     })
@@ -69,6 +71,7 @@ public final class ConfirmRestoreCommand extends ClientCommand {
       printout.table(List.of("SUSPENDED", "NAME", "ACCOUNT", "GIVES"), rights);
       printout.line("");
     }
+    printRules(restore.path("rules"), printout);
     if (!yes) {
       printout.result(restore);
       throw new CommandFailure(
@@ -117,6 +120,33 @@ public final class ConfirmRestoreCommand extends ClientCommand {
             + (region.path("compared").asBoolean()
                 ? operation.path("result").asText("compared with its storage")
                 : operation.path("failure").asText(unfinished)));
+  }
+
+  private static void printRules(JsonNode rules, Printout printout) {
+    if (rules.isEmpty()) {
+      return;
+    }
+    printout.line(
+        "These rules release and delete nothing yet. First repeat the pins and rollbacks since the"
+            + " backup:");
+    printout.table(
+        List.of("IMAGE", "LATEST", "WAITING", "KEEP"),
+        rules
+            .valueStream()
+            .map(
+                rule ->
+                    List.of(
+                        rule.path("owner").asText() + "/" + rule.path("name").asText(),
+                        rule.path("latest").asText("-"),
+                        rule.path("waiting").isEmpty()
+                            ? "-"
+                            : rule.path("waiting")
+                                .valueStream()
+                                .map(JsonNode::asText)
+                                .collect(Collectors.joining(", ")),
+                        rule.path("keep").asText("all")))
+            .toList());
+    printout.line("");
   }
 
   private static List<List<String>> rights(JsonNode restore) {

@@ -9,9 +9,8 @@ import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -40,56 +39,43 @@ public final class CopyCommand extends FollowingCommand {
       throws IOException, InterruptedException, CommandFailure {
     RestClient starting = wait ? client.withPatience(JobWatcher.START_PATIENCE) : client;
     JsonNode original = source.find(starting, kind);
+    noteVersion(original);
     ObjectNode request = copy.request(starting, kind, original);
-    String name = copy.nameFor(original);
-    if (!printout.asJson()) {
-      noteSameNames(starting, name, request.path("targets"));
-    }
-    JsonNode accepted = starting.postRepeatable("/v1/jobs", request);
     if (copy.dryRun()) {
-      return printPlan(accepted, printout);
+      return printPlan(starting.postRepeatable("/v1/jobs", request), printout);
     }
-    String jobId = accepted.path("jobId").asText();
-    for (JsonNode target : accepted.path("targets")) {
-      String snapshotId = target.path("snapshotIds").path(0).asText();
+    String name = copy.nameFor(original);
+    StartedCopy started =
+        copy.hasToken()
+            ? StartedCopy.exactly(starting, request)
+            : StartedCopy.joining(starting, request, name);
+    ObjectNode result = started.accepted();
+    for (JsonNode target : result.path("targets")) {
       printout.line(
-          "%s in %s: %s"
+          "%s%s in %s: %s%s"
               .formatted(
-                  name, target.path("region").asText(), target.path("imageId").asText(snapshotId)));
+                  name,
+                  target.has("version") ? ":" + target.path("version").asText() : "",
+                  target.path("region").asText(),
+                  target.path("imageId").asText(target.path("snapshotIds").path(0).asText()),
+                  target.path("present").asBoolean() ? " (up to date)" : ""));
     }
-    printout.line("job: " + jobId);
-    if (!wait) {
-      printout.result(accepted);
-      suggest("follow it", "job watch " + jobId);
+    Optional.ofNullable(result.path("targets").path(0).get("version"))
+        .ifPresent(version -> result.set("version", version));
+    Optional.ofNullable(original.get("notice")).ifPresent(notice -> result.set("notice", notice));
+    if (started.changesNothing()) {
+      printout.result(result.put("state", "SUCCEEDED"));
       return ExitCode.DONE;
     }
-    JsonNode job = follow(client, jobId);
-    printout.result(((ObjectNode) accepted.deepCopy()).put("state", job.path("state").asText()));
-    return printEnd(job, jobId, printout);
-  }
-
-  /** Names are not unique: a second copy is a second image. */
-  private void noteSameNames(RestClient client, String name, JsonNode targets)
-      throws IOException, InterruptedException {
-    Map<String, Instant> newest = new TreeMap<>();
-    for (JsonNode found : new ObjectFinder(client).allNamed(kind, name)) {
-      newest.merge(
-          found.path("region").asText(),
-          Instant.parse(found.path("createdAt").asText()),
-          (one, other) -> one.isAfter(other) ? one : other);
+    started.jobs().keySet().forEach(jobId -> printout.line("job: " + jobId));
+    if (!wait) {
+      printout.result(result);
+      suggest("follow it", "job watch " + result.path("jobId").asText());
+      return ExitCode.DONE;
     }
-    for (String region : targets.findValuesAsText("region")) {
-      if (newest.containsKey(region)) {
-        note(
-            "%s already has %s %s \"%s\" (%s); to name the new one: --name NAME"
-                .formatted(
-                    region,
-                    kind == ObjectFinder.Kind.IMAGE ? "an" : "a",
-                    kind.noun(),
-                    name,
-                    Amounts.age(newest.get(region), Instant.now())));
-      }
-    }
+    JsonNode job = follow(client, started, printout);
+    printout.result(result.put("state", job.path("state").asText()));
+    return JobWatcher.exitCode(job);
   }
 
   private ExitCode printPlan(JsonNode plan, Printout printout) {
@@ -109,6 +95,9 @@ public final class CopyCommand extends FollowingCommand {
       return FieldNames.of(spec().commandLine().getParseResult())
           .translate("%s: %s".formatted(problem.path("field").asText(), message));
     }
+    if (target.path("present").asBoolean()) {
+      return "up to date";
+    }
     int place = target.path("queuePlace").asInt();
     long size = target.path("bytes").asLong();
     long expected = target.path("estimatedTransferBytes").asLong(size);
@@ -124,7 +113,7 @@ public final class CopyCommand extends FollowingCommand {
                 : "",
             place == 0 ? "starts now" : "waits at place " + place,
             time(target),
-            target.path("keyId").asText("default"),
+            target.path("keyName").asText("default"),
             target.path("keyCheck").asText().equals("WORKS")
                 ? " works"
                 : " not checked: no agent answers there");

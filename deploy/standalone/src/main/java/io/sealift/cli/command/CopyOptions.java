@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.util.List;
@@ -25,16 +24,18 @@ public final class CopyOptions {
       paramLabel = "REGION[=KEY]",
       description = {
         "Target regions, as south,west or south,west=KEY.",
-        "KEY is your key in that region: its alias, its id, or the beginning of its id. The"
-            + " region's service key is alias/acs/ecs. Without KEY, the copy gets the region's"
-            + " default key."
+        "KEY is the name or id of your key in that region, or service. Without KEY, a copy gets the"
+            + " region's default key, or its service key if the source has another key than the"
+            + " default."
       })
   private List<String> targets = List.of();
 
   @Option(
       names = "--name",
       paramLabel = "NAME",
-      description = "Name of the copies; the source's name by default.")
+      description =
+          "Name of the copies, which become its next version; the source's name and version by"
+              + " default.")
   private @Nullable String name;
 
   @Mixin private LabelOptions labels = new LabelOptions();
@@ -63,8 +64,8 @@ public final class CopyOptions {
       names = "--base",
       paramLabel = "NAME",
       description =
-          "Older version in the target region. Its equal blocks are not sent. By default, Sealift"
-              + " chooses one.")
+          "Similar image in the target region. Its equal blocks are not sent. By default, the"
+              + " nearest version of the same name.")
   private @Nullable String base;
 
   @Mixin private TransferOption transfer = new TransferOption();
@@ -81,7 +82,14 @@ public final class CopyOptions {
 
   /** The name of the copies. */
   String nameFor(JsonNode source) {
-    return name == null ? source.path("name").asText() : name;
+    return name == null || name.equals(source.path("name").asText())
+        ? source.path("family").asText(source.path("name").asText())
+        : name;
+  }
+
+  /** Whether the user keeps the request's token. */
+  boolean hasToken() {
+    return requestToken != null;
   }
 
   /** The request to copy this image or snapshot. */
@@ -110,15 +118,10 @@ public final class CopyOptions {
 
   private ObjectNode target(RestClient client, ObjectFinder.Kind kind, String text)
       throws IOException, InterruptedException, CommandFailure {
-    int equals = text.indexOf('=');
-    String region = equals < 0 ? text : text.substring(0, equals);
-    String key = equals < 0 ? KeyChoice.DEFAULT : text.substring(equals + 1);
-    if (region.isEmpty() || key.isEmpty()) {
-      throw new CommandFailure(
-          ExitCode.USAGE, "--to: must be REGION or REGION=KEY, not \"%s\"".formatted(text));
-    }
+    RegionAndKey to = RegionAndKey.parse(text);
+    String region = to.region();
     ObjectNode target = StrictJson.mapper().createObjectNode().put("region", region);
-    KeyChoice.addTo(target, client, region, key);
+    KeyChoice.addTo(target, client, region, to.key());
     if (name != null) {
       target.put("name", name);
     }

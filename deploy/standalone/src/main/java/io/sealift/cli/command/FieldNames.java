@@ -34,7 +34,9 @@ final class FieldNames {
           "baseId",
           "--base",
           "scrubBytesPerSecond",
-          "--scrub-rate");
+          "--scrub-rate",
+          "graceSeconds",
+          "--grace");
 
   /** These name no option, and the reason says enough. */
   private static final Set<String> DROPPED = Set.of("account", "authorization");
@@ -68,8 +70,11 @@ final class FieldNames {
             .formatted(TARGETS, target, reason.replace("must be true for ", ""));
       }
       if (OF_TARGET.contains(field)) {
-        return named(TARGETS, target, reason);
+        return target.isEmpty() ? reason : named(TARGETS, target, reason);
       }
+    }
+    if (field.equals("targets") && parsed.commandSpec().findOption(TARGETS) != null) {
+      return TARGETS + ": " + reason;
     }
     if (DROPPED.contains(field)) {
       return reason;
@@ -84,14 +89,21 @@ final class FieldNames {
     boolean ofArgument = field.endsWith("Id") || field.equals("region") || field.equals("name");
     if (ofArgument && parsed.hasMatchedPositional(0)) {
       String argument = String.join(" ", parsed.matchedPositional(0).originalStringValues());
-      return reason.contains(argument) ? reason : argument + ": " + reason;
+      return reason.contains(argument) || reason.startsWith(argument.replaceFirst(":[^:]*$", " "))
+          ? reason
+          : argument + ": " + reason;
     }
     return refusal;
   }
 
   private String target(int number) {
     List<String> targets = parsed.matchedOptionValue(TARGETS, List.of());
-    return number < targets.size() ? targets.get(number) : "";
+    // A rule's word for all regions is no target of the request.
+    return targets.stream()
+        .filter(target -> !target.equals("all") || !parsed.commandSpec().name().equals("replicate"))
+        .skip(number)
+        .findFirst()
+        .orElse("");
   }
 
   /** The value is left out where the reason has it, and where it is long. */

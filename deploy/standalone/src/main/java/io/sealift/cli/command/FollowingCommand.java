@@ -9,21 +9,46 @@ import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.ProgressDisplay;
 import io.sealift.cli.terminal.Wording;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /** A command that can follow a job to its end. */
-abstract class FollowingCommand extends ClientCommand {
-  FollowingCommand(Map<String, String> environment) {
+public abstract class FollowingCommand extends ClientCommand {
+
+  /** Creates a command that finds its cluster in this environment. */
+  protected FollowingCommand(Map<String, String> environment) {
     super(environment);
   }
 
   /** Shows the job's progress, and returns the job when it has ended. */
   final JsonNode follow(RestClient client, String jobId) throws IOException, InterruptedException {
+    return follow(client, jobId, region -> true);
+  }
+
+  /**
+   * Follows the jobs of a copy, and prints their ends. Returns the first job that did not succeed,
+   * if there is one.
+   */
+  protected final JsonNode follow(RestClient client, StartedCopy copy, Printout printout)
+      throws IOException, InterruptedException {
+    List<JsonNode> ended = new ArrayList<>();
+    for (Map.Entry<String, Set<String>> each : copy.jobs().entrySet()) {
+      JsonNode job = follow(client, each.getKey(), each.getValue()::contains);
+      ended.add(printEnd(job, each.getKey(), printout) == ExitCode.DONE ? ended.size() : 0, job);
+    }
+    return ended.get(0);
+  }
+
+  private JsonNode follow(RestClient client, String jobId, Predicate<String> regions)
+      throws IOException, InterruptedException {
     onEarlyEnd(
         "still running: %1$s job watch %2$s, or %1$s job cancel %2$s"
             .formatted(spec().root().name(), jobId));
     try (ProgressDisplay display = progress()) {
-      return new JobWatcher(client, jobId).untilEnd(display);
+      return new JobWatcher(client, jobId).untilEnd(display, regions);
     }
   }
 
@@ -43,7 +68,7 @@ abstract class FollowingCommand extends ClientCommand {
 
   /** Prints how the job ended. */
   final ExitCode printEnd(JsonNode job, String jobId, Printout printout) {
-    String name = job.path("name").asText(jobId);
+    String name = job.has("name") ? Wording.version(job) : jobId;
     printout.line(
         "%s: %s%s".formatted(name, Wording.constant(job.path("state").asText()), sent(job)));
     JobWatcher.failure(job).ifPresent(this::note);

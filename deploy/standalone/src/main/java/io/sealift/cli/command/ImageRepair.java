@@ -9,7 +9,10 @@ import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -41,7 +44,7 @@ public final class ImageRepair extends FollowingCommand {
   @Override
   protected ExitCode run(RestClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    JsonNode found = image.find(client, ObjectFinder.Kind.IMAGE);
+    JsonNode found = broken(client, image.find(client, ObjectFinder.Kind.IMAGE));
     String imageId = found.path("imageId").asText();
     ObjectNode body = StrictJson.mapper().createObjectNode();
     if (from != null) {
@@ -62,5 +65,27 @@ public final class ImageRepair extends FollowingCommand {
       printout.line("OK: %s is repaired".formatted(imageId));
     }
     return code;
+  }
+
+  /** A name without a region means the version's only broken image. */
+  private JsonNode broken(RestClient client, JsonNode found)
+      throws IOException, InterruptedException, CommandFailure {
+    if (image.region().isPresent() || found.path("imageId").asText().startsWith(image.name())) {
+      return found;
+    }
+    List<JsonNode> broken =
+        new ObjectFinder(client)
+            .copiesOf(found).stream()
+                .filter(copy -> Set.of("DAMAGED", "LOST").contains(copy.path("status").asText()))
+                .toList();
+    if (broken.size() > 1) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "--region: name one of: "
+              + broken.stream()
+                  .map(copy -> copy.path("region").asText())
+                  .collect(Collectors.joining(", ")));
+    }
+    return broken.isEmpty() ? found : broken.get(0);
   }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.terminal.CommandFailure;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -14,22 +15,29 @@ public final class KeyChoice {
   /** The word for the region's default key. */
   public static final String DEFAULT = "default";
 
-  /** The alias of the region's service key. */
-  private static final String SERVICE = "alias/acs/ecs";
+  /** The name of the region's service key, and its alias for ECS clients. */
+  private static final List<String> SERVICE = List.of("service", "alias/acs/ecs");
 
   private KeyChoice() {}
 
   /** Adds the key to the request for an image in a region. */
   public static void addTo(ObjectNode image, RestClient client, String region, String key)
       throws IOException, InterruptedException, CommandFailure {
-    if (key.equals(DEFAULT)) {
-      return;
+    if (!key.equals(DEFAULT)) {
+      image.put("encrypt", true);
     }
-    image.put("encrypt", true);
-    if (!key.equals(SERVICE)) {
-      // Ids are unique in the cluster, and the coordinator refuses the key of another region.
-      Optional<String> scope = key.startsWith("key-") ? Optional.empty() : Optional.of(region);
-      image.put("keyId", new ObjectFinder(client).id(ObjectFinder.Kind.KEY, key, scope));
+    if (!key.equals(DEFAULT) && !SERVICE.contains(key)) {
+      image.put("keyId", id(client, region, key));
     }
+  }
+
+  /** The key for the API: the id of a user's key, or the name of one of the region's. */
+  public static String id(RestClient client, String region, String key)
+      throws IOException, InterruptedException, CommandFailure {
+    // Ids are unique in the cluster, and the coordinator refuses the key of another region.
+    Optional<String> scope = key.startsWith("key-") ? Optional.empty() : Optional.of(region);
+    return key.equals(DEFAULT) || SERVICE.contains(key)
+        ? key
+        : new ObjectFinder(client).id(ObjectFinder.Kind.KEY, key, scope);
   }
 }

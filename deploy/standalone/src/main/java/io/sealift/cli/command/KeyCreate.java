@@ -13,10 +13,18 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** {@code key create}: a customer key in a region's key service. */
 @Command(name = "create", description = "Create a key of your own in a region.")
 public final class KeyCreate extends ClientCommand {
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "NAME",
+      description =
+          "Its name in that region, as in --to south=NAME. If you have this key, nothing changes.")
+  private @Nullable String name;
+
   @Option(
       names = {"-r", "--region"},
       paramLabel = "REGION",
@@ -43,12 +51,46 @@ public final class KeyCreate extends ClientCommand {
     if (!description.isEmpty()) {
       body.put("description", description);
     }
-    JsonNode accepted = client.post("/v1/keys", body);
-    Operations.await(client, accepted);
-    String keyId = accepted.path("keyId").asText();
+    Optional<String> known = known(client, chosen);
+    String keyId =
+        known.isPresent()
+            ? known.get()
+            : create(client, name == null ? body : body.put("name", name));
+    known.ifPresent(id -> note("region %s has your key %s already".formatted(chosen, name)));
     printout.result(
-        StrictJson.mapper().createObjectNode().put("keyId", keyId).put("region", chosen));
+        StrictJson.mapper()
+            .createObjectNode()
+            .put("keyId", keyId)
+            .put("name", name == null ? keyId : name)
+            .put("region", chosen)
+            .put("created", known.isEmpty()));
     printout.line(keyId);
     return ExitCode.DONE;
+  }
+
+  /** The user's key of this name. One that cannot be used is not what the user asks for. */
+  private Optional<String> known(RestClient client, String chosen)
+      throws IOException, InterruptedException {
+    return name == null
+        ? Optional.empty()
+        : client
+            .get("/v1/keys", Map.of("region", chosen))
+            .path("keys")
+            .valueStream()
+            .filter(
+                key ->
+                    key.path("state").asText().equals("ENABLED")
+                        && key.path("aliases")
+                            .valueStream()
+                            .anyMatch(alias -> alias.asText().equals("alias/" + name)))
+            .map(key -> key.path("keyId").asText())
+            .findFirst();
+  }
+
+  private static String create(RestClient client, ObjectNode body)
+      throws IOException, InterruptedException, CommandFailure {
+    JsonNode accepted = client.post("/v1/keys", body);
+    Operations.await(client, accepted);
+    return accepted.path("keyId").asText();
   }
 }

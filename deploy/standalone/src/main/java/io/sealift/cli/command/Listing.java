@@ -32,24 +32,11 @@ public record Listing(String field, List<Filter> filters, List<Column> columns) 
   private static final Column NAME = field("NAME", "name");
   private static final Column IN_REGION = field("REGION", "region");
   private static final Column KEY = new Column("KEY", Listing::key);
+  private static final Column NAME_OF_KEY =
+      new Column(
+          "NAME",
+          key -> key.path("name").equals(key.path("keyId")) ? "-" : key.path("name").asText("-"));
   private static final Column CREATED = new Column("CREATED", Listing::age);
-
-  /** Images. */
-  public static final Listing IMAGES =
-      new Listing(
-          "images",
-          List.of(
-              REGION,
-              new Filter("name", "NAME", "Only with this name."),
-              new Filter("search", "TEXT", "Only with this text in the name, the id or a tag."),
-              LIMIT),
-          List.of(
-              NAME,
-              IN_REGION,
-              new Column("STATUS", Listing::status),
-              new Column("SIZE", image -> Amounts.bytes(sum(image.path("disks"), "sizeBytes"))),
-              KEY,
-              field("ID", "imageId")));
 
   /** Jobs. */
   public static final Listing JOBS =
@@ -93,7 +80,7 @@ public record Listing(String field, List<Filter> filters, List<Column> columns) 
           "keys",
           List.of(REGION),
           List.of(
-              new Column("ALIAS", Listing::alias),
+              NAME_OF_KEY,
               IN_REGION,
               new Column(
                   "STATE",
@@ -171,8 +158,7 @@ public record Listing(String field, List<Filter> filters, List<Column> columns) 
 
   /** The image of a job. A repair says so, because it may have started by itself. */
   private static String subject(JsonNode job) {
-    return job.path("name").asText("-")
-        + (job.path("kind").asText().equals("REPAIR") ? " (repair)" : "");
+    return Wording.version(job) + (job.path("kind").asText().equals("REPAIR") ? " (repair)" : "");
   }
 
   private static String age(JsonNode node) {
@@ -181,37 +167,14 @@ public record Listing(String field, List<Filter> filters, List<Column> columns) 
         : "-";
   }
 
-  private static String status(JsonNode image) {
-    String status = image.path("status").asText();
-    String progress = status.equals("CREATING") ? " " + image.path("progress").asText() + "%" : "";
-    return Wording.constant(status) + progress;
-  }
-
   /** All data is encrypted: with the region's default key, or with the one named here. */
   private static String key(JsonNode object) {
-    String key = object.path("keyId").asText("default");
+    String key = object.path("keyName").asText("default");
     return key.startsWith("key-") && key.length() > SHORT_KEY ? key.substring(0, SHORT_KEY) : key;
-  }
-
-  /** An alias of a key. The description of a region's own key is its alias. */
-  private static String alias(JsonNode key) {
-    if (key.has("owner")) {
-      return key.path("aliases").path(0).asText("-");
-    }
-    String alias = key.path("description").asText("-");
-    return alias.equals("alias/sealift/storage") ? "default" : alias;
   }
 
   private static String keyDescription(JsonNode key) {
     return key.has("owner") ? key.path("description").asText() : "the region's own key";
-  }
-
-  private static long sum(JsonNode nodes, String field) {
-    long sum = 0;
-    for (JsonNode node : nodes) {
-      sum += node.path(field).asLong();
-    }
-    return sum;
   }
 
   private static String targets(JsonNode job) {

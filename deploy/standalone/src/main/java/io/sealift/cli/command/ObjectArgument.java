@@ -14,7 +14,9 @@ public final class ObjectArgument {
   @Parameters(
       index = "0",
       paramLabel = "NAME",
-      description = "Its name, its id, or the beginning of its id.")
+      description =
+          "Its name, its id, or the beginning of its id. For an image, web is the latest version,"
+              + " web:7 a fixed one, and ACCOUNT/web a shared one.")
   private String name = "";
 
   @Option(
@@ -22,6 +24,16 @@ public final class ObjectArgument {
       paramLabel = "REGION",
       description = "Its region, to choose one of several with this name.")
   private @Nullable String region;
+
+  /** The name or id as the user typed it. */
+  public String name() {
+    return name;
+  }
+
+  /** The region, if the user named one. */
+  public Optional<String> region() {
+    return Optional.ofNullable(region);
+  }
 
   /** Finds the object. */
   public JsonNode find(RestClient client, ObjectFinder.Kind kind)

@@ -1,6 +1,7 @@
 package io.sealift.cli.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.client.RestFailure;
 import io.sealift.cli.terminal.Amounts;
@@ -20,18 +21,20 @@ import java.util.regex.Pattern;
 /**
  * Finds the object that a user names by its id, the beginning of its id, or its name.
  *
- * <p>A name means the image or snapshot that was imported or created under it, not its copies. With
- * a region, it means the one in that region. Failed and lost ones count only where there is no
- * other. Where several are left, the command ends with a list of them.
+ * <p>The coordinator says which version the name of an image means. The name of a snapshot means
+ * the one that was imported or created under it, not its copies. With a region, it means the one in
+ * that region. Lost ones count only where there is no other. Where several are left, the command
+ * ends with a list of them.
  */
 public final class ObjectFinder {
-  private static final Pattern NAME = Pattern.compile("\\p{L}[\\p{L}\\p{N}.:_/-]{0,255}");
+  private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}][\\p{L}\\p{N}.:_/-]{0,255}");
   private static final int NOT_FOUND = 404;
+  private static final String LOOKUP = "/v1/lookup";
 
   /** The kinds of objects, as the API names their collections and fields. */
   public enum Kind {
-    /** An image; {@code name} finds it by its whole name. */
-    IMAGE("images", "imageId", "m-", "name", "sourceImageId"),
+    /** An image. The coordinator looks its name up. */
+    IMAGE("images", "imageId", "m-", "", ""),
     /** A snapshot; {@code search} finds it by a part of its name. */
     SNAPSHOT("snapshots", "snapshotId", "s-", "search", "sourceSnapshotId"),
     /** A customer key. Its names are aliases; an account has few keys, so all are read. */
@@ -75,7 +78,8 @@ public final class ObjectFinder {
       return collection.substring(0, collection.length() - 1);
     }
 
-    private boolean hasIdForm(String text) {
+    /** Whether the text may be an id, or its beginning. */
+    public boolean hasIdForm(String text) {
       return text.matches(prefix + "[a-z0-9]{1,32}");
     }
 
@@ -147,12 +151,32 @@ public final class ObjectFinder {
         .asText();
   }
 
-  /** All images or snapshots of the user with this name, except failed and lost ones. */
-  List<JsonNode> allNamed(Kind kind, String name) throws IOException, InterruptedException {
-    return list(
-        kind,
-        Map.of(kind.nameParameter, name),
-        object -> isNamed(object, name) && !isFailed(object));
+  /** All images of an image's version. */
+  public List<JsonNode> copiesOf(JsonNode image) throws IOException, InterruptedException {
+    return client
+        .get(LOOKUP, Map.of("image", image.path("imageId").asText()))
+        .path("copies")
+        .valueStream()
+        .toList();
+  }
+
+  /** The image has a field {@code notice} if its region is behind, or its version is withdrawn. */
+  private List<JsonNode> version(String name, Optional<String> region)
+      throws IOException, InterruptedException {
+    Map<String, String> query = new TreeMap<>(Map.of("image", name));
+    region.ifPresent(id -> query.put("region", id));
+    try {
+      JsonNode found = client.get(LOOKUP, query);
+      ObjectNode image = found.withObjectProperty("image");
+      return List.of(found.has("notice") ? image.set("notice", found.get("notice")) : image);
+    } catch (RestFailure e) {
+      // It may be the beginning of an id. Other refusals name the versions or regions that exist.
+      if (e.status() == NOT_FOUND
+          && String.valueOf(e.getMessage()).endsWith("there is no image " + name)) {
+        return List.of();
+      }
+      throw e;
+    }
   }
 
   private JsonNode find(
@@ -218,17 +242,15 @@ public final class ObjectFinder {
     if (kind == Kind.JOB) {
       return List.of();
     }
+    if (kind == Kind.IMAGE) {
+      return version(name, region);
+    }
     Map<String, String> query = new TreeMap<>();
     region.ifPresent(id -> query.put("region", id));
     if (!kind.nameParameter.isEmpty()) {
       query.put(kind.nameParameter, name);
     }
-    List<JsonNode> found = list(kind, query, object -> isNamed(object, name));
-    if (found.isEmpty() && kind == Kind.IMAGE) {
-      query.put("owner", "others");
-      found = list(kind, query, object -> isNamed(object, name));
-    }
-    return found;
+    return list(kind, query, object -> isNamed(object, name));
   }
 
   private static List<JsonNode> likeliest(Kind kind, List<JsonNode> found) {

@@ -39,7 +39,7 @@ public final class Regions {
   }
 
   /** Refuses a region that is not in the cluster. */
-  static void requireKnown(RestClient client, String named)
+  public static void requireKnown(RestClient client, String named)
       throws IOException, InterruptedException, CommandFailure {
     List<String> all = all(client);
     if (!all.contains(named)) {

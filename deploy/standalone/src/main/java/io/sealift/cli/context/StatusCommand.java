@@ -32,7 +32,7 @@ public final class StatusCommand extends ClientCommand {
   private void printRestore(JsonNode restore, Printout printout) {
     if (!restore.path("confirmed").asBoolean(true)) {
       printout.line(
-          "Restore   access keys and shares are suspended; see: %s confirm-restore"
+          "Restore   old access keys and shares are suspended, and releases wait; see: %s confirm-restore"
               .formatted(spec().root().name()));
     }
     List<String> waiting =

@@ -104,6 +104,38 @@ public final class ImageUpload {
     }
   }
 
+  /** Whether the disks have the bytes of an available image. Stops at the first difference. */
+  public boolean equalsImage(TransferOffer.Source offers, TransferProgress progress)
+      throws IOException, InterruptedException {
+    try {
+      compare(offers, progress);
+      return true;
+    } catch (LocalFileException.Differs e) {
+      return false;
+    }
+  }
+
+  /**
+   * Whether the disks have the bytes of all segments that an unfinished import has. Sends nothing.
+   */
+  public boolean continues(TransferOffer.Source offers, TransferProgress progress)
+      throws IOException, InterruptedException {
+    TransferOffer offer = offers.fetch();
+    requireFits(offer);
+    List<SegmentTransfers.Piece> stored =
+        pieces(offer).stream()
+            .filter(piece -> offer.disks().get(piece.disk()).uploads().containsKey(piece.segment()))
+            .toList();
+    expect(offer, stored);
+    try {
+      new SegmentTransfers(offer, offers, connections, patience)
+          .run(stored, this::settle, () -> report(progress), progress::retrying);
+      return true;
+    } catch (LocalFileException.Differs e) {
+      return false;
+    }
+  }
+
   private void compare(
       AgentClient agent, TransferOffer.OfferedDisk offered, SegmentTransfers.Piece piece)
       throws IOException, InterruptedException {

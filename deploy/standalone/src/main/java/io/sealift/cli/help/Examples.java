@@ -9,16 +9,32 @@ final class Examples {
   private static final String IMPORT = "image import web.qcow2 --region north";
   private static final String COPY = "image copy web --to south,west --wait";
 
+  private static final String REPLICATE = "image replicate web --to south,west=prod --keep 3";
+
   /** Arguments by command; the program itself is the empty name. */
   private static final Map<String, List<String>> OF_COMMANDS =
       Map.ofEntries(
           Map.entry("", List.of("up", IMPORT, COPY)),
           Map.entry(
               "up", List.of("up", "up --dir /srv/sealift --regions berlin,tokyo --port 8080")),
-          Map.entry("image", List.of(IMPORT, COPY, "image list")),
+          Map.entry("image", List.of(IMPORT, COPY, REPLICATE, "image list")),
           Map.entry(
-              "image import", List.of(IMPORT, "image import - --region north --name web <disk")),
-          Map.entry("image copy", List.of(COPY, "image copy web --to south=my-key --max-rate 50M")),
+              "image replicate",
+              List.of(
+                  REPLICATE,
+                  "image replicate web --to all --optional ship",
+                  "image replicate web --keep 2 --dry-run")),
+          Map.entry("image rollback", List.of("image rollback web", "image rollback web:8")),
+          Map.entry(
+              "image delete", List.of("image delete web:5", "image delete web --all-versions")),
+          Map.entry("key create", List.of("key create prod --region south")),
+          Map.entry(
+              "image import",
+              List.of(
+                  IMPORT,
+                  IMPORT + " --label build-42 --wait",
+                  "image import - --region north --name web <disk")),
+          Map.entry("image copy", List.of(COPY, "image copy web --to south=prod --max-rate 50M")),
           Map.entry("image export", List.of("image export web --region south --output web.raw")),
           Map.entry("image list", List.of("image list --region south")),
           Map.entry("image repair", List.of("image repair web --region south --from north")),

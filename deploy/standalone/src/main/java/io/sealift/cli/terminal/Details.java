@@ -11,14 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/**
- * One object of the API as lines for people: the name first, sizes with units, times as ages. All
- * data is encrypted, so {@code encrypted} is not shown: the key is, or {@code default}.
- */
+/** One object of the API as lines for people: the name first, sizes with units, times as ages. */
 public final class Details {
   private static final String NAME = "name";
-  private static final String ENCRYPTED = "encrypted";
-  private static final String KEY = "keyId";
+  private static final String KEY_NAME = "keyName";
   private static final Set<String> CONSTANTS =
       Set.of("status", "state", "mode", "kind", "origin", "role", "keyRing");
   private static final DateTimeFormatter DATE =
@@ -43,11 +39,11 @@ public final class Details {
         .forEach(
             field -> {
               JsonNode value = field.getValue();
-              if (field.getKey().equals(ENCRYPTED)) {
-                values.put("Key", object.path(KEY).asText("default"));
+              if (field.getKey().equals(KEY_NAME)) {
+                values.put("Key", value.asText());
               } else if (value.isArray() && value.path(0).isObject()) {
                 lists.put(Wording.label(field.getKey()), value);
-              } else if (!(field.getKey().equals(KEY) && object.has(ENCRYPTED))) {
+              } else if (!isRepeated(object, field.getKey())) {
                 values.putIfAbsent(Wording.label(field.getKey()), text(field.getKey(), value));
               }
             });
@@ -63,6 +59,11 @@ public final class Details {
           elements.forEach(element -> addElement(element, lines));
         });
     return lines;
+  }
+
+  private static boolean isRepeated(JsonNode object, String field) {
+    return (field.equals("keyId") && object.path(field).equals(object.path(KEY_NAME)))
+        || (field.equals("family") && object.path(field).equals(object.path(NAME)));
   }
 
   private void addElement(JsonNode element, List<String> lines) {

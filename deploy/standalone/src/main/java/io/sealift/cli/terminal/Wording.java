@@ -1,5 +1,6 @@
 package io.sealift.cli.terminal;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Locale;
 import java.util.Map;
 
@@ -35,6 +36,12 @@ public final class Wording {
     String constant = name.substring(0, name.length() - note.length());
     String words = constant.toLowerCase(Locale.ROOT).replace('_', ' ');
     return CONSTANTS.getOrDefault(constant, words) + note;
+  }
+
+  /** The name of an image with its version, as {@code web:7}. For a snapshot, only its name. */
+  public static String version(JsonNode object) {
+    String name = object.path("family").asText(object.path("name").asText("-"));
+    return object.has("version") ? name + ":" + object.path("version").asText() : name;
   }
 
   /** The label of a field: {@code Created} for {@code createdAt}. */

@@ -21,6 +21,7 @@ import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.ProgressDisplay;
+import io.sealift.cli.terminal.Wording;
 import io.sealift.file.CompanionFile;
 import io.sealift.protocol.StrictJson;
 import io.sealift.protocol.Transfer;
@@ -89,6 +90,7 @@ public final class ImageExport extends ClientCommand {
     check();
     JsonNode found = image.find(client, ObjectFinder.Kind.IMAGE);
     String id = found.path("imageId").asText();
+    noteVersion(found);
     requireDisk(id, found.path("disks").size());
     RestClient patient = client.withPatience(JobWatcher.PATIENCE);
     ObjectNode empty = StrictJson.mapper().createObjectNode();
@@ -125,11 +127,13 @@ public final class ImageExport extends ClientCommand {
         .put("output", output.toString())
         .put("format", format)
         .put("receivedBytes", receivedBytes);
+    result.setAll(found.<ObjectNode>deepCopy().retain("family", "version", "notice"));
     printout.result(result);
     printout.line(
-        "%s: size %s, received %s"
+        "%s: %s, size %s, received %s"
             .formatted(
                 output,
+                Wording.version(found),
                 Amounts.bytes(first.disks().get(disk).geometry().sizeBytes()),
                 Amounts.moved(receivedBytes, elapsed)));
     return ExitCode.DONE;

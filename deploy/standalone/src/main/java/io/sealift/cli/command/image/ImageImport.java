@@ -8,12 +8,8 @@ import io.sealift.cli.client.JobWatcher;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.client.RestFailure;
 import io.sealift.cli.command.ByteCount;
-import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.command.KeyChoice;
-import io.sealift.cli.command.LabelOptions;
-import io.sealift.cli.command.ObjectFinder;
-import io.sealift.cli.command.Regions;
-import io.sealift.cli.command.TransferOption;
+import io.sealift.cli.command.FollowingCommand;
+import io.sealift.cli.command.StartedCopy;
 import io.sealift.cli.disk.DiskFile;
 import io.sealift.cli.disk.ImageUpload;
 import io.sealift.cli.disk.LocalFileException;
@@ -24,7 +20,6 @@ import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.ProgressDisplay;
 import io.sealift.cli.terminal.Wording;
-import io.sealift.protocol.StrictJson;
 import io.sealift.protocol.Transfer;
 import java.io.IOException;
 import java.io.InputStream;
@@ -34,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -44,13 +40,15 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "import",
     description = {
-      "Import a disk image file, a block device or standard input as an image.",
-      "If the import stops, run the same command again to continue."
+      "Import a disk image file, a block device or standard input as the next version of its name.",
+      "If the newest version has the same content, nothing changes. If the import stops, run the"
+          + " same command again to continue."
     })
-public final class ImageImport extends ClientCommand {
+public final class ImageImport extends FollowingCommand {
+  /** How long a comparison with the newest version tries one region. */
+  private static final Duration COMPARE_PATIENCE = Duration.ofSeconds(20);
+
   private static final String ANOTHER_TOKEN = "a new import needs another --request-token";
-  private static final String KEY = "key";
-  private static final String BASE = "base";
 
   @Parameters(
       paramLabel = "FILE",
@@ -67,44 +65,18 @@ public final class ImageImport extends ClientCommand {
       description = "Data disk; repeat the option for more.")
   private List<Path> dataDisks = new ArrayList<>();
 
-  @Option(
-      names = {"-r", "--region"},
-      paramLabel = "REGION",
-      description = "Region to import into; not needed if there is only one.")
-  private @Nullable String region;
+  @Mixin private ImportOptions options = new ImportOptions();
 
   @Option(
-      names = {"-n", "--name"},
-      paramLabel = "NAME",
-      description = "Name of the image, 2 to 128 characters; the file's name by default.")
-  private @Nullable String name;
-
-  @Mixin private LabelOptions labels = new LabelOptions();
+      names = "--wait",
+      description = "With a replication rule, wait until all required regions have the version.")
+  private boolean wait;
 
   @Option(
       names = "--format",
       paramLabel = "raw|qcow2|vmdk|vhd",
       description = "Format of the files; needed if names and contents do not agree.")
   private @Nullable ImageFormat format;
-
-  @Option(
-      names = "--key",
-      paramLabel = "KEY",
-      description = {
-        "Your key in that region: its alias, its id, or the beginning of its id. The region's"
-            + " service key is alias/acs/ecs. By default, the image gets the region's default key."
-      })
-  private String key = KeyChoice.DEFAULT;
-
-  @Option(
-      names = "--base",
-      paramLabel = "NAME",
-      description =
-          "Older version in that region. Its equal blocks are not sent. By default, Sealift chooses"
-              + " one.")
-  private @Nullable String base;
-
-  @Mixin private TransferOption transfer = new TransferOption();
 
   @Option(
       names = "--request-token",
@@ -142,24 +114,29 @@ public final class ImageImport extends ClientCommand {
   @Override
   protected ExitCode run(RestClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    if (name == null && file.equals(PipedDisk.ARGUMENT)) {
-      throw new CommandFailure(ExitCode.USAGE, "--name: is needed with standard input");
-    }
-    ObjectNode typed = typed(client);
+    ObjectNode typed = options.typed(client, file);
     if (!ImportState.exists(file, typed)) {
       // First, because it may refuse, and the disks may be large.
-      resolved(client, typed);
+      options.resolved(client, typed, requestToken != null, this::note);
     }
     List<Path> files = new ArrayList<>(List.of(file));
     files.addAll(dataDisks);
     PipedDisk piped = new PipedDisk(input, Optional.ofNullable(sizeBytes));
     try (ImportSource source =
         ImportSource.open(files, Optional.ofNullable(format), temporaryDirectory, piped)) {
-      return importDisks(client, printout, source, typed);
+      ObjectNode result = importDisks(client, printout, source, typed);
+      try {
+        if (wait && !result.path("withdrawn").asBoolean()) {
+          awaitRelease(client, result);
+        }
+      } finally {
+        printout.result(result);
+      }
+      return ExitCode.DONE;
     }
   }
 
-  private ExitCode importDisks(
+  private ObjectNode importDisks(
       RestClient client, Printout printout, ImportSource source, ObjectNode typed)
       throws IOException, InterruptedException, CommandFailure {
     ImportState state =
@@ -175,15 +152,150 @@ public final class ImageImport extends ClientCommand {
       note("job %s has ended: the import starts again".formatted(state.resumedJob().get()));
       state = state.renewed();
     }
-    JsonNode request =
-        state.request().isPresent() ? state.request().get() : request(client, typed, source);
-    JsonNode accepted = start(client, request, state);
-    String jobId = accepted.path("jobId").asText();
+    Optional<JsonNode> earlier = state.request();
+    if (earlier.isPresent()) {
+      return send(
+          client, printout, source, start(client, earlier.get(), state, Optional.empty()), state);
+    }
+    ObjectNode request = options.resolved(client, typed, requestToken != null, this::note);
+    ArrayNode disks = request.putArray("disks");
+    source.disks().forEach(disk -> disks.addObject().put("sizeBytes", disk.sizeBytes()));
+    return importIfNew(client, printout, source, request, state);
+  }
+
+  private ObjectNode importIfNew(
+      RestClient client,
+      Printout printout,
+      ImportSource source,
+      ObjectNode request,
+      ImportState state)
+      throws IOException, InterruptedException, CommandFailure {
+    NewestVersion.Verdict verdict;
+    try (ProgressDisplay display = progress()) {
+      verdict =
+          new NewestVersion(
+                  client.withPatience(COMPARE_PATIENCE),
+                  request,
+                  () ->
+                      new ImageUpload(
+                          source.disks(), connections.count, COMPARE_PATIENCE, Transfer.AUTO),
+                  display,
+                  this::note)
+              .compare(requestToken == null);
+    }
+    if (verdict instanceof NewestVersion.IsSame same) {
+      state.delete();
+      return upToDate(client, printout, request, same);
+    }
+    if (verdict instanceof NewestVersion.Continues unfinished) {
+      note("continuing " + Wording.version(unfinished.image()));
+      resumable();
+      return send(client, printout, source, unfinished.image(), state);
+    }
+    JsonNode accepted;
+    try {
+      accepted =
+          start(client, request, state, Optional.of(((NewestVersion.IsNew) verdict).after()));
+    } catch (RestFailure e) {
+      if (!String.valueOf(e.getMessage()).startsWith("afterVersion: ")) {
+        throw e;
+      }
+      // Another client was faster, perhaps with the same file.
+      return importIfNew(client, printout, source, request, state);
+    }
+    return send(client, printout, source, accepted, state);
+  }
+
+  /** If the region lacks the version, it gets a copy. That also refuses another key. */
+  private ObjectNode upToDate(
+      RestClient client, Printout printout, ObjectNode request, NewestVersion.IsSame same)
+      throws IOException, InterruptedException, CommandFailure {
+    JsonNode image = same.image();
+    ObjectNode result =
+        image.<ObjectNode>deepCopy().retain("imageId", "jobId", "family", "version", "label");
+    if (!image.path("region").equals(request.path("region"))
+        || (request.has("encrypt") && !NewestVersion.hasKey(image, request))) {
+      ObjectNode copy =
+          image
+              .<ObjectNode>deepCopy()
+              .retain("region", "imageId")
+              .put("requestToken", "cli-" + UUID.randomUUID());
+      copy.putArray("targets").add(request.deepCopy().retain("region", "encrypt", "keyId"));
+      StartedCopy started = StartedCopy.joining(client, copy, image.path("family").asText());
+      ExitCode end = JobWatcher.exitCode(follow(client, started, printout));
+      notResumable();
+      if (end != ExitCode.DONE) {
+        throw new CommandFailure(
+            end,
+            "%s has this content, but could not be copied from region %s"
+                .formatted(Wording.version(image), image.path("region").asText()));
+      }
+      result.set("imageId", started.accepted().at("/targets/0/imageId"));
+    }
+    boolean isWithdrawn = same.version().path("state").asText().equals("WITHDRAWN");
+    printout.line(result.path("imageId").asText());
+    note(
+        "%s is up to date%s%s"
+            .formatted(
+                Wording.version(image),
+                request.has("label") && !request.path("label").equals(image.path("label"))
+                    ? ", and does not get the new label"
+                    : "",
+                isWithdrawn
+                    ? ", but it is withdrawn; to use it again: sealift image release "
+                        + Wording.version(image)
+                    : ""));
+    return result
+        .put("region", request.path("region").asText())
+        .put("sentBytes", 0)
+        .put("upToDate", true)
+        .put("withdrawn", isWithdrawn);
+  }
+
+  private void awaitRelease(RestClient client, ObjectNode result)
+      throws IOException, InterruptedException, CommandFailure {
+    String name = result.path("family").asText();
+    onEarlyEnd(
+        "the rule goes on; see: %s image list --name %s".formatted(spec().root().name(), name));
+    JsonNode version;
+    try (ProgressDisplay display = progress()) {
+      version =
+          new ReleaseWatcher(client, name, result.path("version").asInt(), display, this::note)
+              .await();
+    }
+    result.setAll(version.<ObjectNode>deepCopy().retain("state", "regions"));
+    for (JsonNode copy : version.path("regions")) {
+      if (copy.has("bytesTransferred")
+          && !copy.path("imageId").equals(result.path("imageId"))
+          && !result.path("upToDate").asBoolean()) {
+        note(
+            "%s: %s of %s sent"
+                .formatted(
+                    copy.path("region").asText(),
+                    Amounts.bytes(copy.path("bytesTransferred").asLong()),
+                    Amounts.bytes(copy.path("bytesTotal").asLong())));
+      }
+    }
+    String shown = Wording.version(result);
+    note(
+        version.path("state").asText().equals("READY")
+            ? "%1$s is ready; after your test: sealift image release %1$s".formatted(shown)
+            : shown + " is released");
+  }
+
+  /** Uploads the disks of an accepted import, and returns the command's result. */
+  private ObjectNode send(
+      RestClient client,
+      Printout printout,
+      ImportSource source,
+      JsonNode accepted,
+      ImportState state)
+      throws IOException, InterruptedException, CommandFailure {
     long started = System.nanoTime();
-    Transfer chosen = transfer.orThatOf(accepted);
     ImageUpload upload =
-        new ImageUpload(source.disks(), connections.count, JobWatcher.PATIENCE, chosen);
-    JsonNode job = upload(new ImportJob(client, jobId), upload, state);
+        new ImageUpload(
+            source.disks(), connections.count, JobWatcher.PATIENCE, options.transfer(accepted));
+    JsonNode job = upload(new ImportJob(client, accepted.path("jobId").asText()), upload, state);
     state.delete();
     notResumable();
     ExitCode end = JobWatcher.exitCode(job);
@@ -197,46 +309,35 @@ public final class ImageImport extends ClientCommand {
                   requestToken == null ? "" : "; " + ANOTHER_TOKEN));
     }
     Duration elapsed = Duration.ofNanos(System.nanoTime() - started);
-    String imageId = accepted.path("imageId").asText();
     ObjectNode result =
-        StrictJson.mapper().createObjectNode().put("imageId", imageId).put("jobId", jobId);
-    result.set("region", request.path("region"));
-    printout.result(result.put("sentBytes", upload.sentBytes()));
-    printout.line(imageId);
-    String imageName = request.path("name").asText();
+        accepted.<ObjectNode>deepCopy().retain("imageId", "jobId", "family", "version");
+    result
+        .put("region", job.at("/targets/0/region").asText())
+        .put("sentBytes", upload.sentBytes())
+        .put("upToDate", false);
+    printout.line(result.path("imageId").asText());
     long sizeBytes = source.disks().stream().mapToLong(DiskFile::sizeBytes).sum();
     note(
         "Imported as %s: size %s, sent %s"
             .formatted(
-                imageName, Amounts.bytes(sizeBytes), Amounts.moved(upload.sentBytes(), elapsed)));
-    if (isInteractive()) {
-      String image = nameOrId(client, imageName, imageId);
-      suggest("copy it", "image copy %s --to REGION".formatted(image));
+                Wording.version(result),
+                Amounts.bytes(sizeBytes),
+                Amounts.moved(upload.sentBytes(), elapsed)));
+    if (result.path("version").asInt() == 1) {
+      suggest("copy it", "image copy %s --to REGION".formatted(result.path("family").asText()));
     }
-    return ExitCode.DONE;
+    return result;
   }
 
-  /** The image's name, or its id if other images have the same name. */
-  private static String nameOrId(RestClient client, String name, String imageId)
-      throws InterruptedException {
-    try {
-      JsonNode found =
-          new ObjectFinder(client).find(ObjectFinder.Kind.IMAGE, name, Optional.empty());
-      return found.path("imageId").asText().equals(imageId) ? name : imageId;
-    } catch (CommandFailure | IOException e) {
-      return imageId;
-    }
-  }
-
-  private JsonNode start(RestClient client, JsonNode request, ImportState state)
+  private JsonNode start(
+      RestClient client, JsonNode request, ImportState state, Optional<Integer> after)
       throws IOException, InterruptedException {
+    ObjectNode body = request.<ObjectNode>deepCopy().put("requestToken", state.token());
+    after.ifPresent(number -> body.put("afterVersion", number));
     state.write(request, Optional.empty());
     try {
       JsonNode accepted =
-          client
-              .withPatience(JobWatcher.START_PATIENCE)
-              .postRepeatable(
-                  "/v1/imports", request.<ObjectNode>deepCopy().put("requestToken", state.token()));
+          client.withPatience(JobWatcher.START_PATIENCE).postRepeatable("/v1/imports", body);
       boolean found = state.write(request, Optional.of(accepted.path("jobId").asText()));
       if (found || requestToken != null) {
         resumable();
@@ -274,60 +375,5 @@ public final class ImageImport extends ClientCommand {
                   e.getMessage(), job.cancel(), requestToken == null ? "" : "; " + ANOTHER_TOKEN),
           e);
     }
-  }
-
-  /** The request without the disks, with the key and the base as the user typed them. */
-  private ObjectNode typed(RestClient client)
-      throws IOException, InterruptedException, CommandFailure {
-    ObjectNode request =
-        StrictJson.mapper()
-            .createObjectNode()
-            .put("region", Regions.choose(client, Optional.ofNullable(region)))
-            .put("name", name == null ? nameOf(file) : name);
-    labels.addTo(request);
-    return request.put(KEY, key).put(BASE, base);
-  }
-
-  private ObjectNode request(RestClient client, ObjectNode typed, ImportSource source)
-      throws IOException, InterruptedException, CommandFailure {
-    ObjectNode request = resolved(client, typed);
-    ArrayNode disks = request.putArray("disks");
-    source.disks().forEach(disk -> disks.addObject().put("sizeBytes", disk.sizeBytes()));
-    return request;
-  }
-
-  /** The request without the disks, with the ids of the key and the base. */
-  private ObjectNode resolved(RestClient client, ObjectNode typed)
-      throws IOException, InterruptedException, CommandFailure {
-    String chosen = typed.path("region").asText();
-    ObjectNode request = typed.deepCopy().remove(List.of(KEY, BASE));
-    KeyChoice.addTo(request, client, chosen, key);
-    transfer.addTo(request);
-    if (base != null) {
-      addBase(request, client, chosen, base);
-    }
-    return request;
-  }
-
-  private void addBase(ObjectNode request, RestClient client, String chosen, String older)
-      throws IOException, InterruptedException, CommandFailure {
-    Optional<String> found =
-        new ObjectFinder(client)
-            .idOfOlderVersion(ObjectFinder.Kind.IMAGE, older, chosen, requestToken != null);
-    if (found.isPresent()) {
-      request.put("baseId", found.get());
-    } else {
-      note(
-          "--base: region %s has no single image \"%s\"; Sealift chooses the older version"
-              .formatted(chosen, older));
-      base = null;
-    }
-  }
-
-  /** The name for the image of a file: {@code web} for {@code /vms/web.qcow2}. */
-  static String nameOf(Path file) {
-    String stem = file.getFileName().toString().replaceFirst("(?<=.)\\.[A-Za-z][A-Za-z0-9]*$", "");
-    String allowed = stem.replaceAll("[^\\p{L}\\p{N}.:_-]+", "-");
-    return allowed.matches("\\p{L}.+") ? allowed : "image-" + allowed;
   }
 }

@@ -10,6 +10,7 @@ import io.sealift.cli.command.Operations;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
+import io.sealift.cli.terminal.Wording;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.util.List;
@@ -34,6 +35,7 @@ public final class ImageVerify extends ClientCommand {
       throws IOException, InterruptedException, CommandFailure {
     JsonNode found = image.find(client, ObjectFinder.Kind.IMAGE);
     String imageId = found.path("imageId").asText();
+    noteVersion(found);
     if (found.path("status").asText().equals("UNREACHABLE")) {
       note(found.path("statusReason").asText());
     }
@@ -54,7 +56,9 @@ public final class ImageVerify extends ClientCommand {
     if (!verified) {
       throw Operations.failure(operation);
     }
-    printout.line("OK: all blocks of %s verified".formatted(imageId));
+    printout.line(
+        "OK: all blocks of %s verified (%s in %s)"
+            .formatted(imageId, Wording.version(found), found.path("region").asText()));
     return ExitCode.DONE;
   }
 }

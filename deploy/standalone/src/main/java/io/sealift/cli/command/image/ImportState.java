@@ -156,7 +156,10 @@ final class ImportState {
     }
   }
 
-  /** Deletes the file after the end of the import. The next import creates another image. */
+  /**
+   * Deletes the file after the end of the import. The next import compares its disks with the
+   * newest version.
+   */
   void delete() throws IOException {
     if (file.isPresent()) {
       Files.deleteIfExists(file.get());

@@ -1,0 +1,196 @@
+package io.sealift.cli.command.image;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.cli.client.JobWatcher;
+import io.sealift.cli.client.RestClient;
+import io.sealift.cli.client.RestFailure;
+import io.sealift.cli.command.KeyChoice;
+import io.sealift.cli.command.version.Families;
+import io.sealift.cli.disk.ImageUpload;
+import io.sealift.cli.disk.LocalFileException;
+import io.sealift.cli.disk.TransferOffer;
+import io.sealift.cli.disk.TransferProgress;
+import io.sealift.cli.terminal.ProgressDisplay;
+import io.sealift.cli.terminal.Wording;
+import io.sealift.protocol.StrictJson;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Compares the disks of an import with the newest version of its name. Agents compute digests for
+ * this command only, so the cluster keeps no fingerprint of a disk.
+ *
+ * @param request the import's request, with its disks
+ * @param uploads creates an upload of the disks that gives up soon
+ * @param notes takes lines for people
+ */
+record NewestVersion(
+    RestClient client,
+    JsonNode request,
+    Supplier<ImageUpload> uploads,
+    ProgressDisplay display,
+    Consumer<String> notes) {
+
+  /** How many failed and unfinished versions may hide the newest one. */
+  private static final int VERSIONS = 20;
+
+  /** An import without progress for this time has lost its client. */
+  private static final Duration ABANDONED = Duration.ofSeconds(10);
+
+  /** The result of the comparison. */
+  sealed interface Verdict {}
+
+  /** The disks are new. The newest number was {@code after}, or 0. */
+  record IsNew(int after) implements Verdict {}
+
+  /** This image has the same bytes. */
+  record IsSame(JsonNode version, JsonNode image) implements Verdict {}
+
+  /** This unfinished import has the same bytes so far. */
+  record Continues(JsonNode image) implements Verdict {}
+
+  /** Compares. An import of the name that still runs is awaited, unless {@code joins} is false. */
+  Verdict compare(boolean joins) throws IOException, InterruptedException {
+    JsonNode versions =
+        Families.own(client, request.path("name").asText(), VERSIONS).path("versions");
+    IsNew isNew = new IsNew(versions.path(0).path("version").asInt());
+    for (JsonNode version : versions) {
+      String first = version.at("/regions/0/state").asText();
+      if (version.path("regions").size() > 1
+          || !Set.of("WAITING", "CREATING", "CREATE_FAILED").contains(first)) {
+        return same(version).orElse(isNew);
+      }
+      Optional<JsonNode> image =
+          joins && !first.equals("CREATE_FAILED")
+              ? image(version.at("/regions/0"))
+              : Optional.empty();
+      if (image.isPresent() && hasSameSizes(image.get())) {
+        if (awaitEnd(image.get())) {
+          return compare(true);
+        }
+        if (continues(image.get())) {
+          return new Continues(image.get());
+        }
+      }
+    }
+    return isNew;
+  }
+
+  /** Returns empty if the image was deleted meanwhile. */
+  private Optional<JsonNode> image(JsonNode copy) throws IOException, InterruptedException {
+    try {
+      return Optional.of(client.get("/v1/images/" + copy.path("imageId").asText(), Map.of()));
+    } catch (RestFailure e) {
+      if (e.isAboutContent()) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  private boolean hasSameSizes(JsonNode image) {
+    return image
+        .path("disks")
+        .findValuesAsText("sizeBytes")
+        .equals(request.path("disks").findValuesAsText("sizeBytes"));
+  }
+
+  /** One readable image answers for its version. The import's own region is asked first. */
+  private Optional<Verdict> same(JsonNode version) throws IOException, InterruptedException {
+    List<JsonNode> copies =
+        version
+            .path("regions")
+            .valueStream()
+            .filter(copy -> copy.path("state").asText().equals("AVAILABLE"))
+            .sorted(
+                Comparator.comparing(copy -> !copy.path("region").equals(request.path("region"))))
+            .toList();
+    String problem = "no region has a usable copy";
+    for (JsonNode copy : copies) {
+      try {
+        Optional<JsonNode> image = image(copy);
+        if (image.isPresent()) {
+          boolean isSame =
+              hasSameSizes(image.get())
+                  && uploads
+                      .get()
+                      .equalsImage(
+                          offers("/v1/images/%s/download".formatted(copy.path("imageId").asText())),
+                          shown());
+          return isSame ? Optional.of(new IsSame(version, image.get())) : Optional.empty();
+        }
+      } catch (LocalFileException e) {
+        throw e;
+      } catch (IOException e) {
+        problem = String.valueOf(e.getMessage());
+      }
+    }
+    notes.accept(
+        "cannot compare with %s:%s (%s); importing a new version"
+            .formatted(request.path("name").asText(), version.path("version").asText(), problem));
+    return Optional.empty();
+  }
+
+  /** Waits while another client works on an import. Returns false if the import stands still. */
+  private boolean awaitEnd(JsonNode image) throws IOException, InterruptedException {
+    String jobId = image.path("jobId").asText();
+    notes.accept(
+        "%s is unfinished; waiting while job %s makes progress"
+            .formatted(Wording.version(image), jobId));
+    String before = "";
+    long movedAt = System.nanoTime();
+    while (System.nanoTime() - movedAt < ABANDONED.toNanos()) {
+      JsonNode job = client.get("/v1/jobs/" + jobId, JobWatcher.UNTIL_END);
+      if (JobWatcher.hasEnded(job)) {
+        return true;
+      }
+      String now = job.at("/targets/0/state").asText() + job.at("/targets/0/bytesDone").asText();
+      movedAt = now.equals(before) ? movedAt : System.nanoTime();
+      before = now;
+    }
+    return false;
+  }
+
+  private boolean continues(JsonNode image) throws IOException, InterruptedException {
+    boolean isSameRequest =
+        image.path("region").equals(request.path("region"))
+            && image.path("label").equals(request.path("label"))
+            && hasKey(image, request);
+    try {
+      return isSameRequest
+          && uploads
+              .get()
+              .continues(
+                  offers("/v1/imports/%s/upload".formatted(image.path("jobId").asText())), shown());
+    } catch (RestFailure e) {
+      // It is paused, or has ended just now.
+      return false;
+    }
+  }
+
+  /** Whether an image has the key that a request asks for. */
+  static boolean hasKey(JsonNode image, JsonNode request) {
+    return request.has("keyId")
+        ? request.path("keyId").equals(image.path("keyId"))
+        : image
+            .path("keyName")
+            .asText()
+            .equals(request.has("encrypt") ? "service" : KeyChoice.DEFAULT);
+  }
+
+  private TransferOffer.Source offers(String path) {
+    return () ->
+        TransferOffer.read(client.postRepeatable(path, StrictJson.mapper().createObjectNode()));
+  }
+
+  private TransferProgress shown() {
+    return new ShownTransfer(display, "newest version", () -> "comparing", notes);
+  }
+}

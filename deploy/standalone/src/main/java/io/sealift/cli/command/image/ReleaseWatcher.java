@@ -1,0 +1,122 @@
+package io.sealift.cli.command.image;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.cli.client.JobWatcher;
+import io.sealift.cli.client.RestClient;
+import io.sealift.cli.command.version.Families;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.ProgressDisplay;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * Follows a version until its rule has brought it to all required regions.
+ *
+ * @param notes takes a line whenever a region waits for another reason
+ */
+record ReleaseWatcher(
+    RestClient client, String name, int number, ProgressDisplay display, Consumer<String> notes) {
+
+  private static final long INTERVAL_MILLIS = 300;
+
+  /** Far more versions than are imported while one is copied. */
+  private static final int VERSIONS = 100;
+
+  /**
+   * Returns the version when it is released, or ready under a manual rule.
+   *
+   * @throws CommandFailure if it will not get there by itself
+   */
+  JsonNode await() throws IOException, InterruptedException, CommandFailure {
+    Map<String, String> reasons = new HashMap<>();
+    while (true) {
+      JsonNode family = Families.own(client.withPatience(JobWatcher.PATIENCE), name, VERSIONS);
+      JsonNode version =
+          family
+              .path("versions")
+              .valueStream()
+              .filter(each -> each.path("version").asInt() == number)
+              .findFirst()
+              .orElseThrow(() -> failure("was deleted"));
+      if (isDone(family.path("rule"), version, reasons)) {
+        return version;
+      }
+      TimeUnit.MILLISECONDS.sleep(INTERVAL_MILLIS);
+    }
+  }
+
+  private boolean isDone(JsonNode rule, JsonNode version, Map<String, String> reasons)
+      throws CommandFailure {
+    String state = version.path("state").asText();
+    if (state.equals("SKIPPED")) {
+      throw failure("was skipped, because a newer version took its turn");
+    }
+    if (state.equals("WITHDRAWN")) {
+      throw failure("was withdrawn");
+    }
+    List<JsonNode> awaited =
+        version
+            .path("regions")
+            .valueStream()
+            .filter(
+                copy ->
+                    version.path("waitsFor").valueStream().anyMatch(copy.path("region")::equals))
+            .toList();
+    if (version.path("needsUser").asBoolean()) {
+      throw failure(
+          "needs you: "
+              + awaited.stream()
+                  .filter(copy -> copy.has("reason"))
+                  .map(ReleaseWatcher::reason)
+                  .collect(Collectors.joining("; ")));
+    }
+    show(version, awaited, reasons);
+    boolean isManual = rule.path("manual").asBoolean();
+    if (state.equals("READY") && !isManual && rule.path("held").asBoolean()) {
+      throw failure("is not released until an administrator runs: sealift confirm-restore");
+    }
+    return awaited.isEmpty() && (state.equals("RELEASED") || (state.equals("READY") && isManual));
+  }
+
+  private void show(JsonNode version, List<JsonNode> awaited, Map<String, String> reasons) {
+    long total =
+        version
+            .path("regions")
+            .valueStream()
+            .mapToLong(copy -> copy.path("bytesTotal").asLong())
+            .max()
+            .orElse(0);
+    if (version.path("state").asText().equals("WAITING") && reasons.put("", "") == null) {
+      notes.accept("%s:%d waits for its turn".formatted(name, number));
+    }
+    for (JsonNode copy : version.path("regions")) {
+      String region = copy.path("region").asText();
+      if (awaited.contains(copy) || reasons.containsKey(region)) {
+        String reason = copy.path("reason").asText("");
+        if (!reason.equals(reasons.put(region, reason)) && !reason.isEmpty()) {
+          notes.accept(reason(copy));
+        }
+        String state = copy.path("state").asText();
+        display.report(
+            region,
+            state.equals("MISSING") ? "WAITING" : state,
+            total * copy.path("progress").asLong() / 100,
+            total);
+      }
+    }
+  }
+
+  private static String reason(JsonNode copy) {
+    return copy.path("region").asText() + ": " + copy.path("reason").asText();
+  }
+
+  private CommandFailure failure(String text) {
+    return new CommandFailure(ExitCode.FAILED, "%s:%d %s".formatted(name, number, text));
+  }
+}

@@ -1,0 +1,195 @@
+package io.sealift.cli.command.version;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.cli.terminal.Amounts;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.cli.terminal.Wording;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Prints families as the table of versions and regions, with their rules and waiting reasons below
+ * it.
+ */
+final class FamilyTable {
+
+  /** With more regions, one column sums them up. */
+  private static final int MOST_COLUMNS = 8;
+
+  private static final int MOST_NAMED = 3;
+
+  /** One version, with its copies in the shown regions. */
+  private record Row(String name, JsonNode version, Map<String, JsonNode> copies) {}
+
+  private final List<JsonNode> families;
+  private final List<Row> rows = new ArrayList<>();
+
+  /**
+   * Collects the rows.
+   *
+   * @param region shows only this region, and only the versions that it has or waits for
+   * @param withOwners whether the names start with their accounts
+   */
+  FamilyTable(List<JsonNode> families, Optional<String> region, boolean withOwners) {
+    this.families = List.copyOf(families);
+    for (JsonNode family : families) {
+      String name =
+          (withOwners ? family.path("owner").asText() + "/" : "") + family.path("name").asText();
+      for (JsonNode version : family.path("versions")) {
+        Map<String, JsonNode> copies = new TreeMap<>();
+        version.path("regions").forEach(copy -> copies.put(copy.path("region").asText(), copy));
+        region.ifPresent(only -> copies.keySet().retainAll(Set.of(only)));
+        if (!copies.isEmpty()) {
+          rows.add(new Row(name, version, copies));
+        }
+      }
+    }
+  }
+
+  void print(Printout printout, Instant now) {
+    List<String> regions =
+        rows.stream().flatMap(row -> row.copies().keySet().stream()).distinct().sorted().toList();
+    boolean hasLabels = rows.stream().anyMatch(row -> row.version().has("label"));
+    boolean isWide = regions.size() > MOST_COLUMNS;
+    List<String> head = new ArrayList<>(List.of("NAME", "VERSION", "CREATED", "SIZE"));
+    head.addAll(isWide ? List.of("REGIONS") : regions);
+    head.addAll(hasLabels ? List.of("LABEL") : List.of());
+    List<List<String>> lines = new ArrayList<>();
+    for (Row row : rows) {
+      List<String> line =
+          new ArrayList<>(
+              List.of(
+                  row.name(),
+                  version(row.version()),
+                  Amounts.age(Instant.parse(row.version().path("createdAt").asText()), now),
+                  Amounts.bytes(row.version().path("sizeBytes").asLong())));
+      line.addAll(
+          isWide
+              ? List.of(summary(row))
+              : regions.stream()
+                  .map(
+                      region ->
+                          row.copies().containsKey(region) ? cell(row.copies().get(region)) : "-")
+                  .toList());
+      line.addAll(hasLabels ? List.of(row.version().path("label").asText("")) : List.of());
+      lines.add(line);
+    }
+    printout.table(head, lines);
+    List<String> notes = new ArrayList<>();
+    families.stream()
+        .filter(family -> family.has("rule"))
+        .forEach(family -> notes.add(rule(family)));
+    rows.forEach(row -> addReasons(row, notes, now));
+    if (!notes.isEmpty()) {
+      printout.line("");
+    }
+    notes.forEach(printout::line);
+  }
+
+  private static String version(JsonNode version) {
+    List<String> marks = new ArrayList<>();
+    String state = version.path("state").asText();
+    if (version.path("latest").asBoolean()) {
+      marks.add("latest");
+    } else if (Set.of("READY", "SKIPPED", "WITHDRAWN").contains(state)) {
+      marks.add(Wording.constant(state));
+    }
+    if (version.path("pinned").asBoolean()) {
+      marks.add("pinned");
+    }
+    return version.path("version").asText()
+        + (marks.isEmpty() ? "" : " (%s)".formatted(String.join(", ", marks)));
+  }
+
+  private static String cell(JsonNode copy) {
+    return switch (copy.path("state").asText()) {
+      case "AVAILABLE" -> "ok";
+      case "CREATING" -> copy.path("progress").asText() + " %";
+      case "MISSING" -> "waiting";
+      default -> Wording.constant(copy.path("state").asText());
+    };
+  }
+
+  private static String summary(Row row) {
+    List<String> others =
+        row.copies().entrySet().stream()
+            .filter(copy -> !cell(copy.getValue()).equals("ok"))
+            .map(copy -> copy.getKey() + " " + cell(copy.getValue()))
+            .toList();
+    String named = String.join(", ", others.subList(0, Math.min(MOST_NAMED, others.size())));
+    return "%d of %d ok".formatted(row.copies().size() - others.size(), row.copies().size())
+        + (others.isEmpty() ? "" : "; " + named)
+        + (others.size() > MOST_NAMED ? " and more" : "");
+  }
+
+  private static void addReasons(Row row, List<String> notes, Instant now) {
+    String name = row.name() + ":" + row.version().path("version").asText();
+    if (row.version().has("deleteAt")) {
+      Instant at = Instant.parse(row.version().path("deleteAt").asText());
+      notes.add(
+          "%s has expired%s"
+              .formatted(
+                  name,
+                  at.isAfter(now)
+                      ? ", and is deleted %s unless you pin it".formatted(Amounts.age(at, now))
+                      : ""));
+    }
+    Map<String, List<String>> regions = new LinkedHashMap<>();
+    row.copies()
+        .forEach(
+            (region, copy) -> {
+              if (copy.has("reason")) {
+                regions
+                    .computeIfAbsent(copy.path("reason").asText(), reason -> new ArrayList<>())
+                    .add(region);
+              }
+            });
+    regions.forEach(
+        (reason, where) ->
+            notes.add("%s in %s: %s".formatted(name, String.join(", ", where), reason)));
+  }
+
+  /** One line about the rule of a family that has one. */
+  static String rule(JsonNode family) {
+    JsonNode rule = family.path("rule");
+    boolean isAll = rule.path("allRegions").asBoolean();
+    List<String> regions = new ArrayList<>(isAll ? List.of("all regions") : List.of());
+    for (JsonNode region : rule.path("regions")) {
+      boolean isOptional = region.path("optional").asBoolean();
+      if (!isAll || isOptional || region.has("keyId")) {
+        regions.add(
+            region.path("region").asText()
+                + (region.has("keyId") ? "=" + region.path("keyName").asText() : "")
+                + (isOptional ? " (optional)" : ""));
+      }
+    }
+    return "%s goes to %s; %s%s%s"
+        .formatted(
+            family.path("name").asText(),
+            String.join(", ", regions),
+            rule.has("keep")
+                ? "keeps %s, deletes older ones after %s"
+                    .formatted(
+                        rule.path("keep").asText(),
+                        Amounts.duration(rule.path("graceSeconds").asLong()))
+                : "keeps all versions",
+            rule.path("manual").asBoolean() ? "; manual release" : "",
+            rule.path("held").asBoolean()
+                ? "; releases and deletions wait for confirm-restore"
+                : "");
+  }
+
+  /** One line about the latest version of a family. */
+  static String latest(JsonNode family) {
+    String name = family.path("name").asText();
+    return family.has("latest")
+        ? "latest is %s:%s".formatted(name, family.path("latest").asText())
+        : name + " has no released version";
+  }
+}

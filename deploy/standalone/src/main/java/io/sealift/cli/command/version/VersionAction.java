@@ -1,0 +1,65 @@
+package io.sealift.cli.command.version;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.cli.client.RestClient;
+import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.command.ObjectFinder;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.cli.terminal.Wording;
+import io.sealift.protocol.StrictJson;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/**
+ * {@code rollback}, {@code withdraw}, {@code release}, {@code pin} or {@code unpin} of a version.
+ * No byte moves.
+ */
+@Command
+public final class VersionAction extends ClientCommand {
+
+  private final String action;
+  private final String outcome;
+
+  @Parameters(
+      paramLabel = "VERSION",
+      description = "The version, as web:7, or the id of one of its images.")
+  private String version = "";
+
+  /**
+   * Creates a command for an action, as the API names it.
+   *
+   * @param outcome the state of the version afterwards, for people
+   */
+  public VersionAction(Map<String, String> environment, String action, String outcome) {
+    super(environment);
+    this.action = action;
+    this.outcome = outcome;
+  }
+
+  @Override
+  protected ExitCode run(RestClient client, Printout printout)
+      throws IOException, InterruptedException, CommandFailure {
+    JsonNode image =
+        new ObjectFinder(client).find(ObjectFinder.Kind.IMAGE, version, Optional.empty());
+    // The request names a fixed version, so that a repeated one cannot roll back twice.
+    String reference =
+        action.equals("rollback")
+            ? image.path("imageId").asText()
+            : Families.reference(client, version);
+    boolean force = spec().commandLine().getParseResult().hasMatchedOption("--force");
+    JsonNode family =
+        client.postRepeatable(
+            "/v1/versions/" + action,
+            StrictJson.mapper().createObjectNode().put("image", reference).put("force", force));
+    printout.result(((ObjectNode) family).set("version", image.path("version")));
+    printout.line(
+        "%s is %s; %s".formatted(Wording.version(image), outcome, FamilyTable.latest(family)));
+    return ExitCode.DONE;
+  }
+}

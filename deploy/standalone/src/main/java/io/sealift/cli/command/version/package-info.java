@@ -1,0 +1,7 @@
+/**
+ * The commands about versions and replication rules. Commands that move disks are in {@code image}.
+ */
+@NullMarked
+package io.sealift.cli.command.version;
+
+import org.jspecify.annotations.NullMarked;
