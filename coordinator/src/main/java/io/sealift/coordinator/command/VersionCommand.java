@@ -10,20 +10,7 @@ import java.util.Optional;
  */
 public sealed interface VersionCommand extends Command {
 
-  /**
-   * Sets or changes the rule of a family. Absent fields keep their values.
-   *
-   * @param name the name of one of your images
-   * @param allRegions true for all regions, also those that are added later
-   * @param targets the regions; with allRegions, only those that need a key
-   * @param optional the regions that a release does not wait for
-   * @param keep 1 to 10000 released versions stay; older ones are deleted
-   * @param keepAll true to delete nothing, as a new rule does
-   * @param graceSeconds 0 to 31622400 seconds from the expiry of a version to its deletion; at
-   *     first one day
-   * @param manual true if a complete version waits for its release
-   * @param dryRun true to change nothing
-   */
+  /** Sets or changes the rule of a family. Absent fields keep their values. */
   @JsonInclude(JsonInclude.Include.NON_ABSENT)
   record Replicate(
       String name,

@@ -264,23 +264,6 @@ public final class ImageImport extends FollowingCommand {
               .await();
     }
     result.setAll(version.<ObjectNode>deepCopy().retain("state", "regions"));
-    for (JsonNode copy : version.path("regions")) {
-      if (copy.has("bytesTransferred")
-          && !copy.path("imageId").equals(result.path("imageId"))
-          && !result.path("upToDate").asBoolean()) {
-        note(
-            "%s: %s of %s sent"
-                .formatted(
-                    copy.path("region").asText(),
-                    Amounts.bytes(copy.path("bytesTransferred").asLong()),
-                    Amounts.bytes(copy.path("bytesTotal").asLong())));
-      }
-    }
-    String shown = Wording.version(result);
-    note(
-        version.path("state").asText().equals("READY")
-            ? "%1$s is ready; after your test: sealift image release %1$s".formatted(shown)
-            : shown + " is released");
   }
 
   /** Uploads the disks of an accepted import, and returns the command's result. */

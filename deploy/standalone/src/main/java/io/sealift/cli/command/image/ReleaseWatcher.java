@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.cli.client.JobWatcher;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.command.version.Families;
+import io.sealift.cli.terminal.Amounts;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.ProgressDisplay;
@@ -45,10 +46,22 @@ record ReleaseWatcher(
               .findFirst()
               .orElseThrow(() -> failure("was deleted"));
       if (isDone(family.path("rule"), version, reasons)) {
+        notes.accept(end(family, version));
         return version;
       }
       TimeUnit.MILLISECONDS.sleep(INTERVAL_MILLIS);
     }
+  }
+
+  private String end(JsonNode family, JsonNode version) {
+    if (!family.has("rule")) {
+      return "%1$s has no replication rule; to set one: sealift image replicate %1$s --to REGION"
+          .formatted(name);
+    }
+    return (version.path("state").asText().equals("READY")
+            ? "%1$s:%2$d is ready; after your test: sealift image release %1$s:%2$d"
+            : "%s:%d is released")
+        .formatted(name, number);
   }
 
   private boolean isDone(JsonNode rule, JsonNode version, Map<String, String> reasons)
@@ -108,6 +121,16 @@ record ReleaseWatcher(
             state.equals("MISSING") ? "WAITING" : state,
             total * copy.path("progress").asLong() / 100,
             total);
+        if (state.equals("AVAILABLE")
+            && copy.has("bytesTransferred")
+            && reasons.remove(region) != null) {
+          notes.accept(
+              "%s: %s of %s sent"
+                  .formatted(
+                      region,
+                      Amounts.bytes(copy.path("bytesTransferred").asLong()),
+                      Amounts.bytes(total)));
+        }
       }
     }
   }
