@@ -10,12 +10,15 @@ import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.FamilyId;
+import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
+import io.sealift.copy.ImageId;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
@@ -32,6 +35,7 @@ import io.sealift.protocol.Transfer;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
@@ -119,14 +123,15 @@ class AdmissionDryRunTest {
   }
 
   private Verdict check(Optional<Long> rate, CopyTargetRequest... targets) {
+    Optional<String> image = state.images().madeOf(SOURCE).stream().findFirst().map(ImageId::value);
     return dryRun.check(
         state,
         ALICE,
         new CopyRequest(
             "token",
             EAST.value(),
-            Optional.empty(),
-            Optional.of(SOURCE.value()),
+            image,
+            image.isEmpty() ? Optional.of(SOURCE.value()) : Optional.empty(),
             Arrays.asList(targets),
             Optional.empty(),
             rate,
@@ -204,8 +209,29 @@ class AdmissionDryRunTest {
         .endsWith("KEY_DISABLED: its key is disabled");
   }
 
-  /** A copy into the west that took 10 s and received half of its bytes. */
-  private void earlierCopy(long bytes, SnapshotId... disks) {
+  private ImageId image(String name, int version, RegionId region, SnapshotId... disks) {
+    Image image =
+        new Image(
+            new ImageId("m-" + name + version),
+            region,
+            ALICE,
+            new Image.Attributes(name, Optional.empty(), Optional.empty(), Map.of()),
+            Image.Status.AVAILABLE,
+            KeyReference.STORAGE,
+            List.of(disks),
+            new CopyJobId("j-1"),
+            Optional.empty(),
+            NOW,
+            new FamilyId(ALICE, name).version(version));
+    put(image);
+    return image.imageId();
+  }
+
+  /**
+   * A copy into the west that took 10 s and received half of its bytes. Then web:2 is to be copied.
+   */
+  private void earlierCopy(String name, long bytes, SnapshotId... disks) {
+    image("web", 2, EAST, SOURCE);
     put(
         new TargetCopy(
             new CopyJobId("j-2"),
@@ -213,7 +239,7 @@ class AdmissionDryRunTest {
             ALICE,
             CopyMode.VERBATIM,
             KeyReference.STORAGE,
-            Optional.empty(),
+            Optional.of(image(name, 1, WEST, disks)),
             List.of(disks),
             new TargetState.Available(NOW, bytes / 2),
             bytes,
@@ -246,16 +272,27 @@ class AdmissionDryRunTest {
     assertThat(planned(to(WEST, Optional.empty())).get(0).estimatedSeconds()).isEmpty();
     assertThat(secondsAt(1 << 16)).contains(100L);
 
-    earlierCopy(bytes);
+    earlierCopy("web", bytes);
     assertThat(secondsAt(1 << 16)).contains(50L);
     assertThat(secondsAt(Long.MAX_VALUE)).contains(10L);
+  }
+
+  @Test
+  void aCopyOfAnotherNameSaysOnlyHowFastTheLinkIs() {
+    put(snapshot(KeyReference.STORAGE, 1_000));
+    earlierCopy("payroll", 1_000);
+
+    PlannedTarget target = planned(to(WEST, Optional.empty())).get(0);
+
+    assertThat(target.estimatedTransferBytes()).isEmpty();
+    assertThat(target.estimatedSeconds()).contains(20L);
   }
 
   /** Plans a new version of a disk that had 1,000 bytes. */
   private PlannedTarget newVersion(long bytes) {
     SnapshotId older = new SnapshotId("s-older");
     put(snapshot(older, WEST, KeyReference.STORAGE, 1_000, Optional.of(new SnapshotId("s-0"))));
-    earlierCopy(1_000, older);
+    earlierCopy("web", 1_000, older);
     put(snapshot(KeyReference.STORAGE, bytes));
     return planned(to(WEST, Optional.empty())).get(0);
   }

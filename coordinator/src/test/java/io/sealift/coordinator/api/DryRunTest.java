@@ -53,7 +53,7 @@ final class DryRunTest extends WithApi {
     assertThat(reply.text())
         .isEqualTo(
             """
-            {"dryRun":true,"targets":[{"region":"east","bytes":17,"queuePlace":3,\
+            {"dryRun":true,"targets":[{"region":"east","present":false,"bytes":17,"queuePlace":3,\
             "mode":"RESEALED","keyId":"alias/acs/ecs","baseId":"m-old","estimatedTransferBytes":5,\
             "estimatedSeconds":4,"estimatedFullSeconds":14,"storeFreeBytes":50,\
             "keyCheck":"UNANSWERED"}]}\

@@ -45,7 +45,7 @@ final class RestRoutesTest extends WithApi {
     JsonNode image = api.get("/v1/images/m-one").json();
     assertThat(image.path("name").asText()).isEqualTo("web server");
     assertThat(image.path("progress").asInt()).isEqualTo(100);
-    assertThat(image.path("encrypted").asBoolean()).isTrue();
+    assertThat(image.path("keyName").asText()).isEqualTo("service");
     assertThat(image.path("keyId").asText()).isEqualTo("alias/acs/ecs");
     assertThat(image.path("disks").path(0).path("sizeBytes").asLong()).isEqualTo(256 * MIB);
     assertThat(image.path("tags").path("k").asText()).isEqualTo("v");
@@ -151,7 +151,8 @@ final class RestRoutesTest extends WithApi {
     assertThat(reply.text())
         .isEqualTo(
             """
-            {"jobId":"j-new","targets":[{"region":"east","imageId":"m-new","snapshotIds":["s-new"]}]}\
+            {"jobId":"j-new","targets":[{"region":"east","imageId":"m-new","snapshotIds":["s-new"],\
+            "present":false}]}\
             """);
     assertThat(api.engine.sent()).hasSize(1);
     assertThat(api.engine.sent().get(0).account()).isEqualTo(ALICE);

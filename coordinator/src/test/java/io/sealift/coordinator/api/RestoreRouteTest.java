@@ -37,7 +37,8 @@ final class RestoreRouteTest {
   @Test
   void withoutARestoreNothingIsOpen() throws Exception {
     assertThat(restore())
-        .hasToString("{\"confirmed\":true,\"regions\":[],\"accessKeys\":[],\"shares\":[]}");
+        .hasToString(
+            "{\"confirmed\":true,\"regions\":[],\"accessKeys\":[],\"shares\":[],\"rules\":[]}");
   }
 
   @Test

@@ -46,7 +46,6 @@ final class Schemas {
           Map.entry("Disk", "ImportDisk"),
           Map.entry("Found", "Audit"),
           Map.entry("Replicate", "ReplicationRequest"),
-          Map.entry("Target", "ReplicationTarget"),
           Map.entry("Rates", "TargetTimelineRates"),
           Map.entry("Step", "TargetTimelineStep"),
           Map.entry("SegmentFileName", "SealedSegment"),
