@@ -143,7 +143,18 @@ public record FamiliesResource(
 
   /** Sets or changes the replication rule of a name. */
   private CompletionStage<Response> replicateFamily(Call call) {
-    VersionCommand.Replicate request = call.body(VersionCommand.Replicate.class);
+    RuleChange body = call.body(RuleChange.class);
+    VersionCommand.Replicate request =
+        new VersionCommand.Replicate(
+            body.name(),
+            body.allRegions(),
+            body.targets(),
+            body.optional(),
+            body.keep(),
+            body.keepAll(),
+            body.graceSeconds(),
+            body.manual(),
+            body.dryRun());
     audit(call, request.name(), FamiliesResource::newest);
     if (request.dryRun().orElse(false)) {
       ReplicationPlan planned =
