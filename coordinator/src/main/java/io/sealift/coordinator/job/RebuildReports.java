@@ -65,7 +65,7 @@ record RebuildReports(
     } else if (comparison.tally().added() > rebuild.tally().added()
         && Restore.of(changes.state()).isEmpty()) {
       // Manifests do not know which versions were pinned or withdrawn.
-      changes.put(new Restore(now, policy.regions().stream().sorted().toList(), false));
+      changes.put(new Restore(now, policy.regions().stream().sorted().toList(), false, 0));
     }
     Operation further = operation.with(rebuild.with(comparison.tally()));
     changes.ensure(further);

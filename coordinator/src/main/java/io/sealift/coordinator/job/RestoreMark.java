@@ -4,6 +4,8 @@ import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.Family;
+import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Restore;
@@ -26,9 +28,15 @@ import java.util.function.Consumer;
  */
 public final class RestoreMark {
   private final Map<String, Entity> affected = new TreeMap<>();
+  private int highestVersion;
 
   /** Takes each record of the backup in order. An empty entity is a tombstone. */
   public void read(String key, Optional<Entity> entity) {
+    if (entity.orElse(null) instanceof Image image) {
+      highestVersion = Math.max(highestVersion, image.version().number());
+    } else if (entity.orElse(null) instanceof Family family) {
+      highestVersion = Math.max(highestVersion, family.deletedUpTo());
+    }
     affected.remove(key);
     entity.filter(RestoreMark::isAffected).ifPresent(found -> affected.put(key, found));
   }
@@ -48,7 +56,7 @@ public final class RestoreMark {
   public Map<String, Optional<Entity>> records(StoredAccessKey administratorKey, Instant now) {
     Map<String, Optional<Entity>> records = new LinkedHashMap<>();
     Consumer<Entity> put = entity -> records.put(entity.key(), Optional.of(entity));
-    put.accept(new Restore(now, List.of(), false));
+    put.accept(new Restore(now, List.of(), false, highestVersion));
     put.accept(
         new Account(
             Account.FIRST_ADMINISTRATOR,

@@ -5,8 +5,10 @@ import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
+import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.UnknownStore;
+import io.sealift.coordinator.state.UnreadSnapshots;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.AccountId;
@@ -26,27 +28,26 @@ public final class Numbering {
    * numbers, so some are left out then.
    */
   public static VersionId next(ClusterState state, FamilyId id) {
-    FamilyVersions family = new FamilyVersions(state, id);
-    return id.version(family.highestNumber() + 1 + (mayHaveUnknown(family) ? UNKNOWN_VERSIONS : 0));
+    return id.version(
+        Math.max(new FamilyVersions(state, id).highestNumber(), highestUnknown(state)) + 1);
   }
 
-  private static boolean mayHaveUnknown(FamilyVersions family) {
-    ClusterState state = family.state();
-    if (!state.byPrefix(UnknownStore.KIND).isEmpty() && family.highestNumber() < UNKNOWN_VERSIONS) {
-      return true;
-    }
+  /** Uses no time of day, because the clocks before and after a restore may differ. */
+  private static int highestUnknown(ClusterState state) {
     return Restore.of(state)
-        .filter(
-            restore ->
-                restore.confirmed() || !restore.compared().containsAll(state.images().regions()))
-        .filter(
-            restore ->
-                family
-                    .newestFirst()
-                    .limit(1)
-                    .flatMap(newest -> family.images(newest.id()))
-                    .allMatch(image -> image.createdAt().isBefore(restore.at())))
-        .isPresent();
+        .filter(restore -> !hasReadAll(state, restore))
+        .map(restore -> restore.highestVersion() + UNKNOWN_VERSIONS)
+        .orElse(state.byPrefix(UnknownStore.KIND).isEmpty() ? 0 : UNKNOWN_VERSIONS);
+  }
+
+  /** A confirmed restore keeps its record only while a region is not compared. */
+  private static boolean hasReadAll(ClusterState state, Restore restore) {
+    return !restore.confirmed()
+        && restore.compared().containsAll(state.images().regions())
+        && state.all(RegionStore.class, RegionStore.KIND).stream()
+            .map(RegionStore::region)
+            .allMatch(restore.compared()::contains)
+        && state.byPrefix(UnreadSnapshots.KIND).isEmpty();
   }
 
   /**

@@ -22,6 +22,6 @@ public record FinishedRestore(Instant at, List<RegionId> regions) implements Ent
   }
 
   public Restore restore() {
-    return new Restore(at, regions, true);
+    return new Restore(at, regions, true, 0);
   }
 }

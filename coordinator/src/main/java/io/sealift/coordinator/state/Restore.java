@@ -16,8 +16,10 @@ import java.util.stream.Stream;
  * @param at the time of the restore
  * @param compared the regions that were compared with their stores and key rings since then
  * @param confirmed whether an administrator has confirmed the access keys and shares
+ * @param highestVersion the highest version number of any image in the backup; 0 if there is none
  */
-public record Restore(Instant at, List<RegionId> compared, boolean confirmed) implements Entity {
+public record Restore(Instant at, List<RegionId> compared, boolean confirmed, int highestVersion)
+    implements Entity {
   public static final String KEY = "engine/restore";
 
   public Restore {
@@ -58,10 +60,14 @@ public record Restore(Instant at, List<RegionId> compared, boolean confirmed) im
   }
 
   public Restore withCompared(RegionId region) {
-    return new Restore(at, Stream.concat(compared.stream(), Stream.of(region)).toList(), confirmed);
+    return new Restore(
+        at,
+        Stream.concat(compared.stream(), Stream.of(region)).toList(),
+        confirmed,
+        highestVersion);
   }
 
   public Restore withConfirmation() {
-    return new Restore(at, compared, true);
+    return new Restore(at, compared, true, highestVersion);
   }
 }

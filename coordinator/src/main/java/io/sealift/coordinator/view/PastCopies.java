@@ -59,9 +59,10 @@ public final class PastCopies {
             .sorted(Comparator.comparing((TargetCopy target) -> target.state().since()).reversed())
             .toList();
     List<TargetCopy> ofLink = all.stream().filter(target -> isFrom(state, target, source)).toList();
-    last = (ofLink.isEmpty() ? all : ofLink).stream().limit(LAST).toList();
+    List<TargetCopy> telling = ofLink.isEmpty() ? all : ofLink;
+    last = telling.stream().limit(LAST).toList();
     similar =
-        all.stream()
+        telling.stream()
             .filter(target -> family.isPresent() && family.equals(familyOf(state, target)))
             .filter(target -> usedOlderVersion(state, target) == usesOlderVersion)
             .limit(LAST)

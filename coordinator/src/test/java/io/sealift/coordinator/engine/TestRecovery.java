@@ -57,7 +57,7 @@ final class TestRecovery {
     all.put("region-store", store);
     all.put(
         "region-store-missing", store.missing(Optional.of(new StoreId("st-2")), TestEntities.AT));
-    all.put("restore", new Restore(TestEntities.AT, List.of(TestEntities.SOUTH), false));
+    all.put("restore", new Restore(TestEntities.AT, List.of(TestEntities.SOUTH), false, 7));
     all.put(
         "key-ring",
         new KeyRingRecord(

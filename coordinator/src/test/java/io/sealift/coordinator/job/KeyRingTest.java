@@ -353,7 +353,7 @@ class KeyRingTest {
   @Test
   void agentsMayDestroyKeysOnlyAfterTheRestoreIsConfirmed() {
     Changes changes = new Changes(cluster.state, cluster.now);
-    changes.put(new Restore(cluster.now, List.of(NORTH), false));
+    changes.put(new Restore(cluster.now, List.of(NORTH), false, 0));
     assertThat(KeyDirectives.all(cluster.state))
         .endsWith(
             new KeyRingAccepted(

@@ -200,7 +200,7 @@ class NeededKeysTest {
 
   @Test
   void noKeyIsRotatedBeforeARestoredJournalIsComparedWithTheStore() {
-    new Changes(cluster.state, cluster.now).put(new Restore(cluster.now, List.of(), false));
+    new Changes(cluster.state, cluster.now).put(new Restore(cluster.now, List.of(), false, 0));
 
     assertThat(agentsMayRotate()).isFalse();
     assertThat(refusedRotation()).contains("is being compared with its store");

@@ -31,6 +31,7 @@ import io.sealift.protocol.CommittedSnapshot;
 import io.sealift.protocol.CopyRequest;
 import io.sealift.protocol.CopyTargetRequest;
 import io.sealift.protocol.ImportedDisk;
+import io.sealift.protocol.JobEventMessage;
 import io.sealift.protocol.KeyState;
 import io.sealift.protocol.PreparedSnapshot;
 import io.sealift.protocol.ReadDisk;
@@ -63,6 +64,7 @@ final class TestCluster {
   final ClusterState state = new ClusterState();
   final List<Map.Entry<String, Optional<Entity>>> journal = new ArrayList<>();
   final List<TaskMessage> tasks = new ArrayList<>();
+  final List<JobEventMessage> events = new ArrayList<>();
   Instant now = Instant.parse("2026-01-01T00:00:00Z");
   Duration clockError = Duration.ZERO;
   Changes last = new Changes(state, now);
@@ -96,6 +98,7 @@ final class TestCluster {
   private void decided(Changes changes) {
     decider.advance(changes, now.plus(clockError));
     last = changes;
+    events.addAll(changes.events());
     changes.records().forEach((key, entity) -> journal.add(Map.entry(key, entity)));
     var tickets = new TaskTickets(t -> "ticket", now.plus(clockError), Policy.TICKET_VALIDITY);
     TaskMessages writer = new TaskMessages(state, tickets);

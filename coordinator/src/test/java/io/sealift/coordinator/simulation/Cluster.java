@@ -3,6 +3,7 @@ package io.sealift.coordinator.simulation;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.engine.MemoryJournal;
+import io.sealift.coordinator.job.Changes;
 import io.sealift.coordinator.job.Policy;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
@@ -16,6 +17,7 @@ import io.sealift.protocol.DirectiveMessage;
 import io.sealift.protocol.PreparedSnapshot;
 import io.sealift.protocol.ReportMessage;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -78,6 +80,7 @@ final class Cluster {
   private final boolean losesAllHints;
   private long kafkaAwayUntil;
   Consumer<Map<String, Optional<Entity>>> observer = records -> {};
+  DecisionCheck decisionCheck = (changes, command, now, decision) -> decision.run();
   private int drawn;
 
   Cluster(long seed) {
@@ -120,6 +123,17 @@ final class Cluster {
     scheduler.every(1_000, crowd::act);
     scheduler.every(500, this::elect);
     scheduler.every(1_000, this::hurt);
+  }
+
+  /** Runs one decision, and checks its effect on the state. */
+  @FunctionalInterface
+  interface DecisionCheck {
+    /**
+     * Must leave the decision made.
+     *
+     * @param command empty for all other inputs, and for the engine's own decisions
+     */
+    void around(Changes changes, Optional<Command> command, Instant now, Runnable decision);
   }
 
   /** What a user asks for, by either door. */

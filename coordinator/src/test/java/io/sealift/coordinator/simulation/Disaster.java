@@ -67,7 +67,7 @@ final class Disaster {
     this.cluster = cluster;
     this.scheduler = cluster.scheduler;
     this.view = cluster.model.view;
-    cluster.observer = this::check;
+    cluster.observer = cluster.observer.andThen(this::check);
     Map<String, Optional<Entity>> accounts = new TreeMap<>();
     for (AccountId id : List.of(ADMIN, ACME, BOLD)) {
       Account account =
@@ -239,7 +239,7 @@ final class Disaster {
     return shares;
   }
 
-  private List<String> unfinished() {
+  List<String> unfinished() {
     return Stream.of(
             Restore.of(view).stream(),
             view.work().openTargets().stream(),

@@ -177,12 +177,23 @@ final class ReferenceModel {
 
   private void checkTarget(Optional<TargetCopy> before, TargetCopy after, List<String> path) {
     String at =
-        name(before.map(TargetCopy::state).orElse(new TargetState.Waiting(after.createdAt())));
+        TargetMoves.name(
+            before.map(TargetCopy::state).orElse(new TargetState.Waiting(after.createdAt())));
+    // A target is available at once if its region has the image from another job.
+    boolean isPresent =
+        before.isEmpty()
+            && path.equals(List.of("available"))
+            && after
+                .imageId()
+                .flatMap(view::image)
+                .filter(image -> image.jobId().equals(after.jobId()))
+                .isEmpty();
     for (String next : path) {
-      require(TargetMoves.isAllowed(at, next), "R4: from " + at + " to " + next, after);
+      require(
+          isPresent || TargetMoves.isAllowed(at, next), "R4: from " + at + " to " + next, after);
       at = next;
     }
-    require(at.equals(name(after.state())), "R4: unheard of move from " + at, after);
+    require(at.equals(TargetMoves.name(after.state())), "R4: unheard of move from " + at, after);
     boolean again = before.isPresent() && before.get().round() != after.round();
     require(!again || path.contains("waiting"), "R4: another round unasked", after);
     if (after.state() instanceof TargetState.CreateFailed failed) {
@@ -202,33 +213,19 @@ final class ReferenceModel {
     }
   }
 
-  private static String name(TargetState state) {
-    return state.getClass().getSimpleName().toLowerCase(java.util.Locale.ROOT);
-  }
-
   private void checkJob(CopyJob job) {
     CopyJobId known = tokens.putIfAbsent(job.account() + "/" + job.requestToken(), job.jobId());
     require(known == null || known.equals(job.jobId()), "R1: two jobs of one token", job);
-    long available = 0;
-    long failed = 0;
-    long open = 0;
-    for (var region : job.targets()) {
-      TargetState state =
-          view.target(new TargetId(job.jobId(), region))
-              .orElseThrow(() -> new AssertionError("R1: no target " + region + " of " + job))
-              .state();
-      available += state instanceof TargetState.Available ? 1 : 0;
-      failed += state instanceof TargetState.CreateFailed ? 1 : 0;
-      open += state.isEnd() ? 0 : 1;
-    }
     CopyJob.State wantedState =
-        open > 0
-            ? CopyJob.State.RUNNING
-            : available == job.targets().size()
-                ? CopyJob.State.SUCCEEDED
-                : available > 0
-                    ? CopyJob.State.PARTIALLY_SUCCEEDED
-                    : failed > 0 ? CopyJob.State.FAILED : CopyJob.State.CANCELLED;
+        TargetMoves.outcome(
+            job.targets().stream()
+                .map(
+                    region ->
+                        view.target(new TargetId(job.jobId(), region))
+                            .orElseThrow(
+                                () -> new AssertionError("R1: no target " + region + " of " + job))
+                            .state())
+                .toList());
     require(job.state() == wantedState, "R4: job should be " + wantedState, job);
   }
 
@@ -306,6 +303,10 @@ final class ReferenceModel {
   }
 
   private void checkProgress(TargetCopy target) {
+    if (target.state() instanceof TargetState.Available
+        && target.snapshots().stream().anyMatch(id -> view.snapshot(id).isEmpty())) {
+      return; // Made and deleted in one batch.
+    }
     long done = bytesDone(target);
     Long before = progress.put(target.id() + "#" + target.round(), done);
     require(before == null || before <= done, "R14: progress went down from " + before, target);

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.simulation;
 
+import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.engine.JobJournal;
 import io.sealift.coordinator.engine.MemoryJournal;
@@ -162,7 +163,7 @@ final class SimulatedCoordinator {
     held.offsets = decideInputs(held, changes, now);
     held.decider
         .due(changes, now, subject -> false)
-        .forEach(decision -> decide(changes, decision.work()));
+        .forEach(decision -> decide(changes, Optional.empty(), decision.work()));
     List<TaskMessage> tasks = tasks(held, changes, now);
     List<DirectiveMessage.JobDirectives> orders =
         directives(held, changes, new TreeSet<>(changes.directedJobs()));
@@ -178,19 +179,23 @@ final class SimulatedCoordinator {
     int reports = held.offsets.reports();
     for (; limit > 0 && commands < cluster.commands.size(); limit--) {
       Cluster.Input input = cluster.commands.get(commands++);
-      decide(changes, () -> decide(held, changes, input, now));
+      Optional<Command> command =
+          input instanceof Cluster.FromApi api
+              ? Optional.of(api.message().command())
+              : Optional.empty();
+      decide(changes, command, () -> decide(held, changes, input, now));
     }
     for (; limit > 0 && reports < cluster.reports.size(); limit--) {
       ReportMessage report = cluster.reports.get(reports++);
-      decide(changes, () -> held.decider.report(changes, report, now));
+      decide(changes, Optional.empty(), () -> held.decider.report(changes, report, now));
     }
     return new Offsets(commands, reports);
   }
 
   /** Some decisions are undone and made again, which must change nothing. */
-  private void decide(Changes changes, Runnable decision) {
+  private void decide(Changes changes, Optional<Command> command, Runnable decision) {
     Changes.Mark before = changes.mark();
-    decision.run();
+    cluster.decisionCheck.around(changes, command, wallClock(), decision);
     if (++decisions % 3 == 0) {
       changes.undo(before);
       decision.run();

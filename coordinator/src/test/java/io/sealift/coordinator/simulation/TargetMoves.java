@@ -1,10 +1,13 @@
 package io.sealift.coordinator.simulation;
 
+import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TargetState;
 import io.sealift.protocol.JobEventMessage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
@@ -40,5 +43,25 @@ final class TargetMoves {
       }
     }
     return moves;
+  }
+
+  /** Returns the state that a job with these targets must have. */
+  static CopyJob.State outcome(List<TargetState> targets) {
+    long available = targets.stream().filter(TargetState.Available.class::isInstance).count();
+    if (!targets.stream().allMatch(TargetState::isEnd)) {
+      return CopyJob.State.RUNNING;
+    }
+    if (available > 0) {
+      return available == targets.size()
+          ? CopyJob.State.SUCCEEDED
+          : CopyJob.State.PARTIALLY_SUCCEEDED;
+    }
+    return targets.stream().anyMatch(TargetState.CreateFailed.class::isInstance)
+        ? CopyJob.State.FAILED
+        : CopyJob.State.CANCELLED;
+  }
+
+  static String name(TargetState state) {
+    return state.getClass().getSimpleName().toLowerCase(Locale.ROOT);
   }
 }

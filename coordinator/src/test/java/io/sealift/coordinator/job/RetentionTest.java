@@ -1,0 +1,150 @@
+package io.sealift.coordinator.job;
+
+import static io.sealift.coordinator.job.TestCluster.ACME;
+import static io.sealift.coordinator.job.TestCluster.NORTH;
+import static io.sealift.coordinator.job.TestCluster.SOUTH;
+import static io.sealift.coordinator.job.TestCluster.WEST;
+import static java.util.Optional.empty;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.command.VersionCommand.VersionAction;
+import io.sealift.coordinator.rules.KeptVersions;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Version;
+import io.sealift.copy.FailureCode;
+import io.sealift.protocol.TaskMessage;
+import java.time.Duration;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Which versions a rule deletes, and when. */
+class RetentionTest {
+  private final TestFamily web = new TestFamily();
+  private final TestCluster cluster = web.cluster;
+
+  @BeforeEach
+  void threeVersions() {
+    web.imports(3);
+    web.set(TestRule.to(SOUTH));
+  }
+
+  @Test
+  void nothingIsDeletedWithoutKeep() {
+    web.set(TestRule.to().noGrace());
+    web.run(VersionAction.WITHDRAW, "web:1");
+
+    web.pass(Duration.ofDays(400));
+
+    assertThat(web.availableIn(SOUTH)).containsExactly(1, 2, 3);
+  }
+
+  @Test
+  void anExpiredVersionIsDeletedInAllRegionsAfterADay() {
+    web.set(TestRule.to().keep(2));
+    web.pass(Duration.ofDays(1).minusSeconds(1));
+    assertThat(web.availableIn(SOUTH)).containsExactly(1, 2, 3);
+
+    web.pass(Duration.ofSeconds(1));
+
+    assertThat(web.availableIn(NORTH)).isEqualTo(web.availableIn(SOUTH)).containsExactly(2, 3);
+    assertThat(web.stores.manifests).hasSize(4);
+    assertThat(web.events()).containsOnlyOnce("deleted 1");
+  }
+
+  @Test
+  void aPinSavesAnExpiredVersionAndItsGracePeriodStartsAgainAfterIt() {
+    web.set(TestRule.to().keep(2));
+    web.pass(Duration.ofHours(23));
+    web.run(VersionAction.PIN, "web:1");
+    web.pass(Duration.ofDays(7));
+
+    web.run(VersionAction.UNPIN, "web:1");
+    web.pass(Duration.ofHours(23));
+    assertThat(web.availableIn(SOUTH)).containsExactly(1, 2, 3);
+    web.pass(Duration.ofHours(1));
+    assertThat(web.availableIn(SOUTH)).containsExactly(2, 3);
+  }
+
+  @Test
+  void aRollbackSavesTheVersionThatItNeeds() {
+    web.set(TestRule.to().keep(1));
+
+    web.run(VersionAction.ROLLBACK, "web");
+    web.pass(Duration.ofDays(1));
+
+    assertThat(web.availableIn(SOUTH)).containsExactly(2, 3);
+  }
+
+  @Test
+  void failedSkippedAndWithdrawnVersionsDoNotCount() {
+    web.run(VersionAction.ROLLBACK, "web:3");
+    web.slow.add(NORTH);
+    cluster.done(ACME, new Command.SubmitImport(web.request("web", empty(), empty(), empty())));
+    cluster.fail(cluster.take(TaskMessage.PrepareTarget.class), FailureCode.KEY_NOT_FOUND);
+    web.recover(NORTH);
+    web.slow.add(SOUTH);
+    web.imports(3);
+    web.recover(SOUTH);
+
+    web.set(TestRule.to().keep(3).noGrace());
+
+    assertThat(web.versions.newestFirst().map(Version::number)).containsExactly(7, 5, 2);
+  }
+
+  @Test
+  void versionsThatAreNewerThanTheLatestAreKept() {
+    web.set(TestRule.to().keep(1).noGrace().manual());
+
+    web.imports(2);
+
+    assertThat(web.availableIn(SOUTH)).containsExactly(3, 4, 5);
+  }
+
+  @Test
+  void aSharedImageWaitsAndSaysWhy() {
+    Image shared = web.image(1, SOUTH);
+    web.share(shared, true);
+    web.set(TestRule.to().keep(2).noGrace());
+    assertThat(web.availableIn(NORTH)).containsExactly(2, 3);
+    assertThat(KeptVersions.protection(web.versions, shared).orElseThrow()).contains("shared");
+
+    web.share(shared, false);
+    web.pass(Replicator.PAUSE);
+
+    assertThat(web.availableIn(SOUTH)).containsExactly(2, 3);
+  }
+
+  @Test
+  void anImageThatIsBeingCopiedWaits() {
+    web.slow.add(WEST);
+    web.copied("web:1", TestImages.named(WEST, "old", empty()));
+    web.set(TestRule.to().keep(2).noGrace());
+    assertThat(web.availableIn(NORTH)).containsExactly(1, 2, 3);
+
+    web.recover(WEST);
+    web.pass(Replicator.PAUSE);
+
+    assertThat(web.availableIn(NORTH)).containsExactly(2, 3);
+  }
+
+  @Test
+  void aRegionKeepsItsNewestReleasedCopyUntilItHasANewerOne() {
+    web.set(TestRule.to(SOUTH).optional(WEST).keep(1).noGrace());
+    web.stop(WEST);
+    web.imports(2);
+    assertThat(web.availableIn(SOUTH)).containsExactly(5);
+    assertThat(web.availableIn(WEST)).containsExactly(3);
+
+    web.recover(WEST);
+
+    assertThat(web.availableIn(WEST)).containsExactly(5);
+  }
+
+  @Test
+  void anExpiredVersionIsNotCopiedToANewRegion() {
+    web.set(TestRule.to(SOUTH, WEST).keep(2));
+
+    assertThat(web.availableIn(WEST)).containsExactly(2, 3);
+  }
+}

@@ -1,0 +1,294 @@
+package io.sealift.coordinator.job;
+
+import static io.sealift.coordinator.job.TestCluster.ACME;
+import static io.sealift.coordinator.job.TestCluster.BOLD;
+import static io.sealift.coordinator.job.TestCluster.NORTH;
+import static io.sealift.coordinator.job.TestCluster.SOUTH;
+import static io.sealift.coordinator.job.TestCluster.WEST;
+import static java.util.Optional.empty;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.coordinator.TestAgents;
+import io.sealift.coordinator.command.CatalogCommand;
+import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.command.ImportRequest;
+import io.sealift.coordinator.command.VersionCommand;
+import io.sealift.coordinator.command.VersionCommand.VersionAction;
+import io.sealift.coordinator.rules.RuleCopies;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.FamilyId;
+import io.sealift.coordinator.state.FamilyVersions;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.Version;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.CopyJobId;
+import io.sealift.copy.KeyId;
+import io.sealift.copy.RegionId;
+import io.sealift.protocol.CopyRequest;
+import io.sealift.protocol.CopyTargetRequest;
+import io.sealift.protocol.TaskMessage;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** The family {@code acme/web} in a cluster whose regions have stores, and can be down or slow. */
+final class TestFamily {
+  static final FamilyId WEB = new FamilyId(ACME, "web");
+
+  final TestCluster cluster = new TestCluster();
+  final TestStores stores = new TestStores(cluster);
+  final FamilyVersions versions = new FamilyVersions(cluster.state, WEB);
+
+  /** The regions whose agents are silent. */
+  final Set<RegionId> down = new HashSet<>();
+
+  /** The regions whose agents are heard, but do not finish their tasks. */
+  final Set<RegionId> slow = new HashSet<>();
+
+  TestFamily() {
+    for (AccountId id : List.of(ACME, BOLD)) {
+      Account account = TestAccounts.account(id, Account.Role.OPERATOR);
+      cluster.state.apply(account.key(), account);
+    }
+    work();
+  }
+
+  /** Lets the engine and the agents do all that they can do now. */
+  void work() {
+    do {
+      for (int turn = 0; turn < 2; turn++) {
+        Stream.of(NORTH, SOUTH, WEST)
+            .filter(region -> !down.contains(region))
+            .forEach(
+                region ->
+                    cluster
+                        .decider()
+                        .agent(
+                            TestAgents.agent("agent-" + region, region, 4, 4, cluster.now),
+                            cluster.now));
+        cluster.pass(Duration.ZERO);
+      }
+    } while (performOne());
+  }
+
+  private boolean performOne() {
+    Optional<TaskMessage> next =
+        cluster.tasks.stream()
+            .filter(
+                task ->
+                    !down.contains(task.head().region()) && !slow.contains(task.head().region()))
+            .findFirst();
+    next.ifPresent(
+        task -> {
+          cluster.tasks.remove(task);
+          stores.perform(task);
+        });
+    return next.isPresent();
+  }
+
+  void pass(Duration time) {
+    cluster.now = cluster.now.plus(time);
+    work();
+  }
+
+  void stop(RegionId region) {
+    down.add(region);
+    pass(Duration.ofMinutes(1));
+  }
+
+  void recover(RegionId region) {
+    down.remove(region);
+    slow.remove(region);
+    pass(Replicator.PAUSE);
+  }
+
+  ImportRequest request(
+      String name,
+      Optional<Boolean> encrypt,
+      Optional<String> label,
+      Optional<Integer> afterVersion) {
+    return new ImportRequest(
+        "t-" + cluster.next(),
+        NORTH.value(),
+        name,
+        empty(),
+        List.of(new ImportRequest.Disk(200L << 20)),
+        encrypt,
+        empty(),
+        empty(),
+        empty(),
+        empty(),
+        empty(),
+        label,
+        afterVersion);
+  }
+
+  TargetCopy uploaded(AccountId account, ImportRequest request) {
+    CopyJobId job = cluster.accepted(account, new Command.SubmitImport(request));
+    work();
+    TargetCopy target = cluster.target(job, NORTH);
+    assertThat(target.state()).isInstanceOf(TargetState.Creating.class);
+    cluster.upload(target, target.snapshots().get(0), 0);
+    return target;
+  }
+
+  Image completed(TargetCopy upload) {
+    stores.complete(upload);
+    work();
+    return cluster.image(upload);
+  }
+
+  Image imported(AccountId account, ImportRequest request) {
+    return completed(uploaded(account, request));
+  }
+
+  /** Imports the next version into the north. */
+  Image imported() {
+    return imported(ACME, request("web", empty(), empty(), empty()));
+  }
+
+  void imports(int count) {
+    IntStream.range(0, count).forEach(i -> imported());
+  }
+
+  void run(Command command) {
+    cluster.done(ACME, command);
+    work();
+  }
+
+  void set(TestRule rule) {
+    run(rule.command());
+  }
+
+  static Command change(VersionAction action, String image) {
+    return new VersionCommand.ChangeVersion(image, action, false);
+  }
+
+  void run(VersionAction action, String image) {
+    run(change(action, image));
+  }
+
+  static Command delete(String image, Optional<RegionId> region, boolean allVersions) {
+    return new VersionCommand.DeleteVersions(
+        image, region.map(RegionId::value), allVersions, CatalogCommand.Retention.DELETE);
+  }
+
+  CopyRequest copy(String image, CopyTargetRequest target) {
+    return new CopyRequest(
+        "t-" + cluster.next(),
+        NORTH.value(),
+        Optional.of(image),
+        empty(),
+        List.of(target),
+        empty(),
+        empty(),
+        empty(),
+        empty());
+  }
+
+  TargetCopy copied(String image, CopyTargetRequest target) {
+    CopyJobId job = cluster.accepted(ACME, new Command.SubmitCopy(copy(image, target)));
+    work();
+    return cluster.target(job, new RegionId(target.region()));
+  }
+
+  /** Returns the refusal of a command, which must have changed nothing. */
+  String refusal(Command command) {
+    int before = cluster.journal.size();
+    String refusal = cluster.refusal(ACME, command);
+    assertThat(cluster.journal.subList(before, cluster.journal.size())).hasSize(1);
+    return refusal;
+  }
+
+  /** Returns 0 if no version is released. */
+  int latest() {
+    return versions.latest().map(Version::number).orElse(0);
+  }
+
+  Version version(int number) {
+    return versions.find(number).orElseThrow();
+  }
+
+  Image image(int number, RegionId region) {
+    return versions.in(WEB.version(number), region).orElseThrow();
+  }
+
+  List<Integer> availableIn(RegionId region) {
+    return numbers(region, image -> image.status() == Image.Status.AVAILABLE && stores.has(image));
+  }
+
+  List<Integer> copiedTo(RegionId region) {
+    return numbers(region, Image::isBeingMade);
+  }
+
+  private List<Integer> numbers(RegionId region, Predicate<Image> fits) {
+    return cluster.state.all(Image.class, Image.KIND).stream()
+        .filter(image -> image.version().family().equals(WEB) && image.region().equals(region))
+        .filter(fits)
+        .map(image -> image.version().number())
+        .sorted()
+        .toList();
+  }
+
+  List<CopyJob> jobs() {
+    return List.copyOf(cluster.state.all(CopyJob.class, CopyJob.KIND));
+  }
+
+  /** Returns the numbers in the order in which their copies to a region began. */
+  List<Integer> copiesTo(RegionId region) {
+    return cluster.journal.stream()
+        .flatMap(record -> record.getValue().stream())
+        .filter(Image.class::isInstance)
+        .map(Image.class::cast)
+        .filter(image -> image.region().equals(region) && image.status() == Image.Status.AVAILABLE)
+        .map(image -> image.version().number())
+        .distinct()
+        .toList();
+  }
+
+  /** Returns the events about versions, as {@code released 2}. */
+  List<String> events() {
+    String prefix = "io.sealift.version.";
+    return cluster.events.stream()
+        .filter(event -> event.type().startsWith(prefix))
+        .map(event -> event.type().substring(prefix.length()) + " " + event.data().get("version"))
+        .toList();
+  }
+
+  void share(Image image, boolean shared) {
+    List<String> other = List.of(BOLD.value());
+    run(
+        new CatalogCommand.ShareImage(
+            image.region().value(),
+            image.imageId().value(),
+            shared ? other : List.of(),
+            shared ? List.of() : other));
+  }
+
+  KeyId key(RegionId region, String name) {
+    cluster.done(ACME, new Command.CreateKey(region.value(), empty(), empty(), Optional.of(name)));
+    TaskMessage.ChangeKey task = cluster.take(TaskMessage.ChangeKey.class);
+    cluster.perform(task);
+    return task.keyId();
+  }
+
+  /** Returns why the rule does not copy a version now. */
+  String waitingReason(int number, RegionId region) {
+    RuleCopies copies =
+        new RuleCopies(
+            versions,
+            versions.rule().orElseThrow(),
+            cluster.policy.catalog(),
+            any -> !down.contains(any),
+            cluster.now);
+    return ((RuleCopies.Blocked) copies.step(WEB.version(number), region)).reason();
+  }
+}

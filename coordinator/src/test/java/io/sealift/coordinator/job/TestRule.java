@@ -1,0 +1,76 @@
+package io.sealift.coordinator.job;
+
+import static java.util.Optional.empty;
+
+import io.sealift.coordinator.command.VersionCommand.Replicate;
+import io.sealift.copy.RegionId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Builds the command that sets or changes a replication rule. */
+final class TestRule {
+  private final String name;
+  private final List<Replicate.Target> targets = new ArrayList<>();
+  private Optional<Boolean> all = empty();
+  private Optional<List<String>> optional = empty();
+  private Optional<Integer> keep = empty();
+  private Optional<Long> graceSeconds = empty();
+  private Optional<Boolean> manual = empty();
+
+  TestRule(String name) {
+    this.name = name;
+  }
+
+  /** Starts a rule for {@code web}. Without regions, it keeps those of the old rule. */
+  static TestRule to(RegionId... regions) {
+    TestRule rule = new TestRule("web");
+    Stream.of(regions)
+        .forEach(region -> rule.targets.add(new Replicate.Target(region.value(), empty())));
+    return rule;
+  }
+
+  TestRule key(RegionId region, String key) {
+    targets.add(new Replicate.Target(region.value(), Optional.of(key)));
+    return this;
+  }
+
+  TestRule all() {
+    all = Optional.of(true);
+    return this;
+  }
+
+  TestRule optional(RegionId region) {
+    optional = Optional.of(List.of(region.value()));
+    return this;
+  }
+
+  TestRule keep(int versions) {
+    keep = Optional.of(versions);
+    return this;
+  }
+
+  TestRule noGrace() {
+    graceSeconds = Optional.of(0L);
+    return this;
+  }
+
+  TestRule manual() {
+    manual = Optional.of(true);
+    return this;
+  }
+
+  Replicate command() {
+    return new Replicate(
+        name,
+        all,
+        Optional.of(List.copyOf(targets)).filter(named -> !named.isEmpty()),
+        optional,
+        keep,
+        empty(),
+        graceSeconds,
+        manual,
+        empty());
+  }
+}

@@ -1,0 +1,150 @@
+package io.sealift.coordinator.job;
+
+import static io.sealift.coordinator.job.TestCluster.ACME;
+import static io.sealift.coordinator.job.TestCluster.NORTH;
+import static io.sealift.coordinator.job.TestCluster.SOUTH;
+import static java.util.Optional.empty;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.command.VersionCommand.Replicate;
+import io.sealift.coordinator.command.VersionCommand.VersionAction;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Operation;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.RegionId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Versions and rules after the restore of a backup, and after a rebuild. */
+class VersionRestoreTest {
+  private static final AccountId ADMIN = Account.FIRST_ADMINISTRATOR;
+
+  private final TestFamily web = new TestFamily();
+  private final TestCluster cluster = web.cluster;
+
+  @BeforeEach
+  void backUpOneVersion() {
+    web.imported();
+    web.set(TestRule.to(SOUTH).keep(2).noGrace());
+    web.stores.backUp();
+  }
+
+  private Image importLabelled() {
+    return web.imported(ACME, web.request("web", empty(), Optional.of("build 1041"), empty()));
+  }
+
+  private void restore() {
+    web.stores.restore();
+    web.work();
+  }
+
+  private void confirm() {
+    cluster.done(ADMIN, new Command.ConfirmRestore(List.of()));
+    web.pass(Replicator.PAUSE);
+  }
+
+  @Test
+  void aVersionFromAfterTheBackupComesBackAndItsReleaseWaitsForTheAdministrator() {
+    importLabelled();
+
+    restore();
+    assertThat(web.availableIn(SOUTH)).containsExactly(1, 2);
+    assertThat(web.version(2).label()).contains("build 1041");
+    assertThat(web.latest()).isEqualTo(1);
+    assertThat(web.refusal(TestFamily.change(VersionAction.RELEASE, "web:2")))
+        .endsWith("sealift confirm-restore");
+
+    confirm();
+    assertThat(web.latest()).isEqualTo(2);
+  }
+
+  @Test
+  void aPinThatWasLostCanBeSetAgainBeforeRetentionRuns() {
+    web.run(VersionAction.PIN, "web:1");
+    web.imports(2);
+    restore();
+    web.pass(Duration.ofDays(2));
+    assertThat(web.availableIn(SOUTH)).containsExactly(1, 2, 3);
+
+    web.run(VersionAction.PIN, "web:1");
+    confirm();
+
+    assertThat(web.latest()).isEqualTo(3);
+    assertThat(web.availableIn(SOUTH)).containsExactly(1, 2, 3);
+  }
+
+  @Test
+  void aGracePeriodFromTheBackupStartsAgainWithTheConfirmation() {
+    web.imported();
+    web.run(
+        new Replicate(
+            "web",
+            empty(),
+            empty(),
+            empty(),
+            Optional.of(1),
+            empty(),
+            Optional.of(3_600L),
+            empty(),
+            empty()));
+    web.stores.backUp();
+    restore();
+    web.pass(Duration.ofDays(2));
+
+    confirm();
+    assertThat(web.availableIn(SOUTH)).containsExactly(1, 2);
+    web.pass(Duration.ofHours(1));
+    assertThat(web.availableIn(SOUTH)).containsExactly(2);
+  }
+
+  @Test
+  void numbersGoOnWithoutAGapWhenAllRegionsAreCompared() {
+    web.imported();
+
+    restore();
+
+    assertThat(web.imported().version()).hasToString("web:3");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {-24, 0, 24})
+  void numbersAreLeftOutOnceWhileARegionIsNotComparedWhateverTheClockSays(int hours) {
+    web.imported();
+    web.down.add(SOUTH);
+    restore();
+    cluster.clockError = Duration.ofHours(hours);
+
+    assertThat(web.imported().version()).hasToString("web:1002");
+    assertThat(web.imported().version()).hasToString("web:1003");
+  }
+
+  @Test
+  void aRebuildBringsBackNamesNumbersAndLabelsAndAsksForAConfirmation() {
+    importLabelled();
+    Account admin = TestAccounts.account(ADMIN, Account.Role.ADMINISTRATOR);
+    web.stores.replaceJournal(
+        Map.of(admin.key(), admin, Account.KIND + ACME, cluster.state.account(ACME).orElseThrow()));
+    web.work();
+
+    for (RegionId region : List.of(NORTH, SOUTH)) {
+      cluster.done(ADMIN, new Command.RebuildRegion(region.value(), Operation.Effect.ADD));
+      web.work();
+    }
+    web.set(TestRule.to(SOUTH).keep(1).noGrace());
+
+    assertThat(web.availableIn(SOUTH)).containsExactly(1, 2);
+    assertThat(web.version(2).label()).contains("build 1041");
+    assertThat(web.imported().version()).hasToString("web:3");
+    assertThat(web.latest()).isEqualTo(2);
+    confirm();
+    assertThat(web.availableIn(SOUTH)).containsExactly(3);
+  }
+}

@@ -1,0 +1,343 @@
+package io.sealift.coordinator.simulation;
+
+import io.sealift.coordinator.command.CatalogCommand;
+import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.command.VersionCommand;
+import io.sealift.coordinator.job.Changes;
+import io.sealift.coordinator.state.CatalogEntry;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.FamilyId;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.Version.Standing;
+import io.sealift.coordinator.state.VersionId;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.FoundSnapshot;
+import io.sealift.protocol.MessageFormatException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Checks the invariants of versions after each decision. Confined to one thread. */
+final class VersionModel {
+  /** Events that the simulation must reach, so that its checks prove something. */
+  enum Seen {
+    RELEASE,
+    MANUAL_RELEASE,
+    ROLLBACK,
+    SKIP,
+    RETENTION,
+    PIN_SAVES,
+    OPTIONAL_REGION_BEHIND,
+    RELEASE_AFTER_RESTORE
+  }
+
+  private final Cluster cluster;
+  private final List<FamilyId> families;
+  private final List<RegionId> regions;
+  private final Map<VersionId, SnapshotId> contents = new HashMap<>();
+  private final Map<FamilyId, Integer> highest = new HashMap<>();
+  private final Set<SnapshotId> known = new HashSet<>();
+  private boolean knowsOfRestore;
+  final Set<Seen> seen = EnumSet.noneOf(Seen.class);
+
+  VersionModel(Cluster cluster, List<FamilyId> families) {
+    this.cluster = cluster;
+    this.families = families;
+    this.regions = cluster.size.regions();
+    cluster.decisionCheck = this::around;
+    cluster.observer = cluster.observer.andThen(this::checkNumbers);
+  }
+
+  private static void require(boolean holds, String fact, Object... about) {
+    if (!holds) {
+      throw new AssertionError(fact + ": " + Arrays.toString(about));
+    }
+  }
+
+  private void around(Changes changes, Optional<Command> command, Instant now, Runnable decision) {
+    ClusterState state = changes.state();
+    Changes.Mark start = changes.mark();
+    decision.run();
+    if (changes.mark().equals(start)) {
+      return;
+    }
+    // Most decisions change nothing, so only the others pay for the facts before them.
+    changes.undo(start);
+    List<FamilyFacts> earlier = families.stream().map(id -> FamilyFacts.of(state, id)).toList();
+    decision.run();
+    for (FamilyFacts before : earlier) {
+      FamilyFacts after = FamilyFacts.of(state, before.id());
+      if (!after.equals(before)) {
+        checkLatest(state, command, before, after);
+        checkImages(state, before, after);
+        if (command.filter(VersionModel::deletes).isEmpty()) {
+          before.images().stream()
+              .filter(
+                  image ->
+                      image.status() == Image.Status.AVAILABLE
+                          && state.image(image.imageId()).isEmpty())
+              .forEach(image -> checkRetention(state, image, now, before, after));
+        }
+      }
+    }
+  }
+
+  private static boolean deletes(Command command) {
+    return command instanceof VersionCommand.DeleteVersions
+        || command instanceof CatalogCommand.DeleteImage;
+  }
+
+  private void checkLatest(
+      ClusterState state, Optional<Command> command, FamilyFacts before, FamilyFacts after) {
+    int latest = after.latest();
+    require(
+        after.numbers().stream()
+                .filter(number -> after.standing(number) == Standing.CANDIDATE)
+                .count()
+            <= 1,
+        "two candidates",
+        after);
+    note(Seen.SKIP, after.numbers().stream().anyMatch(n -> after.standing(n) == Standing.SKIPPED));
+    boolean isForced =
+        command.orElse(null) instanceof VersionCommand.ChangeVersion change && change.force();
+    if (latest == before.latest() || latest == 0 || after.rule().isEmpty() || isForced) {
+      return;
+    }
+    for (RegionId region : after.required(regions)) {
+      require(
+          after.has(region, latest),
+          "latest moved to a version that a region lacks",
+          region,
+          command,
+          before,
+          after);
+    }
+    boolean isByHand = command.orElse(null) instanceof VersionCommand.ChangeVersion;
+    if (latest > before.latest()) {
+      require(!Restore.isUnconfirmed(state), "a release before the confirmation", before, after);
+      require(
+          isByHand || !after.rule().get().manual(), "a manual rule has released", before, after);
+      seen.add(isByHand ? Seen.MANUAL_RELEASE : Seen.RELEASE);
+      note(Seen.RELEASE_AFTER_RESTORE, cluster.model.isRestored());
+      note(
+          Seen.OPTIONAL_REGION_BEHIND,
+          after.covered(regions).stream().anyMatch(region -> !after.has(region, latest)));
+    } else {
+      require(command.isPresent(), "latest went back by itself", before, after);
+      note(Seen.ROLLBACK, isByHand);
+    }
+  }
+
+  private void note(Seen event, boolean happened) {
+    if (happened) {
+      seen.add(event);
+    }
+  }
+
+  private void checkImages(ClusterState state, FamilyFacts before, FamilyFacts after) {
+    for (Image image : after.images()) {
+      List<Image> inRegion =
+          after.images().stream().filter(other -> other.region().equals(image.region())).toList();
+      // A store keeps an image that was made after the backup, next to one that it replaced.
+      require(
+          cluster.model.isRestored()
+              || inRegion.stream().filter(other -> other.version().equals(image.version())).count()
+                  == 1,
+          "two images of a version in a region",
+          image,
+          after);
+      boolean isNew =
+          before.images().stream().noneMatch(old -> old.imageId().equals(image.imageId()));
+      if (isNew && isOfRule(state, image)) {
+        require(
+            inRegion.stream()
+                    .filter(other -> other.isBeingMade() && other.source().isPresent())
+                    .count()
+                == 1,
+            "a rule has started a second copy",
+            image,
+            after);
+      }
+    }
+  }
+
+  private static boolean isOfRule(ClusterState state, Image image) {
+    return image.isBeingMade()
+        && state.job(image.jobId()).orElseThrow().requestToken().value().startsWith("rule-");
+  }
+
+  private void checkRetention(
+      ClusterState state, Image gone, Instant now, FamilyFacts before, FamilyFacts after) {
+    int number = gone.version().number();
+    // The same decision may have released a version, so the newer ones count as they are now.
+    List<Image> images = Stream.concat(after.images().stream(), before.images(number)).toList();
+    Map<Integer, Version> records = new HashMap<>(before.records());
+    records.putAll(after.records());
+    FamilyFacts undeleted = new FamilyFacts(after.id(), after.rule(), images, records);
+    require(!undeleted.keeps(number), "retention deleted a kept version", gone, before, after);
+    require(
+        !before.isLastResort(gone, after),
+        "retention deleted a region's newest version",
+        gone,
+        before,
+        after);
+    require(!Restore.isUnconfirmed(state), "retention before the confirmation", gone);
+    Instant expired = before.record(number).flatMap(Version::expiredAt).orElse(now);
+    require(
+        !expired.plusSeconds(after.rule().orElseThrow().graceSeconds()).isAfter(now),
+        "retention within the grace period",
+        gone,
+        before);
+    seen.add(Seen.RETENTION);
+    note(
+        Seen.PIN_SAVES,
+        after.numbers().stream().anyMatch(other -> other < number && after.isPinned(other)));
+  }
+
+  /** Numbers count only in the journal, because a decision that is undone gives none. */
+  private void checkNumbers(Map<String, Optional<Entity>> records) {
+    ClusterState view = cluster.model.view;
+    if (cluster.model.isRestored() && !knowsOfRestore) {
+      knowsOfRestore = true;
+      forgetWhatNoStoreHas();
+      known.clear();
+      view.all(Snapshot.class, Snapshot.KIND).forEach(this::remember);
+    }
+    records.values().stream()
+        .flatMap(Optional::stream)
+        .filter(Snapshot.class::isInstance)
+        .map(Snapshot.class::cast)
+        .forEach(this::remember);
+    List<Image> images =
+        records.values().stream()
+            .flatMap(Optional::stream)
+            .filter(Image.class::isInstance)
+            .map(Image.class::cast)
+            .sorted(Comparator.comparing(Image::version))
+            .toList();
+    for (Image image : images) {
+      VersionId version = image.version();
+      view.snapshot(image.snapshots().get(0))
+          .map(Snapshot::origin)
+          .ifPresent(
+              origin -> {
+                SnapshotId first = contents.putIfAbsent(version, origin);
+                require(
+                    first == null || first.equals(origin),
+                    "a number was given twice",
+                    image,
+                    FamilyFacts.of(view, version.family()));
+                require(
+                    first != null
+                        || knowsOfRestore
+                        || version.number() > highest.getOrDefault(version.family(), 0),
+                    "a number went down",
+                    image);
+                highest.merge(version.family(), version.number(), Math::max);
+              });
+    }
+  }
+
+  private void remember(Snapshot snapshot) {
+    if (snapshot.status() == Snapshot.Status.AVAILABLE) {
+      known.add(snapshot.snapshotId());
+    }
+  }
+
+  /**
+   * An agent may write a manifest for the lost journal after its region was compared. Only a
+   * rebuild finds that one.
+   */
+  boolean isUnknown(SnapshotId snapshot) {
+    return knowsOfRestore && !known.contains(snapshot);
+  }
+
+  /**
+   * Nobody can know a number that is in no backup and in no manifest, or whose files are about to
+   * go.
+   */
+  private void forgetWhatNoStoreHas() {
+    Set<VersionId> stored = new HashSet<>(inStores().values());
+    contents.keySet().removeIf(version -> !stored.contains(version));
+  }
+
+  /** Returns the version of each snapshot that has a manifest. */
+  Map<SnapshotId, VersionId> inStores() {
+    Map<SnapshotId, VersionId> stored = new TreeMap<>();
+    for (RegionId region : regions) {
+      cluster
+          .region(region)
+          .store
+          .directories
+          .forEach(
+              (id, directory) ->
+                  directory
+                      .found
+                      .flatMap(VersionModel::version)
+                      .filter(version -> families.contains(version.family()))
+                      .ifPresent(version -> stored.put(id, version)));
+    }
+    return stored;
+  }
+
+  private static Optional<VersionId> version(FoundSnapshot found) {
+    try {
+      return CatalogEntry.parse(found.catalog()).image().map(CatalogEntry.OfImage::version);
+    } catch (MessageFormatException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  /** Returns what the rules still have to do, after all faults have ended. */
+  List<String> unfinished() {
+    List<String> problems = new ArrayList<>();
+    for (FamilyId id : families) {
+      FamilyFacts family = FamilyFacts.of(cluster.model.view, id);
+      family.numbers().stream()
+          .filter(number -> family.rule().isPresent())
+          .flatMap(number -> problem(family, number).map(text -> number + " " + text).stream())
+          .forEach(text -> problems.add(text + " in " + family));
+    }
+    return problems;
+  }
+
+  private Optional<String> problem(FamilyFacts family, int number) {
+    Standing standing = family.standing(number);
+    if (!family.keeps(number)) {
+      return Optional.of("is not deleted")
+          .filter(
+              text -> !family.images(number).allMatch(image -> family.isLastResort(image, family)));
+    }
+    if (!family.isAnywhere(number)
+        || standing == Standing.SKIPPED
+        || standing == Standing.WITHDRAWN) {
+      return Optional.empty();
+    }
+    if (standing == Standing.WAITING
+        || standing == Standing.CANDIDATE
+        || (standing == Standing.READY
+            && number > family.latest()
+            && !family.rule().orElseThrow().manual())) {
+      return Optional.of("is not released");
+    }
+    return family.covered(regions).stream()
+        .filter(region -> !family.has(region, number))
+        .findFirst()
+        .map(region -> "is not in " + region);
+  }
+}

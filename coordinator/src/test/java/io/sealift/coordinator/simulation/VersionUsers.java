@@ -1,0 +1,270 @@
+package io.sealift.coordinator.simulation;
+
+import io.sealift.coordinator.command.CatalogCommand;
+import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.command.ImportRequest;
+import io.sealift.coordinator.command.VersionCommand;
+import io.sealift.coordinator.command.VersionCommand.Replicate;
+import io.sealift.coordinator.command.VersionCommand.VersionAction;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.FamilyId;
+import io.sealift.coordinator.state.ImageProfile;
+import io.sealift.coordinator.state.RegionKey;
+import io.sealift.coordinator.state.ReplicationRule;
+import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.Version;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.RegionId;
+import io.sealift.protocol.KeyDescription;
+import io.sealift.protocol.KeyState;
+import io.sealift.protocol.TaskMessage;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Users who import versions and change rules, next to the {@link SimulatedUsers}, who copy, cancel
+ * and delete the same images. After the faults they remove all that a rule may wait for. Confined
+ * to one thread.
+ */
+final class VersionUsers {
+  private static final AccountId ACME = new AccountId("acme");
+  static final List<FamilyId> FAMILIES =
+      List.of(new FamilyId(ACME, "web"), new FamilyId(new AccountId("bold"), "web"));
+
+  private final Cluster cluster;
+  private final Scheduler scheduler;
+  private final ClusterState view;
+
+  VersionUsers(Cluster cluster) {
+    this.cluster = cluster;
+    this.scheduler = cluster.scheduler;
+    this.view = cluster.model.view;
+    FAMILIES.forEach(this::importVersion);
+    scheduler.every(800, this::act);
+    scheduler.every(20_000, this::unblock);
+  }
+
+  private void act() {
+    if (!cluster.faulty()) {
+      return;
+    }
+    FamilyId id = FAMILIES.get(scheduler.chance(75) ? 0 : 1);
+    FamilyFacts family = FamilyFacts.of(view, id);
+    if (family.rule().isEmpty() && scheduler.chance(40)) {
+      replicate(id);
+      return;
+    }
+    switch (scheduler.between(0, 24)) {
+      case 0, 1 -> replicate(id);
+      case 2 ->
+          cluster.command(
+              id.account(),
+              scheduler.chance(40)
+                  ? new VersionCommand.StopReplication(id.name())
+                  : delete(id.name(), scheduler.chance(20)));
+      case 3, 4, 5 -> change(family, VersionAction.RELEASE);
+      case 6, 7 -> change(family, VersionAction.ROLLBACK);
+      case 8 -> change(family, VersionAction.WITHDRAW);
+      case 9, 10 -> change(family, VersionAction.PIN);
+      case 11 -> change(family, VersionAction.UNPIN);
+      case 12, 13 -> cluster.command(id.account(), delete(some(family), false));
+      case 14 -> controlCopies(family, Command.Action.CANCEL, 50);
+      case 15, 16 -> controlCopies(family, Command.Action.RETRY, 100);
+      case 17 -> interruptRegion();
+      default -> importVersion(id);
+    }
+  }
+
+  /** All agents of a region stop, for longer than the engine waits for them. */
+  private void interruptRegion() {
+    int millis = scheduler.between(5_000, 40_000);
+    if (scheduler.chance(40)) {
+      cluster
+          .region(scheduler.pick(cluster.size.regions()))
+          .agents
+          .forEach(agent -> agent.crash(millis));
+    }
+  }
+
+  private void importVersion(FamilyId id) {
+    cluster.command(
+        id.account(),
+        new Command.SubmitImport(
+            new ImportRequest(
+                "version-" + cluster.ids.next(),
+                (scheduler.chance(80)
+                        ? cluster.size.regions().get(0)
+                        : scheduler.pick(cluster.size.regions()))
+                    .value(),
+                id.name(),
+                Optional.empty(),
+                Collections.nCopies(
+                    scheduler.chance(15) ? 2 : 1,
+                    new ImportRequest.Disk((long) scheduler.between(1, 100) << 20)),
+                Optional.of(scheduler.chance(20)),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                maybe(30, "build " + scheduler.millis()),
+                Optional.empty())));
+  }
+
+  private <T> Optional<T> maybe(int percent, T value) {
+    return scheduler.chance(percent) ? Optional.of(value) : Optional.empty();
+  }
+
+  private List<RegionId> someRegions(int percent) {
+    return cluster.size.regions().stream().filter(region -> scheduler.chance(percent)).toList();
+  }
+
+  private void replicate(FamilyId id) {
+    List<Replicate.Target> targets =
+        someRegions(70).stream()
+            .map(region -> new Replicate.Target(region.value(), key(id.account(), region)))
+            .toList();
+    Optional<Integer> keep = maybe(80, scheduler.between(1, 3));
+    cluster.command(
+        id.account(),
+        new Replicate(
+            id.name(),
+            maybe(25, true),
+            maybe(85, targets),
+            maybe(70, someRegions(25).stream().map(RegionId::value).toList()),
+            keep,
+            keep.isPresent() ? Optional.empty() : maybe(50, true),
+            Optional.of(scheduler.pick(List.of(0L, 0L, 15L))),
+            maybe(70, scheduler.chance(25)),
+            Optional.empty()));
+  }
+
+  private Optional<String> key(AccountId account, RegionId region) {
+    return keys()
+        .filter(key -> key.owner().equals(Optional.of(account)) && key.region().equals(region))
+        .findFirst()
+        .flatMap(key -> maybe(40, key.keyId().value()));
+  }
+
+  private Stream<KeyDescription> keys() {
+    return cluster.model.all(RegionKey.class, RegionKey.KIND).map(RegionKey::description);
+  }
+
+  private String some(FamilyFacts family) {
+    List<Integer> newest = family.numbers().stream().limit(5).toList();
+    return family.id().name() + ":" + (newest.isEmpty() ? 1 : scheduler.pick(newest));
+  }
+
+  private void change(FamilyFacts family, VersionAction action) {
+    String image =
+        action == VersionAction.ROLLBACK && scheduler.chance(70)
+            ? family.id().name()
+            : some(family);
+    cluster.command(
+        family.id().account(),
+        new VersionCommand.ChangeVersion(
+            image, action, action == VersionAction.WITHDRAW && scheduler.chance(25)));
+  }
+
+  private Command delete(String image, boolean allVersions) {
+    return new VersionCommand.DeleteVersions(
+        image,
+        maybe(40, scheduler.pick(cluster.size.regions()).value()),
+        allVersions,
+        CatalogCommand.Retention.DELETE);
+  }
+
+  private static Stream<Version.Copy> copies(FamilyFacts family) {
+    return family.numbers().stream()
+        .flatMap(number -> family.record(number).stream())
+        .flatMap(version -> version.copies().stream());
+  }
+
+  private void controlCopies(FamilyFacts family, Command.Action action, int percent) {
+    copies(family)
+        .filter(copy -> scheduler.chance(percent))
+        .forEach(copy -> control(family, copy, action));
+  }
+
+  private void control(FamilyFacts family, Version.Copy copy, Command.Action action) {
+    cluster.command(
+        family.id().account(), new Command.ControlJob(copy.jobId(), Optional.empty(), action));
+  }
+
+  private void unblock() {
+    if (cluster.faulty()) {
+      return;
+    }
+    keys()
+        .filter(key -> key.state() != KeyState.ENABLED)
+        .forEach(
+            key ->
+                cluster.command(
+                    key.owner().orElseThrow(),
+                    new Command.ChangeKey(
+                        key.keyId().value(), TaskMessage.KeyAction.ENABLE, Optional.empty())));
+    // A paused copy cannot resume if a restore has lost its source.
+    cluster.model.openTargets().stream()
+        .filter(target -> target.state() instanceof TargetState.Paused)
+        .forEach(
+            target ->
+                cluster.command(
+                    target.account(),
+                    new Command.ControlJob(
+                        target.jobId(), Optional.of(target.region()), Command.Action.CANCEL)));
+    for (FamilyId id : FAMILIES) {
+      FamilyFacts family = FamilyFacts.of(view, id);
+      family.images().stream()
+          .filter(image -> !ImageProfile.of(view, image.imageId()).shares().isEmpty())
+          .forEach(
+              image ->
+                  cluster.command(
+                      ACME,
+                      new CatalogCommand.ShareImage(
+                          image.region().value(),
+                          image.imageId().value(),
+                          List.of(),
+                          List.of("bold"))));
+      copies(family)
+          .filter(copy -> is(copy, CopyJob.State.CANCELLED))
+          .forEach(copy -> control(family, copy, Command.Action.RETRY));
+      family.rule().ifPresent(rule -> shortenWaits(family, rule));
+    }
+  }
+
+  private boolean is(Version.Copy copy, CopyJob.State state) {
+    return view.job(copy.jobId()).filter(job -> job.state() == state).isPresent();
+  }
+
+  /**
+   * A change of the rule ends the long pauses of failed copies. Wrong clocks have moved some grace
+   * periods by days.
+   */
+  private void shortenWaits(FamilyFacts family, ReplicationRule rule) {
+    Duration ahead = Duration.ofHours(101);
+    boolean hasOldExpiry =
+        family.records().values().stream()
+            .flatMap(version -> version.expiredAt().stream())
+            .anyMatch(at -> at.isBefore(scheduler.now().plusSeconds(3_600 * 100 + 1)));
+    if (hasOldExpiry
+        || copies(family).anyMatch(copy -> copy.tries() > 1 && is(copy, CopyJob.State.FAILED))) {
+      cluster.setClocks(ahead);
+      cluster.command(
+          family.id().account(),
+          new Replicate(
+              family.id().name(),
+              Optional.empty(),
+              Optional.empty(),
+              Optional.empty(),
+              Optional.empty(),
+              Optional.empty(),
+              Optional.of(rule.graceSeconds() == 1 ? 2L : 1L),
+              Optional.empty(),
+              Optional.empty()));
+    }
+  }
+}
