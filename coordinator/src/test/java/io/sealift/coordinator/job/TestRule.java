@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /** Builds the command that sets or changes a replication rule. */
 final class TestRule {
   private final String name;
-  private final List<Replicate.Target> targets = new ArrayList<>();
+  private final List<Replicate.RuleTarget> targets = new ArrayList<>();
   private Optional<Boolean> all = empty();
   private Optional<List<String>> optional = empty();
   private Optional<Integer> keep = empty();
@@ -27,12 +27,12 @@ final class TestRule {
   static TestRule to(RegionId... regions) {
     TestRule rule = new TestRule("web");
     Stream.of(regions)
-        .forEach(region -> rule.targets.add(new Replicate.Target(region.value(), empty())));
+        .forEach(region -> rule.targets.add(new Replicate.RuleTarget(region.value(), empty())));
     return rule;
   }
 
   TestRule key(RegionId region, String key) {
-    targets.add(new Replicate.Target(region.value(), Optional.of(key)));
+    targets.add(new Replicate.RuleTarget(region.value(), Optional.of(key)));
     return this;
   }
 

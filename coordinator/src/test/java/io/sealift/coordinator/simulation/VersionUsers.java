@@ -124,9 +124,9 @@ final class VersionUsers {
   }
 
   private void replicate(FamilyId id) {
-    List<Replicate.Target> targets =
+    List<Replicate.RuleTarget> targets =
         someRegions(70).stream()
-            .map(region -> new Replicate.Target(region.value(), key(id.account(), region)))
+            .map(region -> new Replicate.RuleTarget(region.value(), key(id.account(), region)))
             .toList();
     Optional<Integer> keep = maybe(80, scheduler.between(1, 3));
     cluster.command(
