@@ -1,8 +1,6 @@
 package io.sealift.coordinator.command;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import com.fasterxml.jackson.annotation.OptBoolean;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,11 +12,6 @@ public sealed interface VersionCommand extends Command {
 
   /** Sets or changes the rule of a family. Absent fields keep their values. */
   @JsonInclude(JsonInclude.Include.NON_ABSENT)
-  // It is also the body of a REST request, which has no type.
-  @JsonTypeInfo(
-      use = JsonTypeInfo.Id.NAME,
-      property = "type",
-      requireTypeIdForSubtypes = OptBoolean.FALSE)
   record Replicate(
       String name,
       Optional<Boolean> allRegions,

@@ -95,7 +95,7 @@ final class ImageRun {
       ImageKind kind, TestImage image, SourceImage source, Path copies)
       throws IOException, InterruptedException {
     TestImage small = new ImageMaker(work).small();
-    try (SourceImage smallSource = SourceImage.importInto(cluster, small)) {
+    try (SourceImage smallSource = SourceImage.forWarmUps(cluster, small)) {
       List<Case> cases = new ArrayList<>();
       for (CopyMode mode : MODES) {
         cases.add(new ApiCopy(source, smallSource, mode));
@@ -116,7 +116,7 @@ final class ImageRun {
   private Optional<Group> besideScrub(TestImage image, SourceImage source)
       throws IOException, InterruptedException {
     TestImage small = new ImageMaker(work).small();
-    try (SourceImage smallSource = SourceImage.importInto(cluster, small)) {
+    try (SourceImage smallSource = SourceImage.forWarmUps(cluster, small)) {
       ApiCopy copy = new ApiCopy(source, smallSource, CopyMode.RESEALED);
       return group(
           ImageKind.RANDOM,

@@ -45,7 +45,6 @@ final class Schemas {
           Map.entry("CopyTargetRequest", "CopyTarget"),
           Map.entry("Disk", "ImportDisk"),
           Map.entry("Found", "Audit"),
-          Map.entry("Replicate", "ReplicationRequest"),
           Map.entry("Rates", "TargetTimelineRates"),
           Map.entry("Step", "TargetTimelineStep"),
           Map.entry("SegmentFileName", "SealedSegment"),

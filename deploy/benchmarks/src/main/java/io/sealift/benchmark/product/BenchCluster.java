@@ -27,7 +27,7 @@ import picocli.CommandLine;
 
 /** A cluster with two regions in one directory, used through its API. */
 public final class BenchCluster implements AutoCloseable {
-  /** The name of imported images. */
+  /** The name of the measured images. Each one is the older version of the next. */
   public static final String IMAGE_NAME = "bench-image";
 
   /** The region for imports. */
@@ -126,20 +126,27 @@ public final class BenchCluster implements AutoCloseable {
     return running.client();
   }
 
-  /** Imports an image with the command line, and returns its id. */
-  public String importImage(RegionId region, TestImage image) throws IOException {
-    return line(
+  /**
+   * Imports an image with the command line, and returns its id.
+   *
+   * @throws IOException also if the name has this content already, so that nothing was imported
+   */
+  public String importImage(RegionId region, String name, TestImage image) throws IOException {
+    JsonNode imported =
+        line(
             "image",
             "import",
             "--region",
             region.value(),
             "--name",
-            IMAGE_NAME,
+            name,
             "--format",
             "raw",
-            image.file().toString())
-        .path("imageId")
-        .asText();
+            image.file().toString());
+    if (imported.path("upToDate").asBoolean()) {
+      throw new IOException("nothing was imported: %s has this content already".formatted(name));
+    }
+    return imported.path("imageId").asText();
   }
 
   /** Exports an image with the command line. */

@@ -36,7 +36,18 @@ public final class SourceImage implements AutoCloseable {
 
   public static SourceImage importInto(BenchCluster cluster, TestImage image)
       throws IOException, InterruptedException {
-    String imageId = cluster.importImage(BenchCluster.SOURCE, image);
+    return importAs(cluster, BenchCluster.IMAGE_NAME, image);
+  }
+
+  /** Imports an image that is no version of the measured one, and may have the same content. */
+  public static SourceImage forWarmUps(BenchCluster cluster, TestImage image)
+      throws IOException, InterruptedException {
+    return importAs(cluster, "bench-warm-up", image);
+  }
+
+  private static SourceImage importAs(BenchCluster cluster, String name, TestImage image)
+      throws IOException, InterruptedException {
+    String imageId = cluster.importImage(BenchCluster.SOURCE, name, image);
     return new SourceImage(cluster, imageId, cluster.manifest(imageId));
   }
 
@@ -80,7 +91,11 @@ public final class SourceImage implements AutoCloseable {
       target.put("encrypt", true);
     }
     maxBytesPerSecond.ifPresent(limit -> request.put("maxBytesPerSecond", limit));
-    String job = "/v1/jobs/" + cluster.client().post("/v1/jobs", request).path("jobId").asText();
+    JsonNode accepted = cluster.client().post("/v1/jobs", request);
+    if (accepted.at("/targets/0/present").asBoolean()) {
+      throw new IOException("nothing was copied: the region has this version already");
+    }
+    String job = "/v1/jobs/" + accepted.path("jobId").asText();
     cluster.await("the job", () -> !state(job).equals("RUNNING"));
     JsonNode ended = cluster.client().get(job, Map.of());
     if (!ended.path("state").asText().equals("SUCCEEDED")) {

@@ -23,8 +23,8 @@ public final class UserTransfers {
   private UserTransfers() {}
 
   /**
-   * Imports a raw file, which needs no conversion. The source region already contains this image,
-   * so there an import would send nothing.
+   * Imports a raw file, which needs no conversion. It has its own name, because under the name of
+   * the source it would send nothing.
    *
    * @param small the image for warm-ups
    */
@@ -58,7 +58,7 @@ public final class UserTransfers {
       private Sample run(TestImage image)
           throws IOException, InterruptedException, TimeoutException {
         Stopwatch watch = Stopwatch.start();
-        String imageId = cluster.importImage(BenchCluster.TARGET, image);
+        String imageId = cluster.importImage(BenchCluster.TARGET, "bench-import", image);
         Sample sample = watch.stop();
         cluster.delete(BenchCluster.TARGET, imageId);
         return sample;

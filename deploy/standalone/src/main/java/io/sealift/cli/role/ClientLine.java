@@ -37,22 +37,33 @@ final class ClientLine {
    * @throws CommandFailure if the command fails
    */
   JsonNode run(String... arguments) throws IOException, CommandFailure {
+    StringWriter result = new StringWriter();
+    execute(new PrintWriter(result), arguments, "--json");
+    return StrictJson.mapper().readTree(result.toString());
+  }
+
+  /**
+   * Runs one command and prints its output.
+   *
+   * @throws CommandFailure if the command fails
+   */
+  void show(String... arguments) throws CommandFailure {
+    execute(out, arguments);
+    out.flush();
+  }
+
+  private void execute(PrintWriter result, String[] arguments, String... unprinted)
+      throws CommandFailure {
     out.println("$ sealift " + String.join(" ", arguments));
     out.flush();
     List<String> line = new ArrayList<>(List.of(arguments));
-    line.add("--json");
-    StringWriter result = new StringWriter();
+    line.addAll(List.of(unprinted));
     int code =
-        commands
-            .apply(environment)
-            .setOut(new PrintWriter(result))
-            .setErr(err)
-            .execute(line.toArray(String[]::new));
+        commands.apply(environment).setOut(result).setErr(err).execute(line.toArray(String[]::new));
     if (code != 0) {
       throw new CommandFailure(
           ExitCode.FAILED,
           "'sealift %s %s' ended with exit code %d".formatted(arguments[0], arguments[1], code));
     }
-    return StrictJson.mapper().readTree(result.toString());
   }
 }

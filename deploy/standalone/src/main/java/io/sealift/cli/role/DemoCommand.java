@@ -32,12 +32,12 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code demo}: a cluster of four regions copies an image with every kind of key. */
+/** {@code demo}: a cluster of three regions replicates two versions of an image, and rolls back. */
 @Command(
     name = "demo",
     description = {
-      "Try every kind of copy on a temporary cluster.",
-      "Copies a test image between four regions, exports the copies and compares them."
+      "Try versions, replication and a rollback on a temporary cluster.",
+      "Replicates two versions of a test image to three regions, and compares the exports."
     })
 public final class DemoCommand implements Callable<Integer> {
   private static final long DEFAULT_BYTES = 1L << 30;
@@ -48,7 +48,7 @@ public final class DemoCommand implements Callable<Integer> {
   @Option(
       names = "--image",
       paramLabel = "FILE",
-      description = "Copy this image; by default a generated one.")
+      description = "Use this image as version 1; by default a generated one.")
   private @Nullable Path image;
 
   @Option(
@@ -114,7 +114,8 @@ public final class DemoCommand implements Callable<Integer> {
     boolean left = false;
     try (GracefulStop stop = GracefulStop.ofThisThread()) {
       try {
-        story.println("starting a broker, a coordinator and the agents of four regions in " + root);
+        story.println(
+            "starting a broker, a coordinator and the agents of three regions in " + root);
         story.flush();
         StandaloneCluster cluster =
             ClusterStart.start(
@@ -159,7 +160,7 @@ public final class DemoCommand implements Callable<Integer> {
     }
     ClientLine line =
         new ClientLine(commands, clientEnvironment(cluster), story, spec.commandLine().getErr());
-    return new DemoStory(line, work, root, story).play(file, stated());
+    return new DemoStory(line, work, story).play(file, stated());
   }
 
   private Optional<ImageFormat> stated() {

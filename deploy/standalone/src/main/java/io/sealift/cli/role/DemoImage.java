@@ -16,6 +16,8 @@ final class DemoImage {
   private static final int KINDS = 10;
   private static final int RANDOM_KINDS = 4;
   private static final int TEXT_KINDS = 6;
+  private static final int CHANGED_PART = 50;
+  private static final long MOST_CHANGED_BYTES = 32 << 20;
 
   private DemoImage() {}
 
@@ -50,6 +52,21 @@ final class DemoImage {
           image.write(text, 0, length);
         }
       }
+    }
+  }
+
+  /** Overwrites a fiftieth of a raw disk, at most 32 MiB, with new data. Returns how many bytes. */
+  static long change(Path file) throws IOException {
+    SplittableRandom random = new SplittableRandom();
+    byte[] stretch = new byte[STRETCH_BYTES];
+    try (RandomAccessFile image = new RandomAccessFile(file.toFile(), "rw")) {
+      long changed = Math.min(image.length() / CHANGED_PART, MOST_CHANGED_BYTES);
+      image.seek(image.length() / 2);
+      for (long left = changed; left > 0; left -= STRETCH_BYTES) {
+        random.nextBytes(stretch);
+        image.write(stretch, 0, (int) Math.min(STRETCH_BYTES, left));
+      }
+      return changed;
     }
   }
 }

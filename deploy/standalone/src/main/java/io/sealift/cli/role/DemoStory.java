@@ -11,111 +11,87 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
-/** The steps of the demonstration: an import, one job with four copies, exports, comparisons. */
+/**
+ * The steps of the demonstration: version 1, a rule, version 2, and a rollback. Each step is
+ * checked with an export.
+ */
 final class DemoStory {
   private static final String NORTH = "north";
   private static final String SOUTH = "south";
   private static final String WEST = "west";
-  private static final String EAST = "east";
+  private static final String NAME = "web";
 
   /** The regions of the cluster; the first is the source. */
-  static final List<String> REGIONS = List.of(NORTH, SOUTH, WEST, EAST);
+  static final List<String> REGIONS = List.of(NORTH, SOUTH, WEST);
 
   private final ClientLine line;
   private final Path work;
-  private final Path root;
   private final PrintWriter story;
-  private final List<Copy> copies = new ArrayList<>();
+  private final List<Export> exports = new ArrayList<>();
 
-  DemoStory(ClientLine line, Path work, Path root, PrintWriter story) {
+  DemoStory(ClientLine line, Path work, PrintWriter story) {
     this.line = line;
     this.work = work;
-    this.root = root;
     this.story = story;
   }
 
-  /** An exported image. */
-  record Copy(String kind, String region, String imageId, boolean equal, long exportMillis) {}
+  /** An export that was equal to the source of this version. */
+  record Export(String region, int version) {}
+
+  /** The copy of version 2 in a region. */
+  record Copy(String region, long bytesTotal, long bytesTransferred) {}
 
   /** The results, for {@code --json}. */
-  record Outcome(
-      String imageId,
-      long sizeBytes,
-      long dataBytes,
-      List<Copy> copies,
-      long importMillis,
-      long copyMillis) {
+  record Outcome(long sizeBytes, List<Copy> copies, List<Export> exports) {
     Outcome {
       copies = List.copyOf(copies);
+      exports = List.copyOf(exports);
     }
   }
 
-  /** Copies a disk. The user may have stated its format. */
+  /** Tells the story with a disk, which it never changes. The user may have stated its format. */
   Outcome play(Path file, Optional<ImageFormat> format)
       throws IOException, InterruptedException, CommandFailure {
-    Path reference = reference(file, format);
-    List<String> command =
-        new ArrayList<>(List.of("image", "import", "--region", NORTH, "--name", "demo-image"));
-    format.ifPresent(stated -> command.addAll(List.of("--format", stated.label())));
-    command.add(file.toString());
-    long importing = System.nanoTime();
-    JsonNode imported = line.run(command.toArray(String[]::new));
-    Duration importTime = since(importing);
-    String source = imported.path("imageId").asText();
-    long dataBytes = imported.path("sentBytes").asLong();
-    say(
-        "imported %s of data in a disk of %s: %s"
-            .formatted(
-                Amounts.bytes(dataBytes),
-                Amounts.bytes(Files.size(reference)),
-                rate(dataBytes, importTime)));
-    String keyOfNorth = line.run("key", "create", "--region", NORTH).path("keyId").asText();
-    String keyOfEast = line.run("key", "create", "--region", EAST).path("keyId").asText();
+    Path first = reference(file, format);
+    Path second = work.resolve("week-2.raw");
+    Path exported = work.resolve("exported.raw");
 
-    long copying = System.nanoTime();
-    JsonNode job =
-        line.run(
-            "image",
-            "copy",
-            source,
-            "--region",
-            NORTH,
-            "--to",
-            SOUTH,
-            "--to",
-            WEST + "=alias/acs/ecs",
-            "--to",
-            EAST + "=" + keyOfEast,
-            "--to",
-            NORTH + "=" + keyOfNorth,
-            "--name",
-            "demo-copy",
-            "--wait");
-    Duration copyTime = since(copying);
-    say("copied to 4 targets by one job: " + rate(4 * dataBytes, copyTime));
+    heading("Week 1: import version 1");
+    importDisk(file, format);
 
-    export("source, default key", NORTH, source, reference);
-    export("default key", SOUTH, imageIn(job, SOUTH), reference);
-    export("default key, re-encrypted", WEST, imageIn(job, WEST), reference);
-    export("your key", EAST, imageIn(job, EAST), reference);
-    export("your key, same region", NORTH, imageIn(job, NORTH), reference);
-    conclude();
-    return new Outcome(
-        source,
-        Files.size(reference),
-        dataBytes,
-        copies,
-        importTime.toMillis(),
-        copyTime.toMillis());
+    heading("A rule brings each version to all sites. West uses its own key");
+    line.show("key", "create", "prod", "--region", WEST);
+    line.show("image", "replicate", NAME, "--to", SOUTH + "," + WEST + "=prod", "--keep", "3");
+
+    heading("A repeated import changes nothing. This one waits until all sites have the version");
+    importDisk(file, format, "--wait");
+    export(SOUTH, second, 1, first);
+
+    heading(
+        "Week 2: %s of the disk have changed. One command does the rest"
+            .formatted(Amounts.bytes(DemoImage.change(second))));
+    JsonNode imported = importDisk(second, format.map(stated -> ImageFormat.RAW), "--wait");
+    List<Copy> copies = copies(imported);
+    line.show("image", "list");
+    export(WEST, exported, 2, second);
+
+    heading("Version 2 has a bug. A rollback moves no byte");
+    line.show("image", "rollback", NAME + ":" + imported.path("version").asInt());
+    line.show("image", "list");
+    export(WEST, exported, 1, first);
+    Files.delete(exported);
+    Files.delete(second);
+
+    say("");
+    say("Every export was identical to its source.");
+    return new Outcome(Files.size(first), copies, exports);
   }
 
-  /** Returns a raw disk with the bytes that every copy must have. */
+  /** Returns a raw disk with the bytes that every copy of version 1 must have. */
   private Path reference(Path file, Optional<ImageFormat> format)
       throws IOException, InterruptedException, CommandFailure {
     DiskArgument disk = DiskArgument.inspect(file, file.toString(), format);
@@ -128,81 +104,49 @@ final class DemoStory {
     return raw;
   }
 
-  private static String imageIn(JsonNode job, String region) throws CommandFailure {
-    for (JsonNode target : job.path("targets")) {
-      if (target.path("region").asText().equals(region)) {
-        return target.path("imageId").asText();
-      }
-    }
-    throw new CommandFailure(ExitCode.FAILED, "the job names no image in region " + region);
-  }
-
-  private void export(String kind, String region, String imageId, Path reference)
+  private JsonNode importDisk(Path file, Optional<ImageFormat> format, String... more)
       throws IOException, CommandFailure {
-    Path exported = work.resolve(imageId + ".raw");
-    Files.deleteIfExists(exported);
-    long exporting = System.nanoTime();
-    JsonNode export =
-        line.run("image", "export", imageId, "--region", region, "--output", exported.toString());
-    Duration exportTime = since(exporting);
-    long bytes = export.path("receivedBytes").asLong();
-    boolean equal = Files.mismatch(reference, exported) < 0;
-    Files.delete(exported);
-    copies.add(new Copy(kind, region, imageId, equal, exportTime.toMillis()));
-    say(
-        "exported %s: %s; %s"
-            .formatted(
-                Amounts.bytes(bytes), rate(bytes, exportTime), equal ? "equal" : "DIFFERENT"));
+    List<String> command =
+        new ArrayList<>(
+            List.of("image", "import", file.toString(), "--name", NAME, "--region", NORTH));
+    format.ifPresent(stated -> command.addAll(List.of("--format", stated.label())));
+    command.addAll(List.of(more));
+    return line.run(command.toArray(String[]::new));
   }
 
-  private void conclude() throws IOException, CommandFailure {
+  private static List<Copy> copies(JsonNode imported) {
+    return imported
+        .path("regions")
+        .valueStream()
+        .map(
+            copy ->
+                new Copy(
+                    copy.path("region").asText(),
+                    copy.path("bytesTotal").asLong(),
+                    copy.path("bytesTransferred").asLong()))
+        .toList();
+  }
+
+  /** Exports the latest version, and fails unless it has the bytes of this source. */
+  private void export(String region, Path output, int version, Path source)
+      throws IOException, CommandFailure {
+    Files.deleteIfExists(output);
+    line.run("image", "export", NAME, "--region", region, "--output", output.toString());
+    if (Files.mismatch(source, output) >= 0) {
+      throw new CommandFailure(
+          ExitCode.FAILED, "the export from region %s differs from %s".formatted(region, source));
+    }
+    exports.add(new Export(region, version));
+    say("The export is identical to the source of version %d.".formatted(version));
+  }
+
+  private void heading(String text) {
     say("");
-    for (Copy copy : copies) {
-      say(
-          "%-10s region %-6s  %-34s %s"
-              .formatted(
-                  copy.equal() ? "equal" : "DIFFERENT",
-                  copy.region(),
-                  copy.kind(),
-                  copy.imageId()));
-    }
-    try (Stream<Path> regions = Files.list(root.resolve("regions"))) {
-      for (Path region : regions.sorted().toList()) {
-        say(
-            "region %s uses %s of disk space"
-                .formatted(region.getFileName(), Amounts.bytes(treeBytes(region))));
-      }
-    }
-    if (!copies.stream().allMatch(Copy::equal)) {
-      throw new CommandFailure(ExitCode.FAILED, "a copy differs from its source");
-    }
-    say("Every copy is identical to its source.");
+    say("# " + text);
   }
 
   private void say(String text) {
     story.println(text);
     story.flush();
-  }
-
-  private static Duration since(long nanos) {
-    return Duration.ofNanos(System.nanoTime() - nanos);
-  }
-
-  private static String rate(long bytes, Duration elapsed) {
-    return "%.1f s, %s".formatted(elapsed.toMillis() / 1e3, Amounts.rate(bytes, elapsed));
-  }
-
-  private static long treeBytes(Path tree) throws IOException {
-    try (Stream<Path> files = Files.walk(tree)) {
-      return files.filter(Files::isRegularFile).mapToLong(DemoStory::size).sum();
-    }
-  }
-
-  private static long size(Path file) {
-    try {
-      return Files.size(file);
-    } catch (IOException e) {
-      return 0; // Swept away in between.
-    }
   }
 }

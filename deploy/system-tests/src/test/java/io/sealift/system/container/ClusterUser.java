@@ -78,10 +78,12 @@ final class ClusterUser {
     if (maxBytesPerSecond > 0) {
       request.put("maxBytesPerSecond", maxBytesPerSecond);
     }
+    // Under its own name, a region that has the image would receive nothing.
+    String name = "copy-" + UUID.randomUUID();
     ArrayNode list = request.putArray("targets");
     for (String target : targets) {
       String[] parts = target.split("=", 2);
-      ObjectNode one = list.addObject().put("region", parts[0]);
+      ObjectNode one = list.addObject().put("region", parts[0]).put("name", name);
       if (parts.length > 1) {
         one.put("encrypt", true).put("keyId", parts[1]);
       }

@@ -49,7 +49,7 @@ class RolesIT {
   /** Agents that are told to stop end what they have begun, and leave well within their grace. */
   private static String copyWhileAgentsLeave(SeparateRoles roles, String source) {
     Terminal terminal = roles.terminal();
-    JsonNode copy = copy(terminal, source, "b");
+    JsonNode copy = copy(terminal, source, "b", "roles");
     String jobId = copy.path("jobId").asText();
     awaitMore(terminal, jobId, 0);
 
@@ -70,7 +70,7 @@ class RolesIT {
   private static void copyWhileOthersAreKilledAndHeld(
       SeparateRoles roles, String source, Path disk) {
     Terminal terminal = roles.terminal();
-    JsonNode copy = copy(terminal, source, "b=alias/acs/ecs");
+    JsonNode copy = copy(terminal, source, "b=alias/acs/ecs", "resealed");
     String jobId = copy.path("jobId").asText();
 
     awaitMore(terminal, jobId, 0);
@@ -94,9 +94,19 @@ class RolesIT {
     terminal.assertExportIsSame(imageId, "b", disk);
   }
 
-  private static JsonNode copy(Terminal terminal, String source, String target) {
+  private static JsonNode copy(Terminal terminal, String source, String target, String name) {
     return terminal.json(
-        "image", "copy", source, "--region", "a", "--to", target, "--max-rate", RATE);
+        "image",
+        "copy",
+        source,
+        "--region",
+        "a",
+        "--to",
+        target,
+        "--name",
+        name,
+        "--max-rate",
+        RATE);
   }
 
   private static void unlimit(Terminal terminal, String jobId) {
