@@ -159,11 +159,18 @@ class CommandLineTest {
             "{\"images\":[{\"imageId\":\"m-1\",\"region\":\"a\",\"name\":\"web\\u001b[2J\\u009b31m\\u202e\",\"status\":\"AVAILABLE\","
                 + "\"progress\":100,\"disks\":[{\"sizeBytes\":1073741824,\"storedBytes\":1024}]}]}"));
 
-    CliRun table = CliRun.of(coordinator.environment(), "image", "list", "--region", "a b");
+    coordinator.replies.put(
+        "GET /v1/families",
+        new FakeCoordinator.Reply(
+            200,
+            "{\"families\":[{\"name\":\"web\\u001b[2J\\u009b31m\\u202e\",\"versions\":[{\"version\":1,\"sizeBytes\":1073741824,"
+                + "\"createdAt\":\"2026-01-01T00:00:00Z\",\"regions\":[{\"region\":\"a\"}]}]}]}"));
+
+    CliRun table = CliRun.of(coordinator.environment(), "image", "list", "--search", "a b");
     CliRun json = CliRun.of(coordinator.environment(), "image", "list", "--json");
 
-    assertThat(table.out()).contains("m-1", "1.0 GiB", "web?[2J?31m?");
-    assertThat(coordinator.seen.get(0).pathAndQuery()).isEqualTo("/v1/images?region=a%20b");
+    assertThat(table.out()).contains("1.0 GiB", "web?[2J?31m?");
+    assertThat(coordinator.seen.get(0).pathAndQuery()).isEqualTo("/v1/families?search=a%20b");
     assertThat(json.json().path("images").path(0).path("imageId").asText()).isEqualTo("m-1");
     assertThat(json.json().at("/images/0/name").asText()).isEqualTo("web\u001b[2J\u009b31m\u202e");
     assertThat(json.out().lines()).hasSize(1);

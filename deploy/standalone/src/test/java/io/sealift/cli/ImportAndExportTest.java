@@ -53,7 +53,7 @@ class ImportAndExportTest extends WithTransfers {
 
     assertThat(in.err())
         .contains("import: sending  100%  192.0 KiB of 192.0 KiB" + System.lineSeparator())
-        .contains("Imported as system: size 1.0 MiB, sent 192.0 KiB at ");
+        .contains("Imported as system:1: size 1.0 MiB, sent 192.0 KiB at ");
     assertThat(out.err())
         .contains("export: receiving  100%  192.0 KiB of 192.0 KiB" + System.lineSeparator());
     assertThat(out.out()).startsWith(output + ": size 1.0 MiB, received 192.0 KiB at ");
@@ -62,14 +62,8 @@ class ImportAndExportTest extends WithTransfers {
   @Test
   void anImportCanNameAnOlderVersion() throws IOException {
     coordinator.replies.put(
-        "GET /v1/images",
-        new FakeCoordinator.Reply(
-            200,
-            """
-            {"images":[
-            {"imageId":"m-new","region":"a","name":"web","status":"CREATING"},
-            {"imageId":"m-old","region":"a","name":"web","status":"AVAILABLE"}]}
-            """));
+        "GET /v1/lookup?image=web&region=a",
+        new FakeCoordinator.Reply(200, "{\"image\":{\"imageId\":\"m-old\"}}"));
 
     CliRun run = importing(disk("system.raw", 1 << 20, 0), "--base", "web");
 
@@ -136,7 +130,7 @@ class ImportAndExportTest extends WithTransfers {
         .singleElement()
         .satisfies(request -> assertThat(request.path("name").asText()).isEqualTo("Büro-Server"));
     assertThat(run.err())
-        .contains("Imported as Büro-Server: ", "sealift image copy Büro-Server --to REGION");
+        .contains("Imported as Büro-Server:1: ", "sealift image copy Büro-Server --to REGION");
   }
 
   @Test

@@ -3,7 +3,6 @@ package io.sealift.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,12 +13,6 @@ class ObjectNamesTest {
   private static final String ORIGINAL = image("m-11111111111111111111", "north", "AVAILABLE", "");
   private static final String COPY =
       image("m-22222222222222222222", "south", "AVAILABLE", "m-11111111111111111111");
-  private static final String SECOND_COPY =
-      image("m-55555555555555555555", "south", "AVAILABLE", "m-11111111111111111111");
-  private static final String FAILED =
-      image("m-33333333333333333333", "north", "CREATE_FAILED", "");
-  private static final String SECOND = image("m-44444444444444444444", "west", "AVAILABLE", "");
-
   private final FakeCoordinator coordinator = new FakeCoordinator();
 
   @AfterEach
@@ -38,6 +31,18 @@ class ObjectNamesTest {
 
   private void images(String... images) {
     reply("GET /v1/images", "{\"images\":[%s]}".formatted(String.join(",", images)));
+    if (images.length > 0) {
+      reply("GET /v1/lookup", "{\"image\":%s}".formatted(images[0]));
+    }
+  }
+
+  private void noImage(String name) {
+    coordinator.replies.put(
+        "GET /v1/lookup",
+        new FakeCoordinator.Reply(
+            404,
+            "{\"code\":\"NOT_FOUND\",\"message\":\"imageId: there is no image %s\"}"
+                .formatted(name)));
   }
 
   private void reply(String request, String json) {
@@ -53,79 +58,30 @@ class ObjectNamesTest {
   }
 
   @Test
-  void aNameMeansTheOriginalAndNoFailedOne() {
-    images(COPY, FAILED, ORIGINAL);
+  void theCoordinatorSaysWhatANameMeansAndThatARegionIsBehind() {
+    reply("GET /v1/lookup", "{\"image\":%s,\"notice\":\"region south is behind\"}".formatted(COPY));
 
-    CliRun shown = run("image show web --json");
+    CliRun shown = run("image show web --region south");
 
-    assertThat(shown.json().path("imageId").asText()).isEqualTo("m-11111111111111111111");
-    assertThat(requests()).containsExactly("/v1/images?name=web");
+    assertThat(shown.out()).contains("m-22222222222222222222", "region south is behind");
+    assertThat(requests()).containsExactly("/v1/lookup?image=web&region=south");
   }
 
   @Test
-  void aRegionChoosesTheCopyThere() {
-    images(COPY);
-
-    assertThat(run("image show web --region south --json").json().path("region").asText())
-        .isEqualTo("south");
-    assertThat(requests()).containsExactly("/v1/images?name=web&region=south");
-  }
-
-  @Test
-  void aNameWithCopiesDeletesNothing() {
-    images(ORIGINAL, COPY);
-
-    assertThat(run("image delete web").err()).contains("\"web\" means 2 images");
-    assertThat(coordinator.seen).allMatch(request -> request.method().equals("GET"));
-  }
-
-  @Test
-  void severalCopiesInARegionAreListed() {
-    images(COPY, SECOND_COPY);
-
-    assertThat(run("image export web --region south --output x.raw").err())
-        .contains(
-            "\"web\" means 2 images; use one of these ids:",
-            "m-22222222222222222222  south  web",
-            "m-55555555555555555555  south  web");
-  }
-
-  @Test
-  void aSecondCopyWithTheSameNameIsNoted() {
-    images(ORIGINAL, COPY, FAILED);
+  void severalSnapshotsOfOneNameAreListed() {
     reply(
-        "POST /v1/jobs",
-        """
-        {"jobId":"j-1","targets":[{"region":"south","imageId":"m-5"},\
-        {"region":"west","imageId":"m-6"}]}\
-        """);
+        "GET /v1/snapshots",
+        "{\"snapshots\":[{\"snapshotId\":\"s-1\",\"name\":\"web\"},{\"snapshotId\":\"s-2\",\"name\":\"web\"}]}");
 
-    CliRun run = run("image copy web --to south,west");
-
-    assertThat(run.err())
-        .matches(
-            "south already has an image \"web\" \\(.+ ago\\); to name the new one: --name NAME\n");
-    assertThat(run.out()).isEqualTo("web in south: m-5\nweb in west: m-6\njob: j-1\n");
-  }
-
-  @Test
-  void severalOriginalsAreListed() {
-    images(ORIGINAL, SECOND, COPY);
-
-    CliRun run = run("image export web --output x.raw");
-
-    assertThat(run.exitCode()).isEqualTo(2);
-    assertThat(run.err())
-        .contains(
-            "\"web\" means 2 images; use one of these ids:",
-            "m-11111111111111111111  north  web",
-            "m-44444444444444444444  west  web");
+    assertThat(run("snapshot delete web").err())
+        .contains("\"web\" means 2 snapshots", "s-1  web", "s-2  web");
     assertThat(coordinator.seen).allMatch(request -> request.method().equals("GET"));
   }
 
   @Test
   void theBeginningOfAnIdIsEnough() {
     images(ORIGINAL);
+    noImage("m-111");
 
     assertThat(run("image show m-111 --json").json().path("region").asText()).isEqualTo("north");
   }
@@ -140,7 +96,7 @@ class ObjectNamesTest {
 
   @Test
   void anUnknownNameIsNotFound() {
-    images();
+    noImage("web");
 
     CliRun run = run("image export web --output x.raw");
 
@@ -176,7 +132,7 @@ class ObjectNamesTest {
                 + " --request-token t --json");
 
     assertThat(run.exitCode()).as(run.err()).isZero();
-    assertThat(requests()).contains("/v1/images?name=web&region=south");
+    assertThat(requests()).contains("/v1/lookup?image=web&region=south");
     assertThat(coordinator.seen.get(coordinator.seen.size() - 1).body())
         .isEqualTo(
             "{\"requestToken\":\"t\",\"region\":\"north\",\"imageId\":\"m-11111111111111111111\","
@@ -233,8 +189,7 @@ class ObjectNamesTest {
   }
 
   @Test
-  void tablesOfUsualObjectsFitInto80Columns() {
-    images(ORIGINAL, COPY);
+  void aTableOfJobsFitsInto80Columns() {
     reply(
         "GET /v1/jobs",
         """
@@ -244,14 +199,9 @@ class ObjectNamesTest {
         {"region":"west","state":"AVAILABLE","progress":100}]}]}\
         """);
 
-    List<String> lines =
-        Stream.of("image list", "job list").flatMap(line -> run(line).out().lines()).toList();
+    List<String> lines = run("job list").out().lines().toList();
 
-    assertThat(lines).hasSize(5).allMatch(line -> line.length() <= 80);
-    assertThat(lines.get(1))
-        .startsWith("web ")
-        .contains("default")
-        .endsWith(" m-11111111111111111111");
-    assertThat(lines.get(4)).startsWith("web ").contains("south 36%, west ", " ago");
+    assertThat(lines).hasSize(2).allMatch(line -> line.length() <= 80);
+    assertThat(lines.get(1)).startsWith("web ").contains("south 36%, west ", " ago");
   }
 }

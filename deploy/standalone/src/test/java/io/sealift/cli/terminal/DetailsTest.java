@@ -15,7 +15,7 @@ class DetailsTest {
     String image =
         """
         {"imageId":"m-1","region":"north","sharedWith":[],"name":"web","status":"AVAILABLE",\
-        "progress":100,"encrypted":false,"disks":[{"snapshotId":"s-1","sizeBytes":536870912,\
+        "progress":100,"family":"web","keyName":"default","disks":[{"snapshotId":"s-1","sizeBytes":536870912,\
         "storedBytes":1024}],"tags":{"os":"linux"},"createdAt":"2025-12-31T23:57:00.123456789Z"}\
         """;
 
@@ -37,7 +37,7 @@ class DetailsTest {
 
   @Test
   void theKeyOfAnEncryptedImageIsNamedOnce() throws IOException {
-    String image = "{\"encrypted\":true,\"keyId\":\"key-1\"}";
+    String image = "{\"keyName\":\"key-1\",\"keyId\":\"key-1\"}";
 
     assertThat(details.of(StrictJson.mapper().readTree(image))).containsExactly("Key  key-1");
   }

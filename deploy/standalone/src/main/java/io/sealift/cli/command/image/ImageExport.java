@@ -130,12 +130,12 @@ public final class ImageExport extends ClientCommand {
     result.setAll(found.<ObjectNode>deepCopy().retain("family", "version", "notice"));
     printout.result(result);
     printout.line(
-        "%s: %s, size %s, received %s"
+        "%s: size %s, received %s (%s)"
             .formatted(
                 output,
-                Wording.version(found),
                 Amounts.bytes(first.disks().get(disk).geometry().sizeBytes()),
-                Amounts.moved(receivedBytes, elapsed)));
+                Amounts.moved(receivedBytes, elapsed),
+                Wording.version(found)));
     return ExitCode.DONE;
   }
 

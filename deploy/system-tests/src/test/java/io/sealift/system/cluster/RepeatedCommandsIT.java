@@ -1,0 +1,180 @@
+package io.sealift.system.cluster;
+
+import static io.sealift.system.cluster.TestCluster.NORTH;
+import static io.sealift.system.cluster.TestCluster.SOUTH;
+import static io.sealift.system.cluster.TestCluster.WEST;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.cli.Sealift;
+import io.sealift.protocol.StrictJson;
+import io.sealift.system.cluster.ClusterClient.Run;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A CI job runs its commands twice, at once, or after an interruption. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class RepeatedCommandsIT {
+
+  private final Path work;
+  private final TestCluster cluster;
+  private final ClusterClient client;
+
+  RepeatedCommandsIT(@TempDir Path work) throws Exception {
+    this.work = work;
+    this.cluster = TestCluster.startWithOlderVersions(work.resolve("cluster"));
+    this.client = cluster.client();
+  }
+
+  @AfterAll
+  void stop() {
+    cluster.close();
+  }
+
+  private Run run(String line, Object... values) {
+    Iterator<Object> next = List.of(values).iterator();
+    String[] words =
+        Stream.of(line.split(" ", -1))
+            .map(word -> word.equals("%s") ? next.next().toString() : word)
+            .toArray(String[]::new);
+    StringWriter out = new StringWriter();
+    StringWriter err = new StringWriter();
+    int exitCode =
+        Sealift.program(client.environment(), InputStream.nullInputStream())
+            .setOut(new PrintWriter(out))
+            .setErr(new PrintWriter(err))
+            .execute(words);
+    return new Run(exitCode, out.toString(), err.toString());
+  }
+
+  private JsonNode json(String line, Object... values) {
+    Run run = run(line + " --json", values);
+    assertThat(run.exitCode()).as("%s", run).isZero();
+    try {
+      return StrictJson.mapper().readTree(run.out());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private Path disk(String name, long seed) throws IOException {
+    return new TestDisk(seed, 2, 2)
+        .write(Files.createDirectories(work.resolve(name + seed)).resolve(name + ".raw"));
+  }
+
+  private List<String> versions(String name) {
+    return json("image list --name %s", name)
+        .at("/families/0/versions")
+        .findValuesAsText("version");
+  }
+
+  @Test
+  void theSameContentMakesNoVersionAlsoIfItIsWithdrawnOrInAnotherRegion() throws Exception {
+    json("image import %s -r north", disk("same", 1));
+    Path second = disk("same", 2);
+    assertThat(json("image import %s -r north --label b2", second).path("version").asInt())
+        .isEqualTo(2);
+    json("image rollback same:2");
+    json("image rollback same:2");
+
+    Run again = run("image import %s -r north --wait", second);
+    JsonNode elsewhere = json("image import %s -r south", second);
+
+    assertThat(again.exitCode()).isZero();
+    assertThat(again.err()).contains("same:2 is up to date, but it is withdrawn");
+    assertThat(
+            Files.mismatch(
+                second,
+                client.exportImage(
+                    elsewhere.path("imageId").asText(), SOUTH, work.resolve("same.out"))))
+        .isEqualTo(-1);
+    assertThat(versions("same")).containsExactly("2", "1");
+    assertThat(json("image show same").path("version").asInt()).isEqualTo(1);
+    assertThat(run("image import %s -r north --key service", second).err())
+        .contains("needs another name");
+    assertThat(run("image delete same").err()).contains("same:2, same:1", "--all-versions");
+  }
+
+  @Test
+  void twoImportsOfOneContentAtTheSameTimeMakeOneVersion() throws Exception {
+    Path first = disk("twins", 3);
+    Path copy =
+        Files.copy(
+            first, Files.createDirectory(work.resolve("other-machine")).resolve("twins.raw"));
+
+    CompletableFuture<JsonNode> other =
+        CompletableFuture.supplyAsync(
+            () -> json("image import %s -r north", copy), task -> new Thread(task).start());
+
+    assertThat(json("image import %s -r north", first).path("imageId"))
+        .isEqualTo(other.join().path("imageId"));
+    assertThat(versions("twins")).containsExactly("1");
+  }
+
+  @Test
+  void anAbandonedImportIsContinuedWithoutItsStateFile() throws Exception {
+    Path disk = disk("abandoned", 4);
+    ObjectNode request =
+        ClusterClient.object()
+            .put("requestToken", "abandoned")
+            .put("region", NORTH)
+            .put("name", "abandoned");
+    request.putArray("disks").addObject().put("sizeBytes", Files.size(disk));
+    JsonNode begun = client.post("/v1/imports", request);
+    client.awaitState(begun.path("jobId").asText(), NORTH, "CREATING");
+
+    JsonNode continued = json("image import %s -r north", disk);
+
+    assertThat(continued.path("jobId")).isEqualTo(begun.path("jobId"));
+    assertThat(versions("abandoned")).containsExactly("1");
+  }
+
+  @Test
+  void aRepeatedCopyFollowsTheRunningOneAndThenMovesNothing() throws Exception {
+    json("image import %s -r north", disk("copied", 5));
+    String slow = json("image copy copied --to south --max-rate 64K").path("jobId").asText();
+
+    JsonNode joined = json("image copy copied --to south,west");
+    json("job limit %s --max-rate none", slow);
+    json("image copy copied --to south,west --wait");
+
+    assertThat(joined.path("targets").findValuesAsText("jobId")).containsExactly(slow);
+    assertThat(json("image copy copied --to south,west --wait").findValuesAsText("present"))
+        .containsExactly("true", "true");
+    assertThat(json("image list --name copied").path("images").findValuesAsText("region"))
+        .containsExactlyInAnyOrder(NORTH, SOUTH, WEST);
+  }
+
+  @Test
+  void anImportWaitsForItsRuleAndEndsWithOneIfItNeedsTheUser() throws Exception {
+    assertThat(json("key create prod -r west").path("keyId"))
+        .isEqualTo(json("key create prod -r west").path("keyId"));
+    json("image import %s -r north", disk("ruled", 6));
+    json("image replicate ruled --to south,west=prod --manual");
+
+    assertThat(json("image import %s -r north --wait", disk("ruled", 7)).path("state").asText())
+        .isEqualTo("READY");
+    assertThat(json("image show ruled").path("version").asInt()).isEqualTo(1);
+    json("image release ruled:2");
+    assertThat(json("image show ruled -r west").path("keyName").asText()).isEqualTo("prod");
+
+    json("key disable prod");
+    Run stuck = run("image import %s -r north --wait", disk("ruled", 8));
+    assertThat(stuck.exitCode()).isEqualTo(1);
+    assertThat(stuck.err()).contains("ruled:3 needs you: west: key prod is disabled");
+  }
+}
