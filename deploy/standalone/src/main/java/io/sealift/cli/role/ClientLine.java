@@ -7,10 +7,9 @@ import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 
 /** Runs commands in this process as a user would type them, and prints them. */
@@ -32,13 +31,15 @@ final class ClientLine {
   }
 
   /**
-   * Runs one command and returns its JSON object.
+   * Runs one command without printing it, and returns its JSON object.
    *
    * @throws CommandFailure if the command fails
    */
-  JsonNode run(String... arguments) throws IOException, CommandFailure {
+  JsonNode ask(String... arguments) throws IOException, CommandFailure {
     StringWriter result = new StringWriter();
-    execute(new PrintWriter(result), arguments, "--json");
+    execute(
+        new PrintWriter(result),
+        Stream.concat(Stream.of(arguments), Stream.of("--json")).toArray(String[]::new));
     return StrictJson.mapper().readTree(result.toString());
   }
 
@@ -48,18 +49,14 @@ final class ClientLine {
    * @throws CommandFailure if the command fails
    */
   void show(String... arguments) throws CommandFailure {
+    out.println("$ sealift " + String.join(" ", arguments));
+    out.flush();
     execute(out, arguments);
     out.flush();
   }
 
-  private void execute(PrintWriter result, String[] arguments, String... unprinted)
-      throws CommandFailure {
-    out.println("$ sealift " + String.join(" ", arguments));
-    out.flush();
-    List<String> line = new ArrayList<>(List.of(arguments));
-    line.addAll(List.of(unprinted));
-    int code =
-        commands.apply(environment).setOut(result).setErr(err).execute(line.toArray(String[]::new));
+  private void execute(PrintWriter result, String... arguments) throws CommandFailure {
+    int code = commands.apply(environment).setOut(result).setErr(err).execute(arguments);
     if (code != 0) {
       throw new CommandFailure(
           ExitCode.FAILED,

@@ -74,13 +74,13 @@ final class DemoStory {
     heading(
         "Week 2: %s of the disk have changed. One command does the rest"
             .formatted(Amounts.bytes(DemoImage.change(second))));
-    JsonNode imported = importDisk(second, format.map(stated -> ImageFormat.RAW), "--wait");
-    List<Copy> copies = copies(imported);
+    importDisk(second, format.map(stated -> ImageFormat.RAW), "--wait");
+    JsonNode newest = line.ask("image", "list", "--name", NAME).at("/families/0/versions/0");
     line.show("image", "list");
     export(WEST, exported, 2, second);
 
     heading("Version 2 has a bug. A rollback moves no byte");
-    line.show("image", "rollback", NAME + ":" + imported.path("version").asInt());
+    line.show("image", "rollback", NAME + ":" + newest.path("version").asInt());
     line.show("image", "list");
     export(WEST, exported, 1, first);
     Files.delete(exported);
@@ -88,7 +88,7 @@ final class DemoStory {
 
     say("");
     say("Every export was identical to its source.");
-    return new Outcome(Files.size(first), copies, exports);
+    return new Outcome(Files.size(first), copies(newest), exports);
   }
 
   /** Returns a raw disk with the bytes that every copy of version 1 must have. */
@@ -104,18 +104,18 @@ final class DemoStory {
     return raw;
   }
 
-  private JsonNode importDisk(Path file, Optional<ImageFormat> format, String... more)
-      throws IOException, CommandFailure {
+  private void importDisk(Path file, Optional<ImageFormat> format, String... more)
+      throws CommandFailure {
     List<String> command =
         new ArrayList<>(
             List.of("image", "import", file.toString(), "--name", NAME, "--region", NORTH));
     format.ifPresent(stated -> command.addAll(List.of("--format", stated.label())));
     command.addAll(List.of(more));
-    return line.run(command.toArray(String[]::new));
+    line.show(command.toArray(String[]::new));
   }
 
-  private static List<Copy> copies(JsonNode imported) {
-    return imported
+  private static List<Copy> copies(JsonNode version) {
+    return version
         .path("regions")
         .valueStream()
         .map(
@@ -131,7 +131,7 @@ final class DemoStory {
   private void export(String region, Path output, int version, Path source)
       throws IOException, CommandFailure {
     Files.deleteIfExists(output);
-    line.run("image", "export", NAME, "--region", region, "--output", output.toString());
+    line.show("image", "export", NAME, "--region", region, "--output", output.toString());
     if (Files.mismatch(source, output) >= 0) {
       throw new CommandFailure(
           ExitCode.FAILED, "the export from region %s differs from %s".formatted(region, source));
