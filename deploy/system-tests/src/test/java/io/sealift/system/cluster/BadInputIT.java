@@ -109,7 +109,10 @@ class BadInputIT {
         copy("wrong type", r -> r.put("priority", "high"), "priority", 400),
         target("unknown target region", t -> t.put("region", "mars"), "targets[0].region", 404),
         target(
-            "own region without encrypt", t -> t.put("region", NORTH), "targets[0].encrypt", 400),
+            "own region without encrypt",
+            t -> t.put("region", NORTH).put("name", "other"),
+            "targets[0].encrypt",
+            400),
         target("key without encrypt", t -> t.put("keyId", westKey), "targets[0].keyId", 400),
         target(
             "unknown key",

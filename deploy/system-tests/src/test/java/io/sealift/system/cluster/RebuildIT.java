@@ -145,6 +145,11 @@ class RebuildIT {
         requireSame(client, region, client.images(region).get(0), disk);
       }
 
+      assertThat(client.rest().get("/v1/lookup", Map.of("image", "web:1")).path("copies"))
+          .hasSize(ALL.size());
+      assertThat(client.get("/v1/restore").path("confirmed").asBoolean()).isFalse();
+      client.post("/v1/restore/confirm");
+
       JsonNode again = rebuild(client);
       assertThat(again.path(SOUTH).path("result").asText())
           .startsWith("snapshots: 0 added, 1 known, 0 lost");
