@@ -183,16 +183,11 @@ record Replicator(
    */
   Optional<CopyJobId> retry(CopyJob job) {
     RegionId region = job.targets().get(0);
-    return job.sourceImage()
-        .flatMap(state()::image)
-        .map(source -> Version.of(state(), source.version()))
-        .filter(
-            version ->
-                job.state() == CopyJob.State.CANCELLED
-                    && version
-                        .copyTo(region)
-                        .filter(copy -> copy.jobId().equals(job.jobId()))
-                        .isPresent())
+    return state()
+        .families()
+        .copiedBy(job.jobId())
+        .filter(version -> job.state() == CopyJob.State.CANCELLED)
+        .map(version -> Version.of(state(), version))
         .map(
             version -> {
               record(version.id(), region, Optional.empty());

@@ -36,8 +36,11 @@ public record KeptVersions(List<VersionId> wanted, Set<VersionId> expired) {
     Set<VersionId> expired = new LinkedHashSet<>();
     for (Version version : family.newestFirst().toList()) {
       boolean counts = room > 0 && family.isReleased(version);
-      // A version that is lost everywhere must not push out one that is there.
-      if (counts && !family.images(version.id()).allMatch(FamilyVersions::isVacant)) {
+      // A version that is lost or damaged everywhere must not push out an intact one.
+      if (counts
+          && family
+              .images(version.id())
+              .anyMatch(image -> image.status() == Image.Status.AVAILABLE)) {
         room--;
       }
       if (!counts && rule.keep().isPresent() && version.number() < latest && !version.pinned()) {

@@ -1,6 +1,7 @@
 package io.sealift.coordinator.state;
 
 import io.sealift.copy.AccountId;
+import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
 import java.util.Collections;
 import java.util.Comparator;
@@ -9,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -23,6 +25,7 @@ public final class FamilyIndex {
   private final LargeMap<VersionId, Set<ImageId>> images = new LargeMap<>();
   private final LargeMap<FamilyId, Set<Integer>> numbers = new LargeMap<>();
   private final Map<AccountId, SortedChunks<FamilyId>> families = new HashMap<>();
+  private final LargeMap<CopyJobId, VersionId> byJob = new LargeMap<>();
   private final NavigableSet<FamilyId> withRules = new TreeSet<>();
   private Set<FamilyId> changed = new LinkedHashSet<>();
 
@@ -38,6 +41,12 @@ public final class FamilyIndex {
     }
     if (after instanceof Image image && !stays) {
       add(image);
+    }
+    if (before instanceof Version version) {
+      version.copies().forEach(copy -> byJob.put(copy.jobId(), null));
+    }
+    if (after instanceof Version version) {
+      version.copies().forEach(copy -> byJob.put(copy.jobId(), version.id()));
     }
     @Nullable Entity entity = after == null ? before : after;
     if (entity instanceof Family family) {
@@ -86,6 +95,11 @@ public final class FamilyIndex {
   /** Returns a version's images, ordered by id. */
   public Set<ImageId> images(VersionId version) {
     return Groups.of(images, version);
+  }
+
+  /** Returns the version if the job is a rule's last try to copy it to a region. */
+  public Optional<VersionId> copiedBy(CopyJobId job) {
+    return Optional.ofNullable(byJob.get(job));
   }
 
   /** Returns the numbers that have an image, the highest first. */

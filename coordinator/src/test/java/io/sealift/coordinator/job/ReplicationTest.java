@@ -258,6 +258,22 @@ class ReplicationTest {
   }
 
   @Test
+  void aCancelledCopyCanBeRetriedAfterItsSourceIsDeleted() {
+    web.set(TestRule.to(SOUTH));
+    web.slow.add(WEST);
+    web.set(TestRule.to(SOUTH, WEST));
+    Image copy = web.image(1, WEST);
+    assertThat(copy.source().map(Image.Source::region)).contains(NORTH);
+    web.run(new Command.ControlJob(copy.jobId(), empty(), Command.Action.CANCEL));
+    web.recover(WEST);
+    web.run(TestFamily.delete("web:1", Optional.of(NORTH), false));
+
+    web.run(new Command.ControlJob(copy.jobId(), empty(), Command.Action.RETRY));
+
+    assertThat(web.availableIn(WEST)).containsExactly(1);
+  }
+
+  @Test
   void aCancelledCopyStartsAgainWhenItsJobIsArchivedAndCannotBeRetried() {
     web.slow.add(SOUTH);
     web.set(TestRule.to(SOUTH));
@@ -344,19 +360,6 @@ class ReplicationTest {
     web.recover(SOUTH);
 
     assertThat(web.availableIn(SOUTH)).containsExactly(1);
-  }
-
-  @Test
-  void aKeptVersionIsDeletedEverywhereOrNowhere() {
-    web.set(TestRule.to(SOUTH));
-    web.imported();
-
-    assertThat(web.refusal(TestFamily.delete("web:1", Optional.of(SOUTH), false)))
-        .contains("the replication rule keeps web:1 in region south-1");
-    web.run(TestFamily.delete("web:1", empty(), false));
-
-    assertThat(web.stores.manifests).hasSize(2);
-    assertThat(web.events()).endsWith("deleted 1");
   }
 
   @Test

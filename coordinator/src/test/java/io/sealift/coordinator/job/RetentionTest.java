@@ -11,10 +11,14 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.VersionCommand.VersionAction;
 import io.sealift.coordinator.rules.KeptVersions;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.Version;
 import io.sealift.copy.FailureCode;
+import io.sealift.copy.RegionId;
 import io.sealift.protocol.TaskMessage;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -93,6 +97,19 @@ class RetentionTest {
   }
 
   @Test
+  void aVersionThatIsDamagedEverywhereDoesNotCount() {
+    for (RegionId region : List.of(NORTH, SOUTH)) {
+      Snapshot disk = cluster.state.snapshot(web.image(2, region).snapshots().get(0)).orElseThrow();
+      new SnapshotHealth(new Changes(cluster.state, cluster.now), cluster::next, cluster.now)
+          .damaged(disk, "a flipped bit");
+    }
+
+    cluster.done(ACME, TestRule.to().keep(2).noGrace().command());
+
+    assertThat(web.availableIn(SOUTH)).containsExactly(1, 3);
+  }
+
+  @Test
   void versionsThatAreNewerThanTheLatestAreKept() {
     web.set(TestRule.to().keep(1).noGrace().manual());
 
@@ -146,5 +163,15 @@ class RetentionTest {
     web.set(TestRule.to(SOUTH, WEST).keep(2));
 
     assertThat(web.availableIn(WEST)).containsExactly(2, 3);
+  }
+
+  @Test
+  void aKeptVersionIsDeletedEverywhereOrNowhere() {
+    assertThat(web.refusal(TestFamily.delete("web:1", Optional.of(SOUTH), false)))
+        .contains("the replication rule keeps web:1 in region south-1");
+    web.run(TestFamily.delete("web:1", empty(), false));
+
+    assertThat(web.stores.manifests).hasSize(4);
+    assertThat(web.events()).endsWith("deleted 1");
   }
 }

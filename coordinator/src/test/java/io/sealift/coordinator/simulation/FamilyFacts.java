@@ -104,7 +104,7 @@ record FamilyFacts(
         .toList();
   }
 
-  /** Rule 8 of the design. A version that is lost everywhere does not count. */
+  /** Rule 8 of the design. A version that is intact nowhere does not count. */
   boolean keeps(int number) {
     int keep = rule.flatMap(ReplicationRule::keep).orElse(0);
     long newer = released().stream().filter(other -> other > number && isAnywhere(other)).count();

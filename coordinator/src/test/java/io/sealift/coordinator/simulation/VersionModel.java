@@ -11,6 +11,8 @@ import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Version.Standing;
 import io.sealift.coordinator.state.VersionId;
@@ -311,9 +313,18 @@ final class VersionModel {
       family.numbers().stream()
           .filter(number -> family.rule().isPresent())
           .flatMap(number -> problem(family, number).map(text -> number + " " + text).stream())
-          .forEach(text -> problems.add(text + " in " + family));
+          .findFirst()
+          .ifPresent(text -> problems.add(text + " in " + family + " after " + lastCopies(family)));
     }
     return problems;
+  }
+
+  private List<TargetCopy> lastCopies(FamilyFacts family) {
+    return family.records().values().stream()
+        .flatMap(version -> version.copies().stream())
+        .flatMap(
+            copy -> cluster.model.view.target(new TargetId(copy.jobId(), copy.region())).stream())
+        .toList();
   }
 
   private Optional<String> problem(FamilyFacts family, int number) {

@@ -12,10 +12,12 @@ import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.ReplicationRule;
+import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.Version;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
+import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.KeyState;
 import io.sealift.protocol.TaskMessage;
@@ -199,17 +201,21 @@ final class VersionUsers {
     if (cluster.faulty()) {
       return;
     }
+    // A task from before a restore may have changed the key ring.
     keys()
-        .filter(key -> key.state() != KeyState.ENABLED)
+        .filter(
+            key ->
+                key.state() != KeyState.ENABLED
+                    || cluster.region(key.region()).keys.state(key.keyId()) != KeyState.ENABLED)
         .forEach(
             key ->
                 cluster.command(
                     key.owner().orElseThrow(),
                     new Command.ChangeKey(
                         key.keyId().value(), TaskMessage.KeyAction.ENABLE, Optional.empty())));
-    // A paused copy cannot resume if a restore has lost its source.
+    // After a restore, the source of a paused copy or the files of an upload may be gone.
     cluster.model.openTargets().stream()
-        .filter(target -> target.state() instanceof TargetState.Paused)
+        .filter(target -> target.state() instanceof TargetState.Paused || isStuckUpload(target))
         .forEach(
             target ->
                 cluster.command(
@@ -234,6 +240,18 @@ final class VersionUsers {
           .forEach(copy -> control(family, copy, Command.Action.RETRY));
       family.rule().ifPresent(rule -> shortenWaits(family, rule));
     }
+  }
+
+  private boolean isStuckUpload(TargetCopy target) {
+    return cluster.model.isRestored()
+        && target.mode() == CopyMode.IMPORTED
+        && target.state() instanceof TargetState.Creating
+        && !cluster
+            .region(target.region())
+            .store
+            .directories
+            .keySet()
+            .containsAll(target.snapshots());
   }
 
   private boolean is(Version.Copy copy, CopyJob.State state) {
