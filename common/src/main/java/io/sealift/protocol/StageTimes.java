@@ -11,6 +11,7 @@ import java.util.Map;
  * @param limitMillis waiting because of the rate limit
  * @param sourceMillis waiting until the source had read the first bytes
  * @param networkMillis receiving blocks, as fast as the source reads them
+ * @param compareMillis looking for equal data in the older version
  * @param openMillis opening or checking blocks of the source
  * @param sealMillis sealing blocks
  * @param writeMillis writing sealed blocks
@@ -22,11 +23,12 @@ public record StageTimes(
     long limitMillis,
     long sourceMillis,
     long networkMillis,
+    long compareMillis,
     long openMillis,
     long sealMillis,
     long writeMillis,
     long syncMillis) {
-  public static final StageTimes NONE = new StageTimes(0, 0, 0, 0, 0, 0, 0, 0, 0);
+  public static final StageTimes NONE = new StageTimes(0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
   public StageTimes plus(StageTimes other) {
     return new StageTimes(
@@ -35,6 +37,7 @@ public record StageTimes(
         limitMillis + other.limitMillis,
         sourceMillis + other.sourceMillis,
         networkMillis + other.networkMillis,
+        compareMillis + other.compareMillis,
         openMillis + other.openMillis,
         sealMillis + other.sealMillis,
         writeMillis + other.writeMillis,
@@ -49,6 +52,7 @@ public record StageTimes(
         "limit", limitMillis,
         "source", sourceMillis,
         "network", networkMillis,
+        "compare", compareMillis,
         "open", openMillis,
         "seal", sealMillis,
         "write", writeMillis,

@@ -207,8 +207,8 @@ public final class MetricNames {
       kind = GAUGE,
       unit = "seconds",
       tags =
-          "job_id; region; stage: queue, key-service, turn, limit, source, network, open, seal,"
-              + " write, sync",
+          "job_id; region; stage: queue, key-service, turn, limit, source, network, compare, open,"
+              + " seal, write, sync",
       meaning =
           "Time that a running target has spent in the queue and in each stage of its segments, if"
               + " this coordinator has it in memory. sealift_stage_time_seconds_total explains the"
@@ -282,12 +282,13 @@ public final class MetricNames {
   @Metric(
       kind = COUNTER,
       unit = "seconds",
-      tags = "stage: key-service, turn, limit, source, network, open, seal, write, sync",
+      tags = "stage: key-service, turn, limit, source, network, compare, open, seal, write, sync",
       meaning =
           "Time spent in each stage of copying segments. source: until the source has read the"
               + " first bytes. network: waiting for the other bytes. limit: waiting because of the"
-              + " job's rate limit. turn: waiting for a free slot after taking the task. open and"
-              + " write include the checks of the received data.")
+              + " job's rate limit. turn: waiting for a free slot after taking the task. compare:"
+              + " looking for equal data in the older version. open and write include the checks of"
+              + " the received data.")
   public static final String STAGE_TIME = "sealift.stage.time";
 
   @Metric(

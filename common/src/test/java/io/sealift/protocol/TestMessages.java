@@ -138,7 +138,7 @@ final class TestMessages {
             SNAPSHOT,
             RECEIPT,
             4096,
-            Optional.of(new StageTimes(1, 2, 3, 4, 5, 6, 7, 8, 9))),
+            Optional.of(new StageTimes(1, 2, 3, 4, 5, 0, 6, 7, 8, 9))),
         new ReportMessage.TargetCommitted(HEAD, ATTEMPT, AGENT, List.of(COMMITTED)),
         new ReportMessage.SnapshotsDeleted(HEAD, ATTEMPT, AGENT, List.of(SNAPSHOT)),
         new ReportMessage.SnapshotsVerified(

@@ -231,6 +231,8 @@ class OlderVersionTest {
     for (long seed = firstSeed; seed < firstSeed + 5; seed++) {
       onlyChangesCross(mode, seed);
     }
+    assertThat(cluster.south.seconds("compare")).isPositive();
+    assertThat(cluster.south.seconds("limit")).isZero();
   }
 
   private void onlyChangesCross(CopyMode mode, long seed) throws Exception {

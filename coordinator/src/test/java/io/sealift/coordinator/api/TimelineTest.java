@@ -70,7 +70,7 @@ final class TimelineTest {
             new SnapshotId("s-one"),
             new SegmentReceipt(0, new AttemptId("a-1"), 1, 700, 800, "0".repeat(64)),
             0,
-            Optional.of(new StageTimes(1, 2, 3, 4, 5, 6, 7, 8, 9))),
+            Optional.of(new StageTimes(1, 2, 3, 4, 5, 0, 6, 7, 8, 9))),
         NOW);
     JsonNode target = target();
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** The steps of a target that are kept for its users. */
 final class TargetTraceTest extends OneTarget {
-  private static final StageTimes TIMES = new StageTimes(1, 2, 3, 4, 5, 6, 7, 8, 9);
+  private static final StageTimes TIMES = new StageTimes(1, 2, 3, 4, 5, 0, 6, 7, 8, 9);
 
   private static Said sealed(int segment, String attempt, Instant at) {
     return new Said(

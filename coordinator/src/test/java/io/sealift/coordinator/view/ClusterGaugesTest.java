@@ -146,13 +146,13 @@ class ClusterGaugesTest {
                 new TargetState.Preflight(NOW.minusSeconds(10)),
                 target.state()));
     view.apply(history.key(), history);
-    progress.accept(sealed(new StageTimes(0, 0, 0, 0, 1500, 0, 0, 250, 0)), NOW);
+    progress.accept(sealed(new StageTimes(0, 0, 0, 0, 1500, 0, 0, 0, 250, 0)), NOW);
 
     gauges.refresh(NOW);
     assertThat(value(MetricNames.TARGET_STAGE, "job_id", "j-1", "stage", "network")).isEqualTo(1.5);
     assertThat(value(MetricNames.TARGET_STAGE, "job_id", "j-1", "stage", "write")).isEqualTo(0.25);
     assertThat(value(MetricNames.TARGET_STAGE, "job_id", "j-1", "stage", "queue")).isEqualTo(30);
-    assertThat(registry.get(MetricNames.TARGET_STAGE).gauges()).hasSize(10);
+    assertThat(registry.get(MetricNames.TARGET_STAGE).gauges()).hasSize(11);
 
     TargetCopy ended = target.with(new TargetState.Available(NOW, 0));
     view.apply(ended.key(), ended);

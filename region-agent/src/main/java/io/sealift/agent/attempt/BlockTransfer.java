@@ -257,7 +257,9 @@ final class BlockTransfer implements AutoCloseable {
         block >= 0 && work.base().isOpen();
         block = missing.nextSetBit(block + 1)) {
       work.context().check();
-      if (work.base().holds(source.opener(), head.segment(), block, work.buffers())) {
+      boolean isHeld = work.base().holds(source.opener(), head.segment(), block, work.buffers());
+      work.timer().lap(StageTimer.Stage.COMPARE);
+      if (isHeld) {
         stored(block, ByteBuffer.wrap(work.buffers().cipher(), 0, head.storedLength(block)));
       }
     }
@@ -294,6 +296,7 @@ final class BlockTransfer implements AutoCloseable {
         return false;
       }
       pagesFromBase(fingerprints.get(), plain, absent);
+      work.timer().lap(StageTimer.Stage.COMPARE);
     }
     if (absent.isEmpty()) {
       return true;

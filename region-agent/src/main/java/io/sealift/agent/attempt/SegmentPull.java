@@ -126,6 +126,13 @@ final class SegmentPull implements AutoCloseable {
     timer.lap(StageTimer.Stage.NETWORK);
   }
 
+  /** A lap without a wait would book the work of other threads as the rate limit. */
+  private void keepRate(long bytes) throws FailureException {
+    if (context.rateLimiter().acquire(bytes, stop)) {
+      timer.lap(StageTimer.Stage.LIMIT);
+    }
+  }
+
   private int headLength() {
     return SegmentSealer.headLength(wanted.geometry(), wanted.receipt().segment());
   }
@@ -180,8 +187,7 @@ final class SegmentPull implements AutoCloseable {
             pages,
             wanted.ticket());
     // The length is not known yet, but earlier bytes may still exceed the rate.
-    context.rateLimiter().acquire(0, stop);
-    timer.lap(StageTimer.Stage.LIMIT);
+    keepRate(0);
     try {
       return Optional.of(
           tools
@@ -209,8 +215,7 @@ final class SegmentPull implements AutoCloseable {
         throw new FailureException(FailureCode.UNSUPPORTED, "the source's answer is too long");
       }
       byte[] sealed = new byte[(int) answer.fileLength()];
-      context.rateLimiter().acquire(sealed.length, stop);
-      timer.lap(StageTimer.Stage.LIMIT);
+      keepRate(sealed.length);
       answer.readFully(ByteBuffer.wrap(sealed));
       received(answer, sealed.length);
       return sealed;
@@ -262,8 +267,7 @@ final class SegmentPull implements AutoCloseable {
   private void readAt(long offset, ByteBuffer target) throws FailureException {
     int start = target.position();
     stop.check();
-    context.rateLimiter().acquire(target.remaining(), stop);
-    timer.lap(StageTimer.Stage.LIMIT);
+    keepRate(target.remaining());
     for (int breaks = 0; ; breaks++) {
       long tried = System.nanoTime();
       try {

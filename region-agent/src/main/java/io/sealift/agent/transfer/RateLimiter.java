@@ -51,11 +51,16 @@ public final class RateLimiter {
     }
   }
 
-  /** Waits until earlier bytes no longer exceed the rate, then counts these bytes. */
-  public void acquire(long bytes, StopSignal stop) throws FailureException {
+  /**
+   * Waits until earlier bytes no longer exceed the rate, then counts these bytes. Returns whether
+   * it waited.
+   */
+  public boolean acquire(long bytes, StopSignal stop) throws FailureException {
     lock.lock();
     try {
+      boolean waited = false;
       while (freeAtNanos - System.nanoTime() > 0) {
+        waited = true;
         stop.check();
         long waitNanos =
             Math.min(
@@ -68,6 +73,7 @@ public final class RateLimiter {
         freeAtNanos = now;
       }
       freeAtNanos += nanosFor(bytes);
+      return waited;
     } finally {
       lock.unlock();
     }
