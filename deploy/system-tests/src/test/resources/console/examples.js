@@ -1,5 +1,6 @@
 // Answers the console's requests with examples: long names, running, failed and finished jobs, and a store that is almost
-// full. A page loads this script before its own. With `#empty` in the name of the window, the account has nothing.
+// full. A page loads this script before its own. With `#empty` in the name of the window, the account has nothing. With
+// `thirty` in the address, it has 30 regions.
 (() => {
   const MIB = 2 ** 20;
   const GIB = 2 ** 30;
@@ -16,58 +17,60 @@
   }).join('');
 
   const disk = (size) => ({ snapshotId: id('s'), sizeBytes: size * GIB, storedBytes: Math.round(size * GIB * 0.31) });
-  const image = (name, region, age, more) => ({ imageId: id('m'), region, owner: 'platform', sharedWith: [], name, status: 'AVAILABLE', progress: 100, encrypted: false,
+  const image = (name, region, age, more) => ({ imageId: id('m'), region, owner: 'platform', sharedWith: [], name, family: name, version: 1, status: 'AVAILABLE', progress: 100, keyName: 'default',
     disks: [disk(40)], tags: {}, createdAt: ago(age), jobId: id('j'), origin: 'IMPORT', ...more });
-  const copy = (source, region, age, more) => image(source.name, region, age, { disks: source.disks, encrypted: source.encrypted, origin: 'COPY', sourceRegion: source.region, sourceImageId: source.imageId, ...more });
+  const copy = (source, region, age, more) => image(source.name, region, age, { disks: source.disks, version: source.version, origin: 'COPY', sourceRegion: source.region, sourceImageId: source.imageId, ...more });
 
-  const key = (region, description, age, more) => ({ keyId: id('k'), region, state: 'ENABLED', version: 1, aliases: [], description, createdAt: ago(age), owner: 'platform', ...more });
+  const key = (region, name, description, age, more) => ({ keyId: id('key'), name, region, state: 'ENABLED', version: 1, aliases: [], description, createdAt: ago(age), owner: 'platform', ...more });
   const keys = [
-    key(FRANKFURT, 'Customer data, Europe', 210 * DAY, { version: 3 }),
-    key(DUBLIN, 'Customer data, Europe', 180 * DAY),
-    key(OSAKA, '会計システム用の鍵', 33 * DAY),
-    key(SINGAPORE, 'Payroll, replaced by the key of the finance department in spring', 400 * DAY, { state: 'DISABLED' }),
-    key(VIRGINIA, '', 90 * DAY, { state: 'PENDING_DELETION', deletionAt: ago(-12 * DAY) }),
-    key(FRANKFURT, 'alias/acs/ecs', 400 * DAY, { owner: undefined }),
-    key(FRANKFURT, 'alias/sealift/default', 400 * DAY, { owner: undefined, version: 4 }),
+    key(FRANKFURT, 'customers', 'Customer data, Europe', 210 * DAY, { version: 3 }),
+    key(DUBLIN, 'customers', 'Customer data, Europe', 180 * DAY),
+    key(OSAKA, 'accounting', '会計システム用の鍵', 33 * DAY),
+    key(SINGAPORE, 'payroll', 'Payroll, replaced by the key of the finance department in spring', 400 * DAY, { state: 'DISABLED' }),
+    key(VIRGINIA, 'key-4st4k9d2m7c1x5v8e3n6', '', 90 * DAY, { state: 'PENDING_DELETION', deletionAt: ago(-12 * DAY) }),
+    key(FRANKFURT, 'service', 'alias/acs/ecs', 400 * DAY, { owner: undefined }),
+    key(FRANKFURT, 'default', 'alias/sealift/default', 400 * DAY, { owner: undefined, version: 4 }),
   ];
+  const under = ({ keyId, name }) => ({ keyId, keyName: name });
 
-  const web = image('web-frontend', FRANKFURT, 2 * HOUR, { imageId: 'm-4hbn88qc6qi1ctsnam5u', tags: { env: 'production', team: 'web' }, sharedWith: ['partner'] });
-  const database = image('postgres-16-primary', FRANKFURT, DAY, { disks: [disk(120), disk(350), disk(350)], encrypted: true, keyId: keys[0].keyId });
-  const accounting = image('会計システム-本番-2026年12月', OSAKA, 3 * DAY, { disks: [disk(120)], encrypted: true, keyId: keys[2].keyId });
+  const web = image('web-frontend', FRANKFURT, 2 * HOUR, { imageId: 'm-4hbn88qc6qi1ctsnam5u', version: 12, label: 'build 4711', tags: { env: 'production', team: 'web' }, sharedWith: ['partner'] });
+  const database = image('postgres-16-primary', FRANKFURT, DAY, { disks: [disk(120), disk(350), disk(350)], ...under(keys[0]) });
+  const accounting = image('会計システム-本番-2026年12月', OSAKA, 3 * DAY, { disks: [disk(120)], ...under(keys[2]) });
   const windows = image('windows-server-2025-datacenter-hardened-baseline-with-monitoring-agent-and-antivirus_2026.12.18', VIRGINIA, 9 * DAY, { disks: [disk(127)] });
   const runner = image('ci-runner-ubuntu-24.04', DUBLIN, 5 * HOUR, { disks: [disk(16)] });
   const node = image('k8s-node-1.34', FRANKFURT, 4 * DAY, { disks: [disk(24)] });
   const running = [[DUBLIN, 71], [OSAKA, 48], [SINGAPORE, 12], [VIRGINIA, 83]].map(([region, progress]) => copy(web, region, 4 * MINUTE, { status: 'CREATING', progress }));
   const images = [
     ...running, web, runner, database,
-    copy(database, DUBLIN, 20 * HOUR, { keyId: keys[1].keyId }),
-    copy(database, SINGAPORE, 47 * MINUTE, { status: 'CREATE_FAILED', progress: 34, keyId: keys[3].keyId }),
-    accounting, copy(accounting, SINGAPORE, 2 * DAY, { keyId: 'alias/acs/ecs' }), node, windows,
+    copy(database, DUBLIN, 20 * HOUR, { ...under(keys[1]) }),
+    copy(database, SINGAPORE, 47 * MINUTE, { status: 'CREATE_FAILED', progress: 34, ...under(keys[3]) }),
+    accounting, copy(accounting, SINGAPORE, 2 * DAY, { keyId: 'alias/acs/ecs', keyName: 'service' }), node, windows,
     image('mail-gateway', VIRGINIA, 60 * DAY, { status: 'UNREACHABLE', statusReason: 'the storage of region us-virginia is missing' }),
-    image('payroll', SINGAPORE, 70 * DAY, { status: 'KEY_DISABLED', statusReason: 'its key is disabled', encrypted: true, keyId: keys[3].keyId }),
+    image('payroll', SINGAPORE, 70 * DAY, { status: 'KEY_DISABLED', statusReason: 'its key is disabled', ...under(keys[3]) }),
     image('wiki', OSAKA, 80 * DAY, { status: 'KEY_MISSING', statusReason: 'the key ring of region ap-osaka is outdated and lacks its key' }),
     image('build-server', DUBLIN, 90 * DAY, { imageId: 'm-7dq2v5k8c1x4n6s9t3ga', status: 'DAMAGED', statusReason: 'block 17 of segment 3 was altered' }),
     image('build-cache', DUBLIN, 120 * DAY, { status: 'LOST', statusReason: 'the region has lost its data or its key' }),
   ];
   const shared = { ...image('hardened-base', FRANKFURT, 6 * DAY, { owner: 'security-team' }), origin: undefined, jobId: undefined };
   const snapshots = [
-    { ...disk(820), region: FRANKFURT, name: 'before-the-upgrade-of-the-database', status: 'AVAILABLE', encrypted: true, keyId: keys[0].keyId, imageIds: [], jobId: id('j'), createdAt: ago(40 * DAY), retentionDays: 30 },
-    ...images.flatMap(({ disks, region, name, encrypted, keyId, imageId, jobId, createdAt, sourceRegion }) => disks.map((each) => ({ ...each, region, name, status: 'AVAILABLE', encrypted, keyId, imageIds: [imageId], jobId, createdAt, sourceRegion }))),
+    { ...disk(820), region: FRANKFURT, name: 'before-the-upgrade-of-the-database', status: 'AVAILABLE', ...under(keys[0]), imageIds: [], jobId: id('j'), createdAt: ago(40 * DAY), retentionDays: 30 },
+    ...images.flatMap(({ disks, region, name, keyName, keyId, imageId, jobId, createdAt, sourceRegion }) => disks.map((each) => ({ ...each, region, name, status: 'AVAILABLE', keyName, keyId, imageIds: [imageId], jobId, createdAt, sourceRegion }))),
   ];
 
-  const target = (region, state, progress, size, more) => ({ region, imageId: id('m'), snapshotIds: [id('s')], mode: 'VERBATIM', state, progress, bytesTotal: size * GIB, bytesDone: (size * GIB * progress) / 100, attempts: 1,
+  const target = (region, state, progress, size, more) => ({ region, imageId: id('m'), snapshotIds: [id('s')], mode: 'VERBATIM', keyName: 'default', state, progress, bytesTotal: size * GIB, bytesDone: (size * GIB * progress) / 100, attempts: 1,
     disks: [{ snapshotId: id('s'), bytesTotal: size * GIB, bytesDone: (size * GIB * progress) / 100 }], ...more });
-  const job = (source, state, age, targets, more) => ({ jobId: id('j'), kind: 'COPY', state, name: source.name, sourceRegion: source.region, sourceImageId: source.imageId, priority: 5, createdAt: ago(age), targets, ...more });
+  const job = (source, state, age, targets, more) => ({ jobId: id('j'), kind: 'COPY', state, name: source.name, version: source.version, sourceRegion: source.region, sourceImageId: source.imageId, priority: 5, createdAt: ago(age), targets, ...more });
   const reason = (code, message) => ({ code, message, advice: '' });
   const moving = (i, rate, seconds) => target(running[i].region, 'CREATING', running[i].progress, 12.4, { imageId: running[i].imageId, bytesPerSecond: rate * MIB, etaSeconds: seconds });
   const jobs = [
     job(web, 'RUNNING', 4 * MINUTE, [moving(0, 118, 31), moving(1, 64, 103),
       { ...moving(2, 0), waitingReason: reason('KEY_SERVICE_UNAVAILABLE', 'no answer for 38 s') }, moving(3, 142, 15), target(ZURICH, 'WAITING', 0, 12.4, { queuePlace: 2 })], { jobId: 'j-fah29t0k3mvq7c1s8e4d' }),
-    job(database, 'RUNNING', 38 * MINUTE, [target(VIRGINIA, 'CREATING', 27, 254, { bytesPerSecond: 96 * MIB, etaSeconds: 1980, mode: 'RESEALED' }), target(OSAKA, 'PAUSED', 61, 254)], { maxBytesPerSecond: 100 * MIB }),
-    job(database, 'PARTIALLY_SUCCEEDED', 2 * HOUR, [target(DUBLIN, 'AVAILABLE', 100, 254, { bytesTransferred: 11 * GIB }),
+    job(database, 'RUNNING', 38 * MINUTE, [target(VIRGINIA, 'CREATING', 27, 254, { bytesPerSecond: 96 * MIB, etaSeconds: 1980, mode: 'RESEALED' }), target(OSAKA, 'PAUSED', 61, 254),
+      target(ZURICH, 'CREATE_FAILED', 2, 254, { failure: reason('KEY_DISABLED', 'the key is disabled') })], { maxBytesPerSecond: 100 * MIB }),
+    job(database, 'PARTIALLY_SUCCEEDED', 2 * HOUR, [target(DUBLIN, 'AVAILABLE', 100, 254, { bytesTransferred: 11 * GIB, keyName: 'customers' }),
       target(SINGAPORE, 'CREATE_FAILED', 34, 254, { failure: reason('NO_SPACE', 'the store has 41.2 GiB free, and the copy needs 168 GiB') })], { jobId: 'j-0f5k2m8t4q6s1c3e7d9a', finishedAt: ago(47 * MINUTE) }),
     job(accounting, 'FAILED', 26 * HOUR, [target(VIRGINIA, 'CREATE_FAILED', 3, 37, { attempts: 2, failure: reason('KEY_DISABLED', 'the key is disabled') })], { finishedAt: ago(25 * HOUR) }),
-    job(node, 'SUCCEEDED', 4 * DAY, [DUBLIN, OSAKA, SINGAPORE, VIRGINIA].map((region) => target(region, 'AVAILABLE', 100, 7)), { finishedAt: ago(4 * DAY) }),
+    job(node, 'SUCCEEDED', 4 * DAY, [DUBLIN, OSAKA, SINGAPORE, VIRGINIA].map((region) => target(region, 'AVAILABLE', 100, 7, { bytesTransferred: 0.3 * GIB })), { finishedAt: ago(4 * DAY) }),
     job(runner, 'SUCCEEDED', 5 * HOUR, [target(DUBLIN, 'AVAILABLE', 100, 5, { mode: 'IMPORTED' })], { kind: 'IMPORT', sourceRegion: undefined, sourceImageId: undefined, finishedAt: ago(5 * HOUR) }),
     job(windows, 'CANCELLED', 9 * DAY, [target(FRANKFURT, 'CANCELLED', 55, 44)], { finishedAt: ago(9 * DAY) }),
   ];
@@ -75,11 +78,12 @@
   const timeline = ({ jobId, targets }) => ({ jobId, targets: targets.map(({ region, state, failure }, i) => ({
     region,
     states: [{ state: 'WAITING', at: ago(240) }, ...(state === 'WAITING' ? [] : [{ state: 'PREFLIGHT', at: ago(238) }, { state: 'CREATING', at: ago(236) }, { state, at: ago(9), code: failure && failure.code }])],
-    times: { keyServiceMillis: 400, turnMillis: 9000, limitMillis: 0, sourceMillis: 31000, networkMillis: 88000, openMillis: 12000, sealMillis: 16000, writeMillis: 27000, syncMillis: 9000 },
+    times: { keyServiceMillis: 400, turnMillis: 9000, limitMillis: 0, sourceMillis: 31000, networkMillis: 88000, compareMillis: 14000, openMillis: 12000, sealMillis: 16000, writeMillis: 27000, syncMillis: 9000 },
     rates: state === 'WAITING' ? undefined : { since: ago(220), stepSeconds: 5, bytes: rates([118, 64, 40, 142, 90][i], i) },
   })) });
 
   const region = (name, agents, free, total, busy, rate) => ({ region: name, agents, storeFreeBytes: free * GIB, storeTotalBytes: total * GIB, storeMissing: false, storeUnknown: false, keyRing: name === OSAKA ? 'OUTDATED' : 'IN_ORDER', damagedSnapshots: 0,
+    lostImages: name === DUBLIN ? 1 : 0, brokenImages: images.filter((each) => each.region === name && ['LOST', 'DAMAGED'].includes(each.status)),
     scrub: { everySeconds: agents ? 30 * 86400 : 0, bytesPerSecond: 50 * MIB, running: agents === 1, lastEndedAt: ago(9 * 86400), nextAt: agents ? ago(-20 * 86400) : undefined, uncheckedSnapshots: agents === 3 ? 2 : 0 },
     keyRingBackup: agents ? { lastAt: agents === 1 ? undefined : ago(1500), unsavedKeys: agents === 2 ? 0 : 2 } : undefined,
     running: busy, waiting: agents ? 0 : 1, bytesPerSecond: rate * MIB });
@@ -97,7 +101,32 @@
     regions: [{ region: 'ap-osaka', compared: false, operation: { state: 'RUNNING' } }, { region: 'eu-dublin', compared: true }, { region: 'eu-zurich', compared: false }],
     accessKeys: [{ accessKeyId: 'ak-7dq2m4x9c1t5v8e3n6fh', accountId: 'ci', role: 'OPERATOR' }, { accessKeyId: 'ak-3k9s5w1b7r2y6g4j8p0z', accountId: 'platform', role: 'ADMINISTRATOR' }],
     shares: [{ share: 'm-1:contractor', name: 'web-frontend', region: 'eu-dublin', owner: 'platform', sharedWith: 'contractor' }],
+    rules: [{ owner: 'platform', name: 'web-frontend', latest: 11, waiting: [12], keep: 2 }],
   };
+
+  const held = ({ region: name, status, imageId, jobId, progress, keyName, statusReason, origin }) => ({ region: name, state: status, imageId, jobId, progress, keyName, reason: statusReason,
+    ...(status === 'AVAILABLE' && { bytesTotal: 12.4 * GIB, bytesTransferred: (origin === 'COPY' ? 0.52 : 0.61) * GIB }) });
+  const version = (n, age, copies, more) => ({ version: n, state: 'RELEASED', latest: false, pinned: false, createdAt: ago(age), sizeBytes: 40 * GIB, waitsFor: [], needsUser: false, regions: copies, ...more });
+  const single = (first) => ({ name: first.name, owner: first.owner, latest: 1, versionCount: 1,
+    versions: [version(1, 0, [...images, shared].filter(({ name }) => name === first.name).map(held), { latest: true, createdAt: first.createdAt, sizeBytes: first.disks.reduce((sum, each) => sum + each.sizeBytes, 0) })] });
+  const missing = (name) => ({ region: name, state: 'MISSING', progress: 0, reason: 'the region has no running agent' });
+  function replicated() {
+    const further = location.hash.includes('thirty') ? Array.from({ length: 24 }, (each, i) => `site-${i + 10}`) : [];
+    const complete = [OSAKA, SINGAPORE, DUBLIN, FRANKFURT, VIRGINIA, ...further];
+    const everywhere = (names) => names.map((name) => held({ ...web, region: name, origin: 'COPY' }));
+    const ruled = [...complete, ZURICH].sort().map((name) => ({ region: name, keyName: 'default', optional: name === ZURICH, ...(name === DUBLIN && under(keys[1])) }));
+    return { name: web.name, owner: 'platform', latest: 11, versionCount: 6, rule: { allRegions: false, regions: ruled, keep: 2, graceSeconds: DAY, manual: false, held: false }, versions: [
+      version(12, 2 * HOUR, [...[web, ...running].map(held), ...everywhere(further), missing(ZURICH)], { state: 'CANDIDATE', label: web.label, waitsFor: running.map((each) => each.region) }),
+      version(11, 7 * DAY, [...everywhere(complete), missing(ZURICH)], { latest: true, label: 'build 4630' }),
+      version(10, 14 * DAY, everywhere(complete), { state: 'WITHDRAWN', label: 'build 4588', deleteAt: ago(-5 * HOUR) }),
+      version(9, 21 * DAY, everywhere([...complete, ZURICH]), { label: 'build 4502' }),
+      version(8, 28 * DAY, everywhere([FRANKFURT]), { state: 'SKIPPED', deleteAt: ago(60) }),
+      version(3, 200 * DAY, everywhere([...complete, ZURICH]), { pinned: true, label: 'the last one with the old kernel' }),
+    ] };
+  }
+  const families = (query) => (query.get('owner') === 'others' ? [single(shared)] : [replicated(), ...images.filter((each) => each.origin === 'IMPORT' && each !== web).map(single)])
+    .filter(({ name }) => name.includes(query.get('search') || '') && name === (query.get('name') || name))
+    .map((family) => ({ ...family, versions: family.versions.slice(0, query.get('versions') || undefined) }));
 
   const isEmpty = window.name === '#empty';
   const list = (name, all) => (isEmpty ? { [name]: [], total: 0 } : { [name]: all, total: all.length });
@@ -105,7 +134,10 @@
   const lists = {
     '/v1/sessions/current': () => ({ accountId: 'platform', role: 'ADMINISTRATOR' }),
     '/v1/resource-groups': () => ({ resourceGroups: [{ resourceGroupId: 'rg-1', name: 'production' }] }),
-    '/v1/regions': () => ({ regions }),
+    '/v1/regions': () => ({ regions, maxTargets: 5 }),
+    '/v1/families': (query) => list('families', families(query)),
+    '/v1/families/replicate': (query, { keep }) => ({ family: replicated(), copies: [{ version: 11, region: ZURICH }], deletions: keep === 1 ? [10, 9, 8] : [10, 8] }),
+    '/v1/lookup': () => ({ image: web }),
     '/v1/restore': () => (location.hash.includes('restored') ? restore : { confirmed: true }),
     '/v1/restore/confirm': () => ({}),
     '/v1/agents': () => ({ agents }),
@@ -120,7 +152,7 @@
   function answer({ pathname, searchParams }, body) {
     if (pathname in lists) return lists[pathname](searchParams, body);
     const [, , kind, name, part] = pathname.split('/');
-    if (kind === 'regions') return {};
+    if (kind === 'regions' || kind === 'versions') return {};
     if (part === 'repair') return { jobIds: [jobs[0].jobId] };
     if (kind === 'images') return [...images, shared].find(({ imageId }) => imageId === name);
     const found = jobs.find(({ jobId }) => jobId === name);

@@ -14,7 +14,7 @@ function decoded(part) {
 function read() {
   const [path, query] = location.hash.slice(1).split('?', 2);
   const parts = path.split('/').filter(Boolean).map(decoded);
-  return { page: parts[0] || 'overview', id: parts[1] || '', query: Object.fromEntries(new URLSearchParams(query || '')) };
+  return { page: parts[0] || 'images', id: parts[1] || '', query: Object.fromEntries(new URLSearchParams(query || '')) };
 }
 
 /** The address of a view, without empty parameters. Keeps the region and the group unless others are given. */

@@ -14,7 +14,15 @@ export function bytes(count) {
     unit++;
   }
   const digits = unit === 0 || value >= 100 ? 0 : 1;
-  return new Intl.NumberFormat(locale(), { maximumFractionDigits: digits }).format(value) + ' ' + UNITS[unit];
+  return new Intl.NumberFormat(locale(), { maximumFractionDigits: digits }).format(value) + '\u00a0' + UNITS[unit];
+}
+
+/** "8.8 of 252 MiB sent, 96 % saved" */
+export function sentText(sent, total) {
+  const saved = Math.floor((100 * (total - sent)) / total);
+  if (!(saved >= 1)) return t('sent.all', { sent: bytes(sent) });
+  const [number, unit] = bytes(sent).split(/\u00a0(?=\w*B$)/);
+  return t('sent', { sent: bytes(total).endsWith('\u00a0' + unit) ? number : bytes(sent), total: bytes(total), saved });
 }
 
 export const rate = (perSecond) => t('rate', { bytes: bytes(perSecond) });
@@ -49,6 +57,7 @@ export const days = (count) => new Intl.NumberFormat(locale(), { style: 'unit', 
 function durationText(seconds) {
   if (seconds < 60) return t('seconds', { n: Math.max(1, Math.round(seconds)) });
   if (seconds < 3600) return t('minutes', { n: Math.round(seconds / 60) });
+  if (seconds % 3600 === 0) return t('hours.whole', { n: seconds / 3600 });
   return t('hours', { n: Math.floor(seconds / 3600), m: Math.round((seconds % 3600) / 60) });
 }
 
@@ -58,8 +67,8 @@ export function token() {
   return 'c-' + Array.from(random, (byte) => byte.toString(16).padStart(2, '0')).join('');
 }
 
-/** The name of an image or a snapshot. Copies of other programs can have none: then it is the ID. */
-export const nameOf = ({ name, imageId, snapshotId }) => name || imageId || snapshotId;
+/** The name of an image with its version, or of a snapshot. Copies of other programs can have none: then it is the ID. */
+export const nameOf = ({ name, family, version, imageId, snapshotId }) => (name && name === family ? `${name}:${version}` : name || imageId || snapshotId);
 
 /** Returns the request token for a request. Equal requests in a row get the same token, so a repeated one runs once. */
 export function tokens() {

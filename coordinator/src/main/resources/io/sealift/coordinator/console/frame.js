@@ -24,15 +24,16 @@ export function Frame({ view, session, onSignOut, children }) {
     ${session && !watched && html`<div class="resting floating note" role="status">${t('resting')}</div>`}`;
 }
 
-const Brand = () => html`<a class="brand" href=${address('overview')}><img src="icon.svg" alt="" /><span>Sealift</span></a>`;
+const Brand = () => html`<a class="brand" href=${address('images')}><img src="icon.svg" alt="" /><span>Sealift</span></a>`;
 
 /** The pages. A narrow screen shows them below a button. */
 function Pages({ view, pages }) {
   const [open, setOpen] = useState(false);
+  const current = pages.find(({ id }) => id === view.page)?.under || view.page;
   return html`<button type="button" class="nav-button quiet only-icon" aria-label=${t('nav')} aria-expanded=${open} onClick=${() => setOpen(!open)}><${Icon} name=${open ? 'close' : 'menu'} /></button>
     <${Brand} />
     <nav aria-label=${t('nav')} data-open=${open || null} onClick=${() => setOpen(false)}>
-      ${pages.map(({ id }) => html`<a key=${id} href=${address(id)} aria-current=${view.page === id ? 'page' : null}>${t('nav.' + id)}</a>`)}
+      ${pages.filter(({ under }) => !under).map(({ id }) => html`<a key=${id} href=${address(id)} aria-current=${current === id ? 'page' : null}>${t('nav.' + id)}</a>`)}
     </nav>`;
 }
 

@@ -82,7 +82,7 @@ function Page({ view, session }) {
   const shown = page && (view.id && page.one ? page.one : page.all);
   if (!shown) {
     return html`<main id="main"><${Empty} page title=${t('nowhere')}>
-      <p><a href=${address('overview')}>${t('nav.overview')}</a></p><//></main>`;
+      <p><a href=${address('images')}>${t('nav.images')}</a></p><//></main>`;
   }
   const narrow = (changes) => go(address(view.page, view.id, { ...view.query, ...changes }), true);
   return html`<main id="main" tabindex="-1"><${shown} key=${view.page + view.id} view=${view} session=${session} mayChange=${mayChange} narrow=${narrow} /></main>`;

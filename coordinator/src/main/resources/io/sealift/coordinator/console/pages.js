@@ -2,20 +2,24 @@
 import { Accounts } from './accounts/accounts.js';
 import { Audit } from './audit/audit.js';
 import { Image } from './images/image.js';
-import { Images } from './images/images.js';
+import { RegionImages } from './images/images.js';
 import { Job } from './jobs/job.js';
 import { Jobs } from './jobs/jobs.js';
 import { Keys } from './keys/keys.js';
 import { Overview } from './overview/overview.js';
 import { Regions } from './regions/regions.js';
 import { Snapshots } from './snapshots/snapshots.js';
+import { Family } from './versions/family.js';
+import { Images } from './versions/table.js';
 
-/** `all` shows the list and `one` a single object. */
+/** `all` shows the list and `one` a single object. A page `under` another one is not in the menu. */
 const pages = [
-  { id: 'overview', all: Overview },
   { id: 'images', all: Images, one: Image },
+  { id: 'versions', one: Family, under: 'images' },
+  { id: 'copies', all: RegionImages, under: 'images' },
+  { id: 'snapshots', all: Snapshots, under: 'images' },
+  { id: 'overview', all: Overview },
   { id: 'jobs', all: Jobs, one: Job },
-  { id: 'snapshots', all: Snapshots },
   { id: 'keys', all: Keys },
   { id: 'regions', all: Regions },
   { id: 'accounts', all: Accounts, roles: ['ADMINISTRATOR'] },

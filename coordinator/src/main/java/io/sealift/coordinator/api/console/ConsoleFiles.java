@@ -47,6 +47,7 @@ final class ConsoleFiles {
           "images/copies.js",
           "images/export.js",
           "images/facts.js",
+          "images/heading.js",
           "images/image.js",
           "images/images.js",
           "images/remove.js",
@@ -88,7 +89,13 @@ final class ConsoleFiles {
           "regions/scrub.js",
           "snapshots/createimage.js",
           "snapshots/retention.js",
-          "snapshots/snapshots.js");
+          "snapshots/snapshots.js",
+          "versions/actions.js",
+          "versions/columns.js",
+          "versions/facts.js",
+          "versions/family.js",
+          "versions/rule.js",
+          "versions/table.js");
 
   /** Shows all parts of the design system. Only the class path of tests contains it. */
   private static final String DESIGN = "design.js";

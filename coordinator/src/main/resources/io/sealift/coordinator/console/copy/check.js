@@ -11,6 +11,7 @@ const AGAIN = 5000;
 /** The text for a problem that must be fixed before the copy. */
 function problemText(problem) {
   if (problem.code.startsWith('KEY_') && ['imageId', 'snapshotId'].includes(problem.field)) return t('problem.sourceKey');
+  if (problem.message.includes('needs another name')) return t('problem.otherKey');
   if (problem.code === 'CONFLICT' && problem.field.endsWith('keyId')) return t('problem.KEY_DISABLED');
   return knows('problem.' + problem.code) ? t('problem.' + problem.code) : failureText(problem);
 }
@@ -18,11 +19,12 @@ function problemText(problem) {
 /** The result for a region, of all copies into it. */
 function lineOf(parts) {
   const sum = (field) => parts.reduce((total, part) => total + (part[field] || 0), 0);
-  const [{ storeFreeBytes: free }] = parts;
+  const free = parts.find(({ present }) => !present)?.storeFreeBytes;
   const isKnown = parts.every(({ estimatedTransferBytes }) => estimatedTransferBytes !== undefined);
   const data = isKnown && sum('estimatedTransferBytes') < sum('bytes') ? t('plan.send', { bytes: bytes(sum('bytes')), sent: bytes(sum('estimatedTransferBytes')) }) : t('plan.send.most', { bytes: bytes(sum('bytes')) });
   const bad = parts.find(({ problem }) => problem);
   if (bad) return { tone: 'bad', text: problemText(bad.problem) };
+  if (parts.every(({ present }) => present)) return { tone: 'good', text: t('plan.present') };
   if (free !== undefined && parts.length > 1 && sum('bytes') > free) return { tone: 'bad', text: t('problem.NO_SPACE') };
   if (parts.some(({ keyCheck }) => keyCheck === 'REFUSED')) return { tone: 'bad', text: t('plan.key.REFUSED') };
   if (free === undefined) return { tone: 'warn', text: t('plan.noagent') };
@@ -31,10 +33,7 @@ function lineOf(parts) {
     tone: 'good',
     text: [
       data,
-      parts.every(({ keyCheck }) => keyCheck === 'WORKS') && t('plan.key.WORKS'),
-      t('plan.free', { bytes: bytes(free) }),
       sum('estimatedSeconds') > 0 && t('plan.time.about', { time: duration(sum('estimatedSeconds')) }),
-      sum('estimatedFullSeconds') > sum('estimatedSeconds') && t('plan.time.full', { time: duration(sum('estimatedFullSeconds')) }),
       place > 0 && t('plan.place', { n: place }),
     ].filter(Boolean).join(' · '),
   };

@@ -3,6 +3,7 @@ import { html, useEffect, useMemo, useState } from '../html.js';
 import { api } from '../api.js';
 import { nameOf, tokens } from '../format.js';
 import { t } from '../i18n.js';
+import { ownKeys } from '../keys/names.js';
 import { Alert, failureText, Loading } from '../parts/basics.js';
 import { Dialog } from '../parts/dialog.js';
 import { useCheck } from './check.js';
@@ -20,9 +21,9 @@ export function CopyDialog({ sources, onClose, onSubmitted }) {
   const [busy, setBusy] = useState(false);
   const tokenOf = useMemo(() => sources.map(tokens), []);
   useEffect(() => {
-    Promise.all([api.get('/v1/regions'), api.get('/v1/keys'), api.get('/v1/resource-groups')]).then(([{ regions }, { keys }, { resourceGroups }]) => {
+    Promise.all([api.get('/v1/regions'), api.get('/v1/keys'), api.get('/v1/resource-groups')]).then(([{ regions, maxTargets }, { keys }, { resourceGroups }]) => {
       const possible = sources[0].isShared ? regions.filter(({ region }) => region === sources[0].region) : regions;
-      setFound({ regions: possible, keys: keys.filter((key) => key.owner && key.state === 'ENABLED'), groups: resourceGroups });
+      setFound({ regions: possible, maxTargets, keys: ownKeys(keys), groups: resourceGroups });
     }, setFailure);
   }, []);
   const requests = requestsFor(sources, wish);

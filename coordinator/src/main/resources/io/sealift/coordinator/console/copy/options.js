@@ -1,7 +1,7 @@
 // What few copies need: another name, a description, a group, a retention and tags. New options of a copy belong here.
 import { html, useEffect, useState } from '../html.js';
 import { api } from '../api.js';
-import { ago } from '../format.js';
+import { ago, nameOf } from '../format.js';
 import { t } from '../i18n.js';
 import { TagFields } from '../images/tags.js';
 import { Field } from '../parts/basics.js';
@@ -50,6 +50,6 @@ export function OlderVersion({ region, kind, chosen, onChoose }) {
   return html`<${Field} id=${id} label=${t('copy.base', { region })}>
     <select id=${id} value=${chosen} onChange=${(e) => onChoose(e.target.value)}>
       <option value="">${t('copy.base.auto')}</option>
-      ${found.map((each) => html`<option key=${each[kind + 'Id']} value=${each[kind + 'Id']}>${each.name || each[kind + 'Id']}, ${ago(each.createdAt)}</option>`)}
+      ${found.map((each) => html`<option key=${each[kind + 'Id']} value=${each[kind + 'Id']}>${nameOf(each)}, ${ago(each.createdAt)}</option>`)}
     </select><//>`;
 }

@@ -6,16 +6,14 @@ import { t } from '../i18n.js';
 import { Id, When } from '../parts/basics.js';
 import { Key, Size, Status } from './facts.js';
 
-export const columnsFor = (isOwn) => [
+export const imageColumns = () => [
   { id: 'name', label: t('images.name'), sort: { ascending: 'name', descending: 'nameDescending' },
     cell: (image) => html`<a class="name cut" title=${nameOf(image)} href=${address('images', image.imageId)}>${nameOf(image)}</a>` },
   { id: 'region', label: t('region'), cell: (image) => image.region },
   { id: 'status', label: t('images.state'), sort: { ascending: 'status' }, cell: (image) => html`<${Status} image=${image} />` },
   { id: 'size', label: t('images.size'), align: 'end', cell: (image) => html`<${Size} disks=${image.disks} />` },
   { id: 'created', label: t('images.created'), sort: { ascending: 'oldest', descending: 'newest' }, cell: (image) => html`<${When} at=${image.createdAt} />` },
-  { id: 'key', isRare: true, label: t('key'), cell: (image) => html`<${Key} ...${image} />` },
-  isOwn
-    ? { id: 'source', isRare: true, isLabelled: true, label: t('jobs.source'), cell: (image) => image.sourceRegion || (image.origin ? t('origin.' + image.origin) : '') }
-    : { id: 'owner', label: t('image.owner'), cell: (image) => image.owner },
+  { id: 'key', isRare: true, isLabelled: true, label: t('key'), cell: (image) => html`<${Key} ...${image} />` },
+  { id: 'source', isRare: true, isLabelled: true, label: t('jobs.source'), cell: (image) => image.sourceRegion || (image.origin ? t('origin.' + image.origin) : '') },
   { id: 'id', isRare: true, label: t('id'), cell: (image) => html`<${Id} id=${image.imageId} />` },
 ];

@@ -5,7 +5,7 @@ import { t } from '../i18n.js';
 import { Alert, failureText } from '../parts/basics.js';
 import { usePolled } from '../parts/polled.js';
 import { Table } from '../parts/table.js';
-import { columnsFor } from './columns.js';
+import { imageColumns } from './columns.js';
 import { isMade } from './facts.js';
 
 const MOST = 50;
@@ -15,7 +15,7 @@ export const copiesOf = (imageId) => api.get('/v1/images', { sourceImageId: imag
 export function Copies({ imageId }) {
   const found = usePolled(() => copiesOf(imageId), imageId, (answer) => (answer.images.some(isMade) ? 1000 : 5000));
   const { value } = found;
-  const columns = columnsFor(true).filter(({ id }) => id !== 'source').map((column) => ({ ...column, sort: undefined }));
+  const columns = imageColumns().filter(({ id }) => id !== 'source').map((column) => ({ ...column, sort: undefined }));
   return html`<section class="section copies"><h2>${t('image.copies')}</h2>
     ${found.failure && html`<${Alert}>${failureText(found.failure)}<//>`}
     ${value && value.total === 0 && html`<p class="soft">${t('image.copies.none')}</p>`}

@@ -17,7 +17,7 @@ export function Export({ image, mayChange, onExport }) {
   };
   return html`<details class="card export"><summary>${t('image.export')}</summary><p>${t('image.export.how')}</p>
     <${Commands} lines=${image.disks.map((disk, n) => command(image, n))} />
-    ${mayChange && !image.encrypted && html`<p>${t('image.export.into', { account: image.owner })}</p>
+    ${mayChange && image.keyName === 'default' && html`<p>${t('image.export.into', { account: image.owner })}</p>
       <form class="row form" onSubmit=${submit}>
         <${Field} id="export-bucket" label=${t('image.export.bucket')}><input id="export-bucket" name="bucket" required minlength="3" maxlength="63" autocomplete="off" /><//>
         <${Field} id="export-format" label=${t('image.export.format')}><select id="export-format" name="format">${FORMATS.map((format) => html`<option key=${format}>${format}</option>`)}</select><//>

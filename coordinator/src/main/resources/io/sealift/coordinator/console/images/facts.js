@@ -2,7 +2,7 @@
 import { html } from '../html.js';
 import { bytes, nameOf } from '../format.js';
 import { t } from '../i18n.js';
-import { SERVICE_KEY } from '../keys/names.js';
+import { keyText } from '../keys/names.js';
 import { Id, Progress, State } from '../parts/basics.js';
 import { Link } from '../parts/links.js';
 
@@ -17,12 +17,11 @@ const sum = (disks, field) => disks.reduce((total, disk) => total + disk[field],
 /** The size of the disks. Its title says how much of it is stored. */
 export const Size = ({ disks }) => html`<span class="number" title=${t('images.stored', { bytes: bytes(sum(disks, 'storedBytes')) })}>${bytes(sum(disks, 'sizeBytes'))}</span>`;
 
-/** The key of an image or a snapshot. The API calls an image with the default key unencrypted. */
-export function Key({ encrypted, keyId }) {
-  if (!encrypted) return t('key.default');
-  // Only the owner of an image can see its key.
-  if (!keyId) return t('key.owners');
-  return keyId === SERVICE_KEY ? t('key.service') : html`<${Id} id=${keyId} />`;
+/** The key of an image or a snapshot. Only the owner can see it. The ID stands for a key without a name. */
+export function Key({ keyName, isLabelled }) {
+  if (!keyName) return t('key.owners');
+  const text = keyText(keyName);
+  return html`${isLabelled && text === keyName && t('key') + ': '}${keyName.startsWith('key-') ? html`<${Id} id=${keyName} />` : text}`;
 }
 
 /** The source image and its region, or how the image was created. The API shows it only to the owner. */

@@ -6,11 +6,12 @@ import { CopyDialog } from '../copy/copy.js';
 import { bytes, nameOf } from '../format.js';
 import { t } from '../i18n.js';
 import { Cancel } from '../jobs/cancel.js';
-import { Alert, Empty, failureText, Heading, Id, Loading, Said, When } from '../parts/basics.js';
+import { Alert, Detail, Empty, failureText, Heading, Id, Loading, Said, When } from '../parts/basics.js';
 import { Link } from '../parts/links.js';
 import { Menu } from '../parts/menu.js';
 import { usePolled } from '../parts/polled.js';
 import { Table } from '../parts/table.js';
+import { versionsAddress } from '../versions/facts.js';
 import { Copies } from './copies.js';
 import { Export } from './export.js';
 import { isMade, Key, Size, Source, Status } from './facts.js';
@@ -32,6 +33,7 @@ export function Image({ view, session, mayChange: mayChangeOwn }) {
   if (!image) return html`<${Heading} title=${t('image')} back=${back} /><${Loading} />`;
   const isOwn = image.owner === session.accountId;
   const mayChange = mayChangeOwn && isOwn;
+  const versions = versionsAddress(image.family, { account: isOwn ? '' : image.owner, version: image.version });
   const isAvailable = image.status === 'AVAILABLE';
   const close = () => setDialog('');
   /** Runs an action. Shows `before` while it runs and `after` when it has succeeded. */
@@ -57,7 +59,7 @@ export function Image({ view, session, mayChange: mayChangeOwn }) {
     close();
     found.again();
   };
-  return html`<${Heading} title=${nameOf(image)} back=${back} facts=${html`<${Status} image=${image} /><span>${t('in', { region: image.region })}</span><${Id} id=${image.imageId} />`}>
+  return html`<${Heading} title=${nameOf(image)} back=${html`<a class="back" href=${versions}>← ${t('versions.of', { name: image.family })}</a>`} facts=${html`<${Status} image=${image} /><span>${t('in', { region: image.region })}</span><${Id} id=${image.imageId} />`}>
       <div class="row controls">
         ${mayChange && html`<${Menu} label=${t('actions.of', { name: nameOf(image) })} items=${[
           (isAvailable || image.status === 'DAMAGED') && { text: t('image.verify'), onPress: verify },
@@ -69,7 +71,7 @@ export function Image({ view, session, mayChange: mayChangeOwn }) {
         ${mayChangeOwn && isAvailable && html`<button type="button" class="primary" onClick=${() => setDialog('copy')}>${t('copy.image')}</button>`}</div><//>
     <${Said} said=${said} />
     ${failure && html`<${Alert}>${failureText(failure)}<//>`}
-    ${image.statusReason && html`<${Alert}>${t('unusable.' + image.status)}${image.status === 'DAMAGED' && html` <span lang="en">(${image.statusReason})</span>`}<//>`}
+    ${image.statusReason && html`<${Alert}>${t('unusable.' + image.status)}${image.status === 'DAMAGED' && html` <${Detail} text=${image.statusReason} />`}<//>`}
     <div class="card"><${Facts} image=${image} isOwn=${isOwn} /></div>
     ${isOwn && html`<${Copies} imageId=${image.imageId} />`}
     <section class="section"><h2>${t('image.disks')}</h2>
@@ -98,6 +100,7 @@ const Facts = ({ image, isOwn }) => html`<dl class="facts">
   <div><dt>${t('image.owner')}</dt><dd>${image.owner}</dd></div>
   ${isOwn && html`<div><dt>${t('jobs.source')}</dt><dd class="lineage"><${Source} image=${image} /></dd></div>`}
   ${isOwn && image.origin !== 'SNAPSHOTS' && html`<div><dt>${t('jobs.job')}</dt><dd><${Link} page="jobs" id=${image.jobId} /></dd></div>`}
+  ${image.label && html`<div><dt>${t('version.label')}</dt><dd>${image.label}</dd></div>`}
   ${image.resourceGroup && html`<div><dt>${t('group')}</dt><dd>${image.resourceGroup}</dd></div>`}
   ${image.description && html`<div><dt>${t('image.description')}</dt><dd>${image.description}</dd></div>`}
   ${Object.keys(image.tags).length > 0 && html`<div><dt>${t('images.tags')}</dt><dd><${Tags} tags=${image.tags} /></dd></div>`}

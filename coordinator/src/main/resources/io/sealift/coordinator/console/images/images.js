@@ -1,35 +1,29 @@
-// The list of images.
+// The account's images in one list, with a row for each copy.
 import { html, useEffect, useState } from '../html.js';
-import { address } from '../address.js';
-import { api, regionNames } from '../api.js';
+import { api } from '../api.js';
 import { CopyDialog } from '../copy/copy.js';
 import { nameOf } from '../format.js';
 import { t } from '../i18n.js';
-import { ImportButton } from '../import/button.js';
-import { Uploads } from '../import/running.js';
 import { Cancel } from '../jobs/cancel.js';
-import { Alert, Commands, Empty, failureText, Heading, Icon, Loading, Said } from '../parts/basics.js';
+import { Alert, failureText, Icon, Loading, Said } from '../parts/basics.js';
 import { Choice, RegionChoice, Search } from '../parts/filters.js';
 import { Menu } from '../parts/menu.js';
 import { usePolled } from '../parts/polled.js';
 import { Pages, Table } from '../parts/table.js';
-import { columnsFor } from './columns.js';
+import { imageColumns } from './columns.js';
 import { isMade } from './facts.js';
+import { ImagesHeading, NoImages } from './heading.js';
 import { DeleteImage } from './remove.js';
 
 const SIZE = 50;
-const OWNERS = ['self', 'others'];
 
-export function Images({ view, mayChange, narrow }) {
-  const { region = '', group = '', search = '', order = 'newest', owner = 'self' } = view.query;
-  const isOwn = owner === 'self';
+export function RegionImages({ view, mayChange, narrow }) {
+  const { region = '', group = '', search = '', order = 'newest' } = view.query;
   const offset = Number(view.query.offset) || 0;
   const [open, setOpen] = useState(null);
   const [said, setSaid] = useState(null);
   const [selected, setSelected] = useState([]);
-  // A shared image is in a resource group of its owner.
-  const inGroup = isOwn ? group : '';
-  const asked = { owner, region, resourceGroup: inGroup, search, order, offset, limit: SIZE };
+  const asked = { owner: 'self', region, resourceGroup: group, search, order, offset, limit: SIZE };
   const found = usePolled(() => api.get('/v1/images', asked), JSON.stringify(asked),
     (answer) => (answer.images.some(isMade) ? 1000 : 5000));
   const close = () => setOpen(null);
@@ -40,22 +34,18 @@ export function Images({ view, mayChange, narrow }) {
     found.again();
   };
   const { value } = found;
-  const copy = (images) => setOpen({ copied: images.map((image) => ({ ...image, isShared: !isOwn })) });
+  const copy = (images) => setOpen({ copied: images });
   const chosen = value ? value.images.filter((image) => selected.includes(image.imageId)) : [];
-  return html`<${Heading} title=${t('nav.images')}>
-      ${mayChange && html`<${ImportButton} region=${region} />`}<//>
-    <nav class="tabs" aria-label=${t('nav.images')}>${OWNERS.map((each) => html`<a key=${each} href=${address('images', '', { owner: each })}
-      aria-current=${each === owner ? 'page' : null}>${t('images.owner.' + each)}</a>`)}</nav>
+  return html`<${ImagesHeading} tab="copies" region=${region} mayChange=${mayChange} onImported=${found.again} />
     <${Said} said=${said} />
-    <${Uploads} />
     ${found.failure && html`<${Alert}>${failureText(found.failure)}<//>`}
     <div class="filters"><${Search} label=${t('images.search')} value=${search} onSearch=${(text) => narrow({ search: text, offset: '' })} />
-      <${RegionChoice} view=${view} narrow=${narrow} />${isOwn && html`<${GroupChoice} chosen=${group} narrow=${narrow} />`}</div>
+      <${RegionChoice} view=${view} narrow=${narrow} /><${GroupChoice} chosen=${group} narrow=${narrow} /></div>
     ${!value && !found.failure && html`<${Loading} />`}
-    ${value && value.images.length === 0 && html`<${None} isOwn=${isOwn} isFiltered=${search || inGroup} region=${region} mayChange=${mayChange} />`}
+    ${value && value.images.length === 0 && html`<${NoImages} isOwn isFiltered=${search || group} region=${region} mayChange=${mayChange} />`}
     ${value && value.images.length > 0 && html`<${Table} caption=${t('nav.images')} rows=${value.images} busy=${found.busy} rowKey=${(image) => image.imageId}
       order=${order} onOrder=${(next) => narrow({ order: next, offset: '' })}
-      columns=${[...columnsFor(isOwn), ...(mayChange ? [actions({ isOwn, onCopy: copy, onOpen: setOpen })] : [])]}
+      columns=${[...imageColumns(), ...(mayChange ? [actions({ onCopy: copy, onOpen: setOpen })] : [])]}
       ...${mayChange && { selected, onSelect: setSelected, labelOf: (image) => image.status === 'AVAILABLE' && t('select.one', { name: nameOf(image), region: image.region }) }} />`}
     ${value && value.total > 0 && html`<${Pages} offset=${offset} size=${SIZE} total=${value.total} onOffset=${(next) => narrow({ offset: next || '' })} />`}
     ${chosen.length > 0 && html`<div class="floating selection" role="region" aria-label=${t('select.chosen', { n: chosen.length })}><span class="number">${t('select.chosen', { n: chosen.length })}</span>
@@ -67,30 +57,12 @@ export function Images({ view, mayChange, narrow }) {
       onCancelled=${() => say({ text: 'cancelled', name: nameOf(open.cancelled), jobId: open.cancelled.jobId })} />`}`;
 }
 
-const actions = ({ isOwn, onCopy, onOpen }) => ({ id: 'actions', label: t('actions'), cell: (image) => html`<${Menu} label=${t('actions.of', { name: nameOf(image) })} items=${[
+const actions = ({ onCopy, onOpen }) => ({ id: 'actions', label: t('actions'), cell: (image) => html`<${Menu} label=${t('actions.of', { name: nameOf(image) })} items=${[
   isMade(image)
     ? { text: t('cancel.copy'), danger: true, onPress: () => onOpen({ cancelled: image }) }
     : { text: t('copy.image'), why: image.status !== 'AVAILABLE' && t('copy.not'), onPress: () => onCopy([image]) },
-  isOwn && !isMade(image) && { text: t('image.delete'), danger: true, onPress: () => onOpen({ deleted: image }) },
+  !isMade(image) && { text: t('image.delete'), danger: true, onPress: () => onOpen({ deleted: image }) },
 ]} />` });
-
-function None({ isOwn, isFiltered, region, mayChange }) {
-  if (isFiltered) return html`<${Empty} title=${t('images.none.found')}><p>${t('images.none.found.next')}</p><//>`;
-  if (!isOwn) return html`<${Empty} title=${t('images.none.shared')}><p>${t('images.none.shared.next')}</p><//>`;
-  if (!mayChange) return html`<${Empty} title=${t('images.none')}><p>${t('none.viewer')}</p><//>`;
-  return html`<${Empty} title=${region ? t('images.none.here', { region }) : t('images.none')}>
-    <p>${region ? t('images.none.here.next') : t('images.none.next')}</p>
-    <${ImportCommand} region=${region} /><//>`;
-}
-
-/** The import command with a region that exists, so that it works as shown. */
-export function ImportCommand({ region }) {
-  const [regions, setRegions] = useState(region ? [region] : []);
-  useEffect(() => {
-    if (!region) regionNames().then(setRegions, () => {});
-  }, [region]);
-  return regions.length > 0 && html`<${Commands} lines=${[`sealift image import disk.qcow2 --region ${region || regions[0]}`]} />`;
-}
 
 /** The resource group. Hidden if there are no groups. */
 function GroupChoice({ chosen, narrow }) {

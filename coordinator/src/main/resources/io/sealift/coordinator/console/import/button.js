@@ -4,7 +4,7 @@ import { t } from '../i18n.js';
 import { Icon } from '../parts/basics.js';
 import { ImportDialog } from './dialog.js';
 
-export function ImportButton({ region }) {
+export function ImportButton({ region, name }) {
   const [open, setOpen] = useState(null);
   useEffect(() => {
     const over = (event) => event.preventDefault();
@@ -20,6 +20,6 @@ export function ImportButton({ region }) {
       removeEventListener('drop', dropped);
     };
   }, []);
-  return html`<button type="button" class="primary" onClick=${() => setOpen({})}><${Icon} name="plus" />${t('import')}</button>
-    ${open && html`<${ImportDialog} dropped=${open.file} region=${region} onClose=${() => setOpen(null)} />`}`;
+  return html`<button type="button" class="primary" onClick=${() => setOpen({})}><${Icon} name="plus" />${t(name ? 'import.version' : 'import')}</button>
+    ${open && html`<${ImportDialog} dropped=${open.file} region=${region} name=${name} onClose=${() => setOpen(null)} />`}`;
 }

@@ -2,9 +2,10 @@
 import { html, useEffect, useRef, useState } from '../html.js';
 import { api } from '../api.js';
 import { OlderVersion } from '../copy/options.js';
-import { keyFields, SERVICE } from '../copy/request.js';
+import { keyFields } from '../copy/request.js';
 import { bytes } from '../format.js';
 import { knows, t } from '../i18n.js';
+import { KeyOptions, ownKeys } from '../keys/names.js';
 import { Alert, Commands, Field, Loading } from '../parts/basics.js';
 import { Asking, Dialog } from '../parts/dialog.js';
 import { openDisk } from './disk.js';
@@ -16,10 +17,13 @@ const MOST_BYTES = 2 ** 41;
 /** A name that the API accepts, made from the name of the file. */
 const nameOf = (file) => file.name.replace(/\.[^.]*$/, '').replace(/[^\p{L}\p{N}.:_-]+/gu, '-').replace(/^[^\p{L}]+/u, '').slice(0, 128) || 'image';
 
-const wishOf = (form) => ({ region: form.get('region'), name: form.get('name'), ...keyFields(form.get('key')) });
+const wishOf = (form) => ({ region: form.get('region'), name: form.get('name'), label: form.get('label').trim() || undefined, ...keyFields(form.get('key')) });
 
-/** @param dropped the file that was dropped on the page, if any */
-export function ImportDialog({ dropped, region, onClose }) {
+/**
+ * @param dropped the file that was dropped on the page, if any
+ * @param name the image that gets a new version, if any
+ */
+export function ImportDialog({ dropped, region, name, onClose }) {
   const [chosen, setChosen] = useState(null);
   const [problem, setProblem] = useState('');
   const [places, setPlaces] = useState(null);
@@ -38,7 +42,7 @@ export function ImportDialog({ dropped, region, onClose }) {
   useEffect(() => {
     if (dropped) choose(dropped);
     Promise.all([api.get('/v1/regions'), api.get('/v1/keys')]).then(([{ regions }, { keys }]) => {
-      setPlaces({ regions: regions.map((each) => each.region).sort(), keys: keys.filter((key) => key.owner && key.state === 'ENABLED') });
+      setPlaces({ regions: regions.map((each) => each.region).sort(), keys: ownKeys(keys) });
     }, () => setProblem('error.UNREACHABLE'));
   }, []);
   if (!places) return html`<${Dialog} title=${t('import')} onClose=${onClose}><div>${problem ? html`<${Alert}>${t(problem)}<//>` : html`<${Loading} />`}</div><//>`;
@@ -55,14 +59,31 @@ export function ImportDialog({ dropped, region, onClose }) {
     onClose();
   }}>
     <p><strong>${file.name}</strong> <span class="soft">${disk.format}, ${bytes(disk.sizeBytes)}</span></p>
-    <${Field} id="import-name" label=${t('import.name')}><input id="import-name" name="name" required minlength="2" maxlength="128" defaultValue=${nameOf(file)} /><//>
+    <${Name} first=${name || nameOf(file)} />
+    <${Field} id="import-label" label=${t('import.label')} hint=${t('import.label.hint')}><input id="import-label" name="label" maxlength="128" aria-describedby="import-label-hint" /><//>
     <${Field} id="import-region" label=${t('region')}><select id="import-region" name="region" value=${to} onChange=${(e) => setTarget(e.target.value)}>
       ${places.regions.map((each) => html`<option key=${each} value=${each}>${each}</option>`)}</select><//>
     <${Field} id="import-key" label=${t('key')} hint=${t('import.sealed')}><select id="import-key" name="key" aria-describedby="import-key-hint">
-      <option value="">${t('key.default')}</option><option value=${SERVICE}>${t('key.service')}</option>
-      ${places.keys.filter((key) => key.region === to).map((key) => html`<option key=${key.keyId} value=${key.keyId}>${key.description || key.keyId}</option>`)}</select><//>
+      <option value="">${t('key.default')}</option>
+      <${KeyOptions} keys=${places.keys.filter((key) => key.region === to)} /></select><//>
     <${OlderVersion} key=${to} region=${to} kind="image" chosen=${bases[to] || ''} onChoose=${(id) => setBases({ ...bases, [to]: id })} />
   <//>`;
+}
+
+/** The name of the image, and whether the disk becomes a new version of it. */
+function Name({ first }) {
+  const [name, setName] = useState(first);
+  const [found, setFound] = useState(null);
+  useEffect(() => {
+    let over = false;
+    if (name) api.get('/v1/families', { name, versions: 1 }).then(({ families }) => over || setFound({ name, family: families[0] }), () => {});
+    return () => {
+      over = true;
+    };
+  }, [name]);
+  const hint = ({ family }) => (family ? t(family.rule ? 'import.next.rule' : 'import.next', { name, n: family.versions[0].version }) : t('import.first'));
+  return html`<${Field} id="import-name" label=${t('import.name')} hint=${found?.name === name ? hint(found) : t('copy.name.hint')}>
+    <input id="import-name" name="name" required minlength="2" maxlength="128" value=${name} aria-describedby="import-name-hint" onInput=${(e) => setName(e.target.value)} /><//>`;
 }
 
 function DropZone({ onFile }) {

@@ -11,6 +11,8 @@ const PAUSE = 500;
 // Each pause is twice as long as the one before. So an upload survives a minute without an agent or a coordinator.
 const TRIES = 8;
 const COMPARING_TRIES = 2;
+// How many versions are searched for the one before an import.
+const NEAR = 10;
 const BUSY = 409;
 const BROKEN = 500;
 const TAG_BYTES = 16;
@@ -112,10 +114,11 @@ async function sendBlocks(offer, { segment, bytes, blocks }, mayCompare, onShare
  * Imports a disk. An import of the same file that was interrupted continues.
  *
  * @param file the file that holds the disk
- * @param wish {region, name, encrypt?, keyId?, baseId?}
+ * @param wish {region, name, label?, encrypt?, keyId?, baseId?}
  * @param onProgress gets how many bytes of the disk are done
  * @param signal ends the upload; the import stays, and can continue
- * @return {data, sent}: the size of the blocks that are not empty, and of those that this call sent
+ * @return {data, sent, version, hasRule, isSame, isWithdrawn}: the size of the blocks that are not empty, and of those that this call
+ *     sent. With `isSame`, the version existed before and has this content
  */
 export function upload(file, disk, wish, onProgress, signal) {
   const name = [wish.region, wish.name, wish.keyId, file.name, file.size, file.lastModified].join('/');
@@ -134,6 +137,29 @@ async function isRunning(jobId) {
   }
 }
 
+/**
+ * The version before an import, if the import would only repeat it. All data of the disk must have been found in the
+ * snapshot `baseId`. The two are equal if that snapshot has no other data.
+ */
+async function repeated({ versions }, known, baseId, dataBytes) {
+  const before = versions.find(({ version, state }) => version !== known.version && state !== 'FAILED');
+  const own = await api.get('/v1/images/' + known.imageId);
+  const copy = before?.regions.find(({ region, state, keyName }) => region === own.region && state === 'AVAILABLE' && keyName === own.keyName);
+  if (!copy || copy.bytesTotal !== dataBytes) return undefined;
+  const { disks } = await api.get('/v1/images/' + copy.imageId);
+  return disks.length === 1 && disks[0].snapshotId === baseId && disks[0].sizeBytes === own.disks[0].sizeBytes ? before : undefined;
+}
+
+/** Waits until the image can be used. Throws if the import failed. */
+async function finished(jobId, signal) {
+  for (let tries = 1; ; await pause(tries)) {
+    signal.throwIfAborted();
+    const job = await api.get('/v1/jobs/' + jobId).catch((failure) => (isPassing(failure) && tries++ < TRIES ? { state: 'RUNNING' } : Promise.reject(failure)));
+    if (job.state === 'SUCCEEDED') return;
+    if (job.state !== 'RUNNING') throw job.targets[0].failure || { code: 'CANCELLED' };
+  }
+}
+
 async function uploadAlone(name, disk, wish, onProgress, signal) {
   let known = kept(name);
   if (known && !(await isRunning(known.jobId))) known = undefined;
@@ -143,9 +169,10 @@ async function uploadAlone(name, disk, wish, onProgress, signal) {
   }
   refuseIf(wish.baseId && wish.baseId !== known.baseId, 'import.otherBase');
   let offer = await ready(known.jobId, 'upload', signal);
-  const { geometry, snapshotId } = offer.disks[0];
+  const { geometry, snapshotId, baseSnapshotId } = offer.disks[0];
   const withData = [];
   const sizes = { data: 0, sent: 0 };
+  let equalBytes = 0;
   // Covers the disk up to the present segment.
   let sum = new Uint8Array();
 
@@ -170,7 +197,9 @@ async function uploadAlone(name, disk, wish, onProgress, signal) {
       try {
         // A slow older version must not fail the import.
         const mayCompare = known.transfer !== FULL && tries <= COMPARING_TRIES;
-        sizes.sent += await sendBlocks(offer, { segment, bytes, blocks }, mayCompare, (share) => onProgress(from + share * bytes.length), signal);
+        const sent = await sendBlocks(offer, { segment, bytes, blocks }, mayCompare, (share) => onProgress(from + share * bytes.length), signal);
+        sizes.sent += sent;
+        equalBytes += sizeOf(blocks, bytes, geometry.blockSizeBytes) - sent;
         return;
       } catch (failure) {
         if (signal.aborted || tries === TRIES) throw failure;
@@ -186,7 +215,11 @@ async function uploadAlone(name, disk, wish, onProgress, signal) {
     signal.throwIfAborted();
     await send(segment);
   }
-  await ready(known.jobId, 'complete', signal, { disks: [{ snapshotId, dataSegments: withData }] });
+  const [family] = (await api.get('/v1/families', { name: wish.name, versions: NEAR })).families;
+  const same = family && equalBytes === sizes.data && (await repeated(family, known, baseSnapshotId, sizes.data));
+  if (same) await api.post(`/v1/jobs/${known.jobId}/cancel`, {});
+  else await ready(known.jobId, 'complete', signal, { disks: [{ snapshotId, dataSegments: withData }] });
   kept(name, null);
-  return sizes;
+  if (!same) await finished(known.jobId, signal);
+  return { ...sizes, version: (same || known).version, hasRule: Boolean(family?.rule), isSame: Boolean(same), isWithdrawn: same?.state === 'WITHDRAWN' };
 }

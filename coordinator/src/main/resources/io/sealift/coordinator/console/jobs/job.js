@@ -2,7 +2,7 @@
 import { html, useEffect, useState } from '../html.js';
 import { address } from '../address.js';
 import { api, isMissing } from '../api.js';
-import { rate } from '../format.js';
+import { duration, rate } from '../format.js';
 import { t } from '../i18n.js';
 import { Alert, Empty, failureText, Heading, Id, Loading, Progress, State, When } from '../parts/basics.js';
 import { Link } from '../parts/links.js';
@@ -12,7 +12,7 @@ import { Cancel } from './cancel.js';
 import { Chart } from './chart.js';
 import { Limits } from './limits.js';
 import { Past, Steps } from './past.js';
-import { doneText, leftText, rateText, titleOf, totalOf } from './summary.js';
+import { doneText, titleOf, totalOf, transferText } from './summary.js';
 import { actionsFor, Targets } from './target.js';
 
 const RETRY = 2000;
@@ -103,7 +103,7 @@ export function Job({ view, mayChange }) {
     ${refusal && html`<${Alert}>${failureText(refusal)}<//>`}
     ${running && html`<${Total} job=${job} />`}
     <div class="section"><${Targets} job=${job} onControl=${isOpen && control} /></div>
-    ${timeline.value && html`<div class="columns section"><${Chart} timeline=${timeline.value} running=${running} /><${Steps} timeline=${timeline.value} /></div>
+    ${timeline.value && html`<div class="columns section"><${Chart} timeline=${timeline.value} running=${running} /><${Steps} timeline=${timeline.value} running=${running} /></div>
       <${Past} timeline=${timeline.value} running=${running} />`}
     ${open && open.dialog === 'limits' && html`<${Limits} job=${job} onClose=${close} onLimit=${limit} />`}
     ${open && open.dialog === 'cancel' && mayCancel(job, open.region) && html`<${Cancel} jobId=${job.jobId} region=${open.region} name=${open.region && job.name ? job.name : titleOf(job)} onClose=${close} onCancelled=${done} />`}`;
@@ -115,7 +115,7 @@ const Line = ({ line }) => html`<span role="status" class="line" data-line=${lin
 const Facts = ({ job, line }) => html`<${State} state=${job.state} />
   ${job.sourceImageId && html`<span class="lineage">${t('job.source', { region: job.sourceRegion })} <${Link} page="images" id=${job.sourceImageId} named /></span>`}
   <span>${t('job.started')} <${When} at=${job.createdAt} /></span>
-  ${job.finishedAt && html`<span>${t('job.finished')} <${When} at=${job.finishedAt} /></span>`}
+  ${job.finishedAt && html`<span>${t('job.took', { time: duration((new Date(job.finishedAt) - new Date(job.createdAt)) / 1000) })}</span>`}
   ${job.priority !== 5 && html`<span>${t('job.priority')} ${job.priority}</span>`}
   ${job.maxBytesPerSecond && html`<span>${t('job.limit')} ${rate(job.maxBytesPerSecond)}</span>`}
   <${Id} id=${job.jobId} /><${Line} line=${line} />`;
@@ -131,5 +131,5 @@ function Controls({ job, onControl, onLimits }) {
 function Total({ job }) {
   const total = totalOf(job);
   return html`<div class="card total"><${Progress} value=${total.progress} label=${t('progress.of', { name: titleOf(job) })} />
-    <div class="row soft number"><span>${doneText(total)}</span><span class="space"></span><span>${[rateText(total.rate), total.seconds !== undefined && t('job.eta', { time: leftText(total.seconds) })].filter(Boolean).join(' · ')}</span></div></div>`;
+    <div class="row soft number"><span>${doneText(total)}</span><span class="space"></span><span>${transferText(job)}</span></div></div>`;
 }

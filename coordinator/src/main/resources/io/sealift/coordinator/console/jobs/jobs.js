@@ -7,7 +7,7 @@ import { Alert, Empty, failureText, Heading, Id, Loading, When } from '../parts/
 import { Choice, RegionChoice } from '../parts/filters.js';
 import { usePolled } from '../parts/polled.js';
 import { Pages, Table } from '../parts/table.js';
-import { Doing, leftText, rateText, reasonText, titleOf, totalOf } from './summary.js';
+import { Doing, reasonText, titleOf, totalOf, transferText } from './summary.js';
 
 const SIZE = 50;
 const STATES = ['RUNNING', 'SUCCEEDED', 'PARTIALLY_SUCCEEDED', 'FAILED', 'CANCELLED', 'ARCHIVED'];
@@ -23,8 +23,7 @@ export function failureOf(job) {
 const columns = () => [
   { id: 'name', label: t('jobs.job'), cell: (job) => html`<${JobName} job=${job} />` },
   { id: 'status', label: t('images.state'), isWide: true, cell: (job) => html`<${Doing} state=${job.state} progress=${totalOf(job).progress} name=${titleOf(job)} />` },
-  { id: 'rate', label: t('job.rate'), align: 'end', cell: (job) => rateText(totalOf(job).rate) },
-  { id: 'left', label: t('job.left'), align: 'end', cell: (job) => leftText(totalOf(job).seconds) },
+  { id: 'transfer', label: t('copy.transfer'), cell: transferText },
   { id: 'source', isRare: true, isLabelled: true, label: t('jobs.source'), cell: (job) => job.sourceRegion || t('kind.' + job.kind) },
   { id: 'created', label: t('job.started'), cell: (job) => html`<${When} at=${job.createdAt} />` },
   { id: 'id', isRare: true, label: t('id'), cell: (job) => html`<${Id} id=${job.jobId} />` },

@@ -4,14 +4,14 @@ import { duration, time } from '../format.js';
 import { knows, t } from '../i18n.js';
 import { Bar, State } from '../parts/basics.js';
 
-const STAGES = ['keyService', 'turn', 'limit', 'source', 'network', 'open', 'seal', 'write', 'sync'];
+const STAGES = ['keyService', 'turn', 'limit', 'source', 'network', 'compare', 'open', 'seal', 'write', 'sync'];
 const STAYS = ['WAITING', 'PREFLIGHT', 'CREATING', 'COMMITTING', 'PAUSED'];
 
 /** The time that all targets together spent in each step. */
-export function Steps({ timeline }) {
+export function Steps({ timeline, running }) {
   const all = STAGES.map((stage) => ({ label: t('stage.' + stage), millis: sum(timeline.targets.map(({ times }) => ({ millis: times[stage + 'Millis'] }))) }));
   return html`<section class="card steps"><h2>${t('past.stages')}</h2>
-    ${sum(all) > 0 ? html`<${Shares} of=${all} /><p class="hint">${t('past.stages.hint')}</p>` : html`<p class="soft">${t('past.stages.none')}</p>`}</section>`;
+    ${sum(all) > 0 ? html`<${Shares} of=${all} /><p class="hint">${t('past.stages.hint')}</p>` : html`<p class="soft">${t(running ? 'past.stages.none' : 'past.stages.gone')}</p>`}</section>`;
 }
 
 export const Past = ({ timeline, running }) => html`<details class="card"><summary>${t('past')}</summary>

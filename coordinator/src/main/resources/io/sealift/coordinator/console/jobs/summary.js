@@ -1,13 +1,14 @@
 // A job in short: its title, and the progress of all its targets together.
 import { html } from '../html.js';
-import { bytes, duration, rate } from '../format.js';
+import { bytes, duration, rate, sentText } from '../format.js';
 import { knows, t } from '../i18n.js';
 import { Progress, State } from '../parts/basics.js';
 
-/** "web → 5 regions". A copy of a snapshot has no name. */
+/** "web:7 → 5 regions". A copy of a snapshot has no name. */
 export function titleOf(job) {
   const to = job.targets.length === 1 ? job.targets[0].region : t('regions.count', { n: job.targets.length });
-  const name = job.name && job.kind === 'REPAIR' ? `${t('kind.REPAIR')}: ${job.name}` : job.name;
+  const image = job.name && job.version ? `${job.name}:${job.version}` : job.name;
+  const name = image && job.kind === 'REPAIR' ? `${t('kind.REPAIR')}: ${image}` : image;
   return `${name || t('kind.' + job.kind)} → ${to}`;
 }
 
@@ -32,6 +33,17 @@ export function totalOf(job) {
 export const rateText = (perSecond) => (perSecond > 0 ? rate(perSecond) : '');
 export const leftText = (seconds) => (seconds === undefined ? '' : duration(seconds));
 export const doneText = ({ done, total }) => t('job.done', { done: bytes(done), total: bytes(total) });
+
+/** The rate and the time left of a running job. Afterwards, how much its finished targets received. */
+export function transferText(job) {
+  if (job.state === 'RUNNING') {
+    const total = totalOf(job);
+    return [rateText(total.rate), total.seconds !== undefined && t('job.eta', { time: leftText(total.seconds) })].filter(Boolean).join(' · ');
+  }
+  const finished = job.targets.filter(({ state, bytesTransferred }) => state === 'AVAILABLE' && bytesTransferred !== undefined);
+  const sum = (field) => finished.reduce((all, target) => all + target[field], 0);
+  return finished.length > 0 ? sentText(sum('bytesTransferred'), sum('bytesTotal')) : '';
+}
 
 /** The state of a job or a target. While data is copied, its progress. */
 export const Doing = ({ state, progress, name }) => html`${state === 'CREATING' || state === 'RUNNING'

@@ -1,9 +1,10 @@
 // The target regions of a job, one row each, and what can be done with them.
 import { html } from '../html.js';
 import { address } from '../address.js';
-import { bytes } from '../format.js';
+import { sentText } from '../format.js';
 import { t } from '../i18n.js';
-import { Alert, Progress } from '../parts/basics.js';
+import { Key } from '../images/facts.js';
+import { Alert, Detail, Progress } from '../parts/basics.js';
 import { Link } from '../parts/links.js';
 import { Menu } from '../parts/menu.js';
 import { Table } from '../parts/table.js';
@@ -24,19 +25,24 @@ export const actionsFor = (targets) => Object.keys(CAN).filter((action) => targe
 /** Progress of a disk in per cent. An empty disk is complete. */
 const share = ({ bytesDone, bytesTotal }) => (bytesTotal === 0 ? 100 : Math.floor((100 * bytesDone) / bytesTotal));
 
+function amountOf({ state, queuePlace, bytesDone, bytesTotal, bytesTransferred }) {
+  if (queuePlace !== undefined) return t('plan.place', { n: queuePlace });
+  return state === 'AVAILABLE' && bytesTransferred !== undefined ? sentText(bytesTransferred, bytesTotal) : doneText({ done: bytesDone, total: bytesTotal });
+}
+
 const Facts = ({ target }) => [
-  target.queuePlace !== undefined ? t('plan.place', { n: target.queuePlace }) : doneText({ done: target.bytesDone, total: target.bytesTotal }),
-  target.state === 'AVAILABLE' && target.bytesTransferred < target.bytesTotal && t('job.sent', { size: bytes(target.bytesTransferred) }),
+  amountOf(target),
   target.attempts > 1 && t('job.attempts', { n: target.attempts }),
 ].filter(Boolean).join(' · ');
 
 const Disks = ({ target }) => html`<ul class="plain disks">${target.disks.map((disk, i) => html`<li key=${disk.snapshotId} class="row"><span class="small soft">${t('job.disk', { n: i + 1 })}</span>
   <${Progress} value=${share(disk)} state=${target.state} label=${t('progress.of', { name: `${target.region}, ${t('job.disk', { n: i + 1 })}` })} /></li>`)}</ul>`;
 
-function Below({ target }) {
-  return html`${target.waitingReason && html`<${Alert} kind="warn"><span>${reasonText('waitingReason', target.waitingReason)}</span> <span class="small">${target.waitingReason.message}</span><//>`}
-    ${target.failure && html`<${Alert}><span>${reasonText('failure', target.failure)}</span> <span class="small">${target.failure.message}</span>
+function Below({ target, onControl }) {
+  return html`${target.waitingReason && html`<${Alert} kind="warn"><span>${reasonText('waitingReason', target.waitingReason)}</span> <span class="small"><${Detail} text=${target.waitingReason.message} /></span><//>`}
+    ${target.failure && html`<${Alert}><span>${reasonText('failure', target.failure)}</span> <span class="small"><${Detail} text=${target.failure.message} /></span>
       ${target.failure.code.startsWith('KEY_') && html`<a href=${address('keys')}>${t('nav.keys')}</a>`}
+      ${onControl && CAN.retry(target) && html`<button type="button" class="link" aria-label=${t('job.retry.of', target)} onClick=${() => onControl('retry', target.region)}>${t('do.retry')}</button>`}
       ${target.mode === 'IMPORTED' && html`<span>${t('job.import.again')}</span>`}<//>`}`;
 }
 
@@ -45,14 +51,16 @@ export function Targets({ job, onControl }) {
   const columns = [
     { id: 'name', label: t('region'), cell: ({ region }) => html`<span class="swatch" data-series=${job.targets.findIndex((each) => each.region === region) % 5}></span><span class="name">${region}</span>` },
     { id: 'status', label: t('images.state'), isWide: true, cell: (target) => html`<${Doing} ...${target} name=${target.region} />${target.disks.length > 1 && target.state === 'CREATING' && html`<${Disks} target=${target} />`}` },
-    { id: 'rate', label: t('job.rate'), align: 'end', cell: (target) => rateText(target.bytesPerSecond) },
-    { id: 'left', label: t('job.left'), align: 'end', cell: (target) => leftText(target.etaSeconds) },
-    { id: 'done', label: t('job.copied'), cell: (target) => html`<span class="number"><${Facts} target=${target} /></span>` },
-    { id: 'mode', isRare: true, label: t('key'), cell: (target) => t('mode.' + target.mode) },
-    { id: 'image', label: t('image'), cell: (target) => target.imageId && html`<${Link} key=${target.state} page="images" id=${target.imageId} />` },
+    ...(job.state === 'RUNNING' ? [
+      { id: 'rate', label: t('job.rate'), align: 'end', cell: (target) => rateText(target.bytesPerSecond) },
+      { id: 'left', label: t('job.left'), align: 'end', cell: (target) => leftText(target.etaSeconds) },
+    ] : []),
+    { id: 'done', label: t('job.copied'), cell: (target) => html`<${Facts} target=${target} />` },
+    { id: 'key', isRare: true, isLabelled: true, label: t('key'), cell: (target) => html`<${Key} ...${target} />` },
+    { id: 'image', only: 'table', label: t('image'), cell: (target) => target.imageId && html`<${Link} key=${target.state} page="images" id=${target.imageId} />` },
     ...(onControl ? [{ id: 'actions', label: t('actions'), cell: (target) => html`<${Menu} label=${t('actions.of', { name: target.region })}
       items=${actionsFor([target]).map((action) => ({ text: t('do.' + action), danger: action === 'cancel', onPress: () => onControl(action, target.region) }))} />` }] : []),
   ];
   return html`<${Table} caption=${t('copy.targets')} columns=${columns} rows=${job.targets} rowKey=${(target) => target.region}
-    below=${(target) => (target.waitingReason || target.failure) && html`<${Below} target=${target} />`} />`;
+    below=${(target) => (target.waitingReason || target.failure) && html`<${Below} target=${target} onControl=${onControl} />`} />`;
 }

@@ -12,8 +12,10 @@ export function CreateKey({ region, onClose, onCreate }) {
   useEffect(() => {
     regionNames().then(setRegions, () => {});
   }, []);
-  const create = (form) => onCreate({ region: form.get('region'), ...(form.get('description') && { description: form.get('description') }) });
+  const create = (form) => onCreate({ region: form.get('region'), name: form.get('name'), ...(form.get('description') && { description: form.get('description') }) });
   return html`<${Asking} title=${t('keys.create')} go=${t('keys.create')} ready=${regions.length > 0} onClose=${onClose} onDo=${create}>
+    <${Field} id="key-name" label=${t('images.name')} hint=${t('keys.name.hint')}>
+      <input id="key-name" name="name" required maxlength="64" pattern="[A-Za-z][A-Za-z0-9_\\-]*" autocomplete="off" aria-describedby="key-name-hint" /><//>
     <${Field} id="key-region" label=${t('region')}><select id="key-region" name="region" required>
       ${regions.map((each) => html`<option key=${each} value=${each} selected=${each === region}>${each}</option>`)}</select><//>
     <${Field} id="key-description" label=${t('copy.description')}><input id="key-description" name="description" maxlength="256" /><//>

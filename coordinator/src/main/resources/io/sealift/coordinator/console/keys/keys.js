@@ -48,9 +48,10 @@ export function Keys({ view, mayChange, narrow }) {
 
 const COLUMNS = () => [
   { id: 'name', label: t('images.name'), cell: (key) => html`<span class="name cut" title=${keyName(key)}>${keyName(key)}</span>` },
+  { id: 'description', isRare: true, label: t('image.description'), cell: (key) => key.owner && key.description },
   { id: 'region', label: t('region'), cell: (key) => key.region },
   { id: 'status', label: t('images.state'), cell: (key) => html`<${State} state=${key.missingVersions ? 'KEY_MISSING' : key.state} text=${key.missingVersions && t('keys.missing')} /> ${key.deletionAt && html`<span class="soft">(<${When} at=${key.deletionAt} />)</span>`}` },
-  { id: 'owner', isRare: true, label: t('image.owner'), cell: (key) => key.owner || t('keys.ofregion') },
+  { id: 'owner', isRare: true, isLabelled: true, label: t('image.owner'), cell: (key) => key.owner || t('keys.ofregion') },
   { id: 'version', label: t('keys.version'), align: 'end', isLabelled: true, cell: (key) => key.version },
   { id: 'created', label: t('images.created'), cell: (key) => html`<${When} at=${key.createdAt} />` },
   { id: 'id', isRare: true, label: t('id'), cell: (key) => html`<${Id} id=${key.keyId} />` },

@@ -1,11 +1,18 @@
-// Names of the keys that each region creates for itself.
+// The names of keys.
+import { html } from '../html.js';
 import { t } from '../i18n.js';
 
-/** The service key, as images name it. */
+/** The service key, as images and rules name it. */
 export const SERVICE_KEY = 'alias/acs/ecs';
 
-/** Names a region's own key by the alias in its description. */
-export const regionKeyName = (alias) => t(alias === SERVICE_KEY ? 'key.service' : 'key.default');
+const OF_REGIONS = ['default', 'service'];
 
-/** The name of a key: its description, or the role that it has in its region. */
-export const keyName = (key) => (key.owner === undefined ? regionKeyName(key.description) : key.description || t('keys.unnamed'));
+/** The text for the name that the API gives a key. */
+export const keyText = (name) => (OF_REGIONS.includes(name) ? t('key.' + name) : name);
+
+export const keyName = (key) => keyText(key.name);
+
+/** The keys that the account can choose. */
+export const ownKeys = (keys) => keys.filter((key) => key.owner && key.state === 'ENABLED');
+
+export const KeyOptions = ({ keys }) => keys.map((key) => html`<option key=${key.keyId} value=${key.keyId}>${key.name}</option>`);

@@ -10,15 +10,15 @@ import { Alert, failureText, Loading } from '../parts/basics.js';
 const AT_ONCE = 1000;
 const MOST_SHOWN = 50;
 
-/** Everything in a list that is encrypted with this key. The API marks the default key only by `encrypted: false`. */
+/** Everything in a list that is encrypted with this key. Images name the default key by no ID. */
 async function sealedUnder(key, path, field) {
-  const isDefault = key.owner === undefined && key.description !== SERVICE_KEY;
+  const isDefault = key.name === 'default';
   const names = isDefault ? [''] : key.owner === undefined ? [SERVICE_KEY, key.keyId] : [key.keyId];
   const found = [];
   for (const keyId of names) {
     for (let offset = 0, total = 1; offset < total; offset += AT_ONCE) {
       const answer = await api.get(path, { region: key.region, keyId, offset, limit: AT_ONCE });
-      found.push(...answer[field].filter((each) => each.encrypted !== isDefault));
+      found.push(...answer[field].filter((each) => (each.keyName === 'default') === isDefault));
       total = answer.total;
     }
   }

@@ -1,29 +1,32 @@
-// The first page: what runs, what failed and why, and the regions.
+// What runs, what failed and why, and the regions.
 import { html } from '../html.js';
 import { address } from '../address.js';
 import { api } from '../api.js';
 import { bytes, rate } from '../format.js';
 import { t } from '../i18n.js';
-import { ImportCommand } from '../images/images.js';
+import { ImportCommand } from '../images/heading.js';
 import { ImportButton } from '../import/button.js';
 import { Uploads } from '../import/running.js';
 import { failureOf, JobName } from '../jobs/jobs.js';
-import { Doing, leftText, rateText, titleOf, totalOf } from '../jobs/summary.js';
+import { Doing, leftText, rateText, reasonText, titleOf, totalOf } from '../jobs/summary.js';
 import { Alert, Empty, failureText, Heading, Icon, Loading, When } from '../parts/basics.js';
 import { usePolled } from '../parts/polled.js';
 import { Table } from '../parts/table.js';
 import { hasUnsavedKeys, isScarce, RegionTable, troubleOf } from '../regions/regions.js';
+import { someOf } from '../versions/facts.js';
 import { Restore } from './restore.js';
 
 const BUSY_PAUSE = 2000;
 const PAUSE = 5000;
 const MOST = 5;
+// How many running jobs are searched for targets with a problem.
+const SEARCHED = 100;
 const WEEK = 7 * 24 * 60 * 60 * 1000;
 
 async function load() {
-  const jobs = (state) => api.get('/v1/jobs', { state, limit: MOST });
+  const jobs = (state, limit = MOST) => api.get('/v1/jobs', { state, limit });
   const [running, failed, partial, images, regions] = await Promise.all([
-    jobs('RUNNING'), jobs('FAILED'), jobs('PARTIALLY_SUCCEEDED'), api.get('/v1/images', { limit: 1 }), api.get('/v1/regions'),
+    jobs('RUNNING', SEARCHED), jobs('FAILED'), jobs('PARTIALLY_SUCCEEDED'), api.get('/v1/families', { limit: 1, versions: 1 }), api.get('/v1/regions'),
   ]);
   const failures = [...failed.jobs, ...partial.jobs].filter(({ finishedAt }) => Date.now() - new Date(finishedAt) < WEEK);
   return {
@@ -43,10 +46,10 @@ export function Overview({ mayChange, session }) {
     ${session.role === 'ADMINISTRATOR' && html`<${Restore} />`}
     ${found.failure && html`<${Alert}>${failureText(found.failure)}<//>`}
     ${!value && !found.failure && html`<${Loading} />`}
-    ${value && html`<${Content} ...${value} mayChange=${mayChange} isAdministrator=${session.role === 'ADMINISTRATOR'} />`}`;
+    ${value && html`<${Content} ...${value} mayChange=${mayChange} accountId=${session.accountId} isAdministrator=${session.role === 'ADMINISTRATOR'} />`}`;
 }
 
-function Content({ running, failures, images, regions, mayChange, isAdministrator }) {
+function Content({ running, failures, images, regions, mayChange, accountId, isAdministrator }) {
   const sum = (field) => regions.reduce((total, region) => total + region[field], 0);
   return html`${images === 0 && html`<div class="section"><${Empty} title=${t('images.none')}>
       <p>${t(mayChange ? 'images.none.next' : 'none.viewer')}</p>${mayChange && html`<${ImportCommand} />`}<//></div>`}
@@ -55,20 +58,37 @@ function Content({ running, failures, images, regions, mayChange, isAdministrato
       <div><dt>${t('regions.rate')}</dt><dd>${rate(sum('bytesPerSecond'))}</dd></div>
       <div><dt>${t('nav.images')}</dt><dd>${images}</dd></div>
       <div><dt>${t('overview.free')}</dt><dd>${bytes(sum('storeFreeBytes'))}</dd></div></dl>`}
-    <${Attention} failures=${failures} regions=${regions} unsaved=${isAdministrator && images > 0 ? regions.filter(hasUnsavedKeys) : []} />
+    <${Attention} running=${running.jobs} accountId=${accountId} failures=${failures} regions=${regions} unsaved=${isAdministrator && images > 0 ? regions.filter(hasUnsavedKeys) : []} />
     ${running.jobs.length > 0 && html`<section class="section running"><h2>${t('overview.running')}</h2>
-      <${Table} caption=${t('overview.running')} columns=${RUNNING()} rows=${running.jobs} rowKey=${(job) => job.jobId} />
+      <${Table} caption=${t('overview.running')} columns=${RUNNING()} rows=${running.jobs.slice(0, MOST)} rowKey=${(job) => job.jobId} />
       ${running.total > MOST && html`<p class="hint"><a href=${address('jobs', '', { state: 'RUNNING' })}>${t('more', { n: running.total - MOST })}</a></p>`}</section>`}
     <section class="section"><h2>${t('nav.regions')}</h2><${RegionTable} regions=${regions} isShort /></section>`;
 }
 
+/** The first failed and the first waiting target of a job that still runs. */
+const targetLines = (job) => ['failure', 'waitingReason'].flatMap((kind) => {
+  const targets = job.targets.filter((target) => target[kind]);
+  const why = () => `${someOf(targets.filter((each) => each[kind].code === targets[0][kind].code).map(({ region }) => region))}: ${reasonText(kind, targets[0][kind])}`;
+  return targets.length === 0 ? [] : [{ id: job.jobId + kind, to: address('jobs', job.jobId), name: titleOf(job), why: why() }];
+});
+
+/** Administrators also see the lost images of other accounts, but cannot open them. */
+function lostLine({ region, lostImages, brokenImages }, accountId) {
+  const lost = brokenImages.filter(({ status }) => status === 'LOST');
+  const names = lost.map(({ name, imageId, owner }) => (owner === accountId ? '' : owner + '/') + (name || imageId));
+  const to = lostImages === 1 && lost[0]?.owner === accountId ? address('images', lost[0].imageId) : address('copies', '', { region, order: 'status' });
+  return { id: region + ' lost', to, name: region, why: t('overview.lost', { n: lostImages, names: someOf(names) || '…' }) };
+}
+
 /** Problems that need a person. Each line leads to its cause. */
-function Attention({ failures, regions, unsaved }) {
+function Attention({ running, accountId, failures, regions, unsaved }) {
   const full = regions.filter((region) => region.storeTotalBytes > 0 && isScarce(region));
   const lines = [
     ...regions.filter(troubleOf).map(({ region, ...state }) => ({ id: region, to: address('regions', '', { region }), name: region, why: troubleOf({ region, ...state }) })),
-    ...full.map(({ region, storeFreeBytes }) => ({ id: region + ' store', to: address('images', '', { region, order: 'oldest' }), name: region, why: t('overview.full', { bytes: bytes(storeFreeBytes) }) })),
+    ...regions.filter(({ lostImages }) => lostImages > 0).map((region) => lostLine(region, accountId)),
+    ...full.map(({ region, storeFreeBytes }) => ({ id: region + ' store', to: address('copies', '', { region, order: 'oldest' }), name: region, why: t('overview.full', { bytes: bytes(storeFreeBytes) }) })),
     ...(unsaved.length === 0 ? [] : [{ id: 'no backup', to: address('regions'), name: unsaved.map(({ region }) => region).join(', '), why: t('backup.needed') }]),
+    ...running.flatMap(targetLines).slice(0, 2 * MOST),
     ...failures.map((job) => ({ id: job.jobId, to: address('jobs', job.jobId), name: titleOf(job), why: failureOf(job), at: job.finishedAt })),
   ];
   if (lines.length === 0) return null;

@@ -1,4 +1,4 @@
-// The steps that remain after the restore of a backup. For administrators.
+// The steps that remain after the restore of a backup, or after a rebuild. For administrators.
 import { html, useState } from '../html.js';
 import { api } from '../api.js';
 import { t } from '../i18n.js';
@@ -22,7 +22,7 @@ export function Restore() {
   };
   const waiting = restore.regions.filter(({ compared }) => !compared);
   return html`<section class="section restore"><h2>${t('restore')}</h2>
-    ${!restore.confirmed && html`<${Alert} kind="warn"><span class="row">${t('restore.suspended')} <button type="button" onClick=${() => setOpen(true)}>${t('restore.review')}</button></span><//>`}
+    ${!restore.confirmed && html`<${Alert} kind="warn"><span class="row">${t('restore.held')} ${restore.accessKeys.length + restore.shares.length > 0 && t('restore.suspended')} <button type="button" onClick=${() => setOpen(true)}>${t('restore.review')}</button></span><//>`}
     ${waiting.length > 0 && html`<${Table} caption=${t('restore')} columns=${COLUMNS()} rows=${waiting} rowKey=${({ region }) => 'restore-' + region} />`}
     ${isOpen && html`<${Confirm} ...${restore} onClose=${() => setOpen(false)} onConfirm=${confirm} />`}</section>`;
 }
@@ -33,13 +33,21 @@ const COLUMNS = () => [
   { id: 'why', label: t('restore.meaning'), isWide: true, cell: ({ operation }) => (operation && operation.failure) || t(operation ? 'restore.comparing' : 'restore.noagent') },
 ];
 
-function Confirm({ accessKeys, shares, onClose, onConfirm }) {
+function Confirm({ accessKeys, shares, rules, onClose, onConfirm }) {
   const keys = accessKeys.map(({ accessKeyId, accountId }) => ({ id: accessKeyId, text: html`<span>${accountId} <code>${accessKeyId}</code></span>` }));
   const shared = shares.map(({ share, ...about }) => ({ id: share, text: t('restore.share', about) }));
   const confirm = (form) => onConfirm([...keys, ...shared].map(({ id }) => id).filter((id) => !form.has(id)));
   const group = (title, rights) => rights.length > 0 && html`<fieldset><legend>${title}</legend>
     ${rights.map(({ id, text }) => html`<label key=${id} class="row"><input type="checkbox" name=${id} defaultChecked /> ${text}</label>`)}</fieldset>`;
   return html`<${Asking} title=${t('restore.confirm')} go=${t('restore.confirm')} ready onClose=${onClose} onDo=${confirm}>
-    <p class="soft">${t('restore.hint')}</p>
-    ${group(t('accounts.keys'), keys)}${group(t('restore.shares'), shared)}<//>`;
+    ${keys.length + shared.length > 0 && html`<p class="soft">${t('restore.hint')}</p>`}
+    ${group(t('accounts.keys'), keys)}${group(t('restore.shares'), shared)}
+    <p class="soft">${t('restore.rules.hint')}</p>
+    ${rules.length > 0 && html`<ul>${rules.map((rule) => html`<li key=${rule.owner + '/' + rule.name}><strong>${rule.owner}/${rule.name}</strong> <span>${ruleText(rule)}</span></li>`)}</ul>`}<//>`;
 }
+
+const ruleText = ({ latest, waiting, keep }) => [
+  latest ? t('versions.latest', { name: latest }) : t('versions.unreleased'),
+  waiting.length > 0 && t('restore.rule.waiting', { versions: waiting.join(', ') }),
+  `${t('rule.keep')}: ${keep ?? t('rule.keep.all')}`,
+].filter(Boolean).join(' · ');

@@ -28,8 +28,9 @@ export function Dialog({ title, wide, onClose, children }) {
  * @param stay text of the button that changes nothing
  * @param ready whether the action can start
  * @param danger the effect of an action that deletes or stops something
+ * @param status stays in view beside the buttons
  */
-export function Asking({ title, go, stay = t('dismiss'), ready, danger, onClose, onDo, children }) {
+export function Asking({ title, go, stay = t('dismiss'), ready, danger, wide, status, onClose, onDo, children }) {
   const [failure, setFailure] = useState(null);
   const [busy, setBusy] = useState(false);
   const submit = async (event) => {
@@ -43,11 +44,11 @@ export function Asking({ title, go, stay = t('dismiss'), ready, danger, onClose,
       setBusy(false);
     }
   };
-  return html`<${Dialog} title=${title} onClose=${onClose}><form onSubmit=${submit}>
+  return html`<${Dialog} title=${title} wide=${wide} onClose=${onClose}><form onSubmit=${submit}>
     ${danger && html`<div class="at-risk"><${Icon} name="alert" /><span>${danger}</span></div>`}
     ${children}
     ${failure && html`<${Alert}>${failureText(failure)}<//>`}
-    <footer><button type="button" onClick=${onClose}>${stay}</button>
+    <footer>${status && html`<div role="status" class="hint">${status}</div>`}<button type="button" onClick=${onClose}>${stay}</button>
       <button class=${danger ? 'primary danger' : 'primary'} disabled=${busy || !ready}>${go}</button></footer>
   </form><//>`;
 }

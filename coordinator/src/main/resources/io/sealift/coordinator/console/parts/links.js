@@ -2,6 +2,7 @@
 import { html, useEffect, useState } from '../html.js';
 import { address } from '../address.js';
 import { api, isMissing } from '../api.js';
+import { nameOf } from '../format.js';
 import { Id } from './basics.js';
 
 const requests = new Map();
@@ -26,6 +27,6 @@ export function Link({ page, id, named }) {
       over = true;
     };
   }, [page, id]);
-  if (named && found && found.name) return html`<a href=${address(page, id)}>${found.name}</a>`;
+  if (named && found && found.name) return html`<a href=${address(page, id)}>${nameOf(found)}</a>`;
   return html`<${Id} id=${id} href=${found ? address(page, id) : undefined} />`;
 }

@@ -3,25 +3,26 @@ import { html } from '../html.js';
 import { t } from '../i18n.js';
 
 /**
- * @param columns [{id, label, cell(row), sort: {ascending, descending?}, align?, isLabelled?, isWide?, isRare?}].
+ * @param columns [{id, label, cell(row), sort: {ascending, descending?}, align?, isLabelled?, isWide?, isRare?, only?}].
  *     A card shows the label of a column that is labelled, and gives a wide column its own line. A rare column is hidden
- *     where a table is narrow
+ *     where a table is narrow. `only` limits it to the table or the cards, or to wide or narrow screens
+ * @param linesOf splits a row into lines, each with a `key`. The cells then get these lines
  * @param busy whether new rows are loading
  * @param below a message below a row, over the whole width
  * @param selected the keys of the selected rows; without it, rows cannot be selected
  * @param onSelect receives the keys of the selected rows
  * @param labelOf the text of a row's checkbox; rows without one cannot be selected
  */
-export function Table({ caption, columns, rows, rowKey, order, onOrder, busy, below = () => null, selected, onSelect, labelOf }) {
+export function Table({ caption, columns, rows, rowKey, order, onOrder, busy, linesOf = (row) => [row], below = () => null, selected, onSelect, labelOf }) {
   const shown = selected ? [choosing({ rows, rowKey, selected, onSelect, labelOf }), ...columns] : columns;
   return html`<table aria-busy=${busy}>
     <caption class="unseen">${caption}</caption>
     <thead><tr>${shown.map((column) => html`<${Head} key=${column.id} column=${column} order=${order} onOrder=${onOrder} />`)}</tr></thead>
     ${rows.map((row) => {
       const message = below(row);
-      return html`<tbody key=${rowKey(row)} data-id=${rowKey(row)}><tr data-selected=${selected ? selected.includes(rowKey(row)) : null}>
+      return html`<tbody key=${rowKey(row)} data-id=${rowKey(row)}>${linesOf(row).map((line) => html`<tr key=${line.key} data-selected=${selected ? selected.includes(rowKey(row)) : null}>
         ${shown.map((column) => html`<td key=${column.id} data-label=${column.label} data-column=${column.id} data-align=${column.align}
-          data-rare=${column.isRare} data-labelled=${column.isLabelled} data-wide=${column.isWide}>${column.cell(row)}</td>`)}</tr>
+          data-rare=${column.isRare} data-labelled=${column.isLabelled} data-wide=${column.isWide} data-only=${column.only}>${column.cell(line)}</td>`)}</tr>`)}
         ${message && html`<tr class="below"><td colspan=${shown.length}>${message}</td></tr>`}</tbody>`;
     })}
   </table>`;
@@ -41,7 +42,7 @@ function choosing({ rows, rowKey, selected, onSelect, labelOf }) {
 }
 
 function Head({ column, order, onOrder }) {
-  const place = { scope: 'col', 'data-column': column.id, 'data-align': column.align, 'data-rare': column.isRare };
+  const place = { scope: 'col', 'data-column': column.id, 'data-align': column.align, 'data-rare': column.isRare, 'data-only': column.only };
   if (column.head) return html`<th ...${place}>${column.head}</th>`;
   if (column.id === 'actions') return html`<th ...${place}><span class="unseen">${column.label}</span></th>`;
   if (!column.sort) return html`<th ...${place}>${column.label}</th>`;

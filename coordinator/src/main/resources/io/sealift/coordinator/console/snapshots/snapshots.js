@@ -6,7 +6,8 @@ import { CopyDialog } from '../copy/copy.js';
 import { nameOf } from '../format.js';
 import { t } from '../i18n.js';
 import { Key, Size } from '../images/facts.js';
-import { Alert, Empty, failureText, Heading, Id, Loading, Said, State, When } from '../parts/basics.js';
+import { ImagesHeading } from '../images/heading.js';
+import { Alert, Empty, failureText, Id, Loading, Said, State, When } from '../parts/basics.js';
 import { Asking } from '../parts/dialog.js';
 import { RegionChoice, Search } from '../parts/filters.js';
 import { Menu } from '../parts/menu.js';
@@ -35,7 +36,8 @@ export function Snapshots({ view, mayChange, narrow }) {
     changed();
   };
   const { value, failure } = found;
-  return html`<${Heading} title=${t('nav.snapshots')} />
+  return html`<${ImagesHeading} tab="snapshots" region=${region} mayChange=${mayChange} onImported=${found.again} />
+    <p class="soft">${t('snapshots.what')}</p>
     <${Said} said=${said} />
     ${failure && html`<${Alert}>${failureText(failure)}<//>`}
     <div class="filters"><${Search} label=${t('snapshots.search')} value=${search} onSearch=${(text) => narrow({ search: text, offset: '' })} />
@@ -59,11 +61,11 @@ const columns = (onOpen) => [
   { id: 'status', label: t('images.state'), cell: (snapshot) => html`<${State} state=${snapshot.status} />` },
   { id: 'size', label: t('images.size'), align: 'end', cell: (snapshot) => html`<${Size} disks=${[snapshot]} />` },
   { id: 'created', label: t('images.created'), cell: (snapshot) => html`<${When} at=${snapshot.createdAt} />` },
-  { id: 'images', label: t('snapshots.in'), isLabelled: true, cell: ({ imageIds }) => (imageIds.length === 1
+  { id: 'images', label: t('snapshots.in'), only: 'table', cell: ({ imageIds }) => (imageIds.length === 1
     ? html`<${Id} id=${imageIds[0]} href=${address('images', imageIds[0])} />`
     : imageIds.map((id) => html`<${Id} key=${id} id=${id} href=${address('images', id)} />`)) },
   { id: 'retention', label: t('snapshots.retention'), isLabelled: true, cell: (snapshot) => html`<${Retention} snapshot=${snapshot} />` },
-  { id: 'key', isRare: true, label: t('key'), cell: (snapshot) => html`<${Key} ...${snapshot} />` },
+  { id: 'key', isRare: true, isLabelled: true, label: t('key'), cell: (snapshot) => html`<${Key} ...${snapshot} />` },
   { id: 'source', isRare: true, isLabelled: true, label: t('jobs.source'), cell: ({ sourceRegion, sourceSnapshotId }) => (sourceRegion ? html`<span title=${sourceSnapshotId}>${sourceRegion}</span>` : t('origin.IMPORT')) },
   { id: 'id', isRare: true, label: t('id'), cell: (snapshot) => html`<${Id} id=${snapshot.snapshotId} />` },
   ...(onOpen ? [{ id: 'actions', label: t('actions'), cell: (snapshot) => html`<${Actions} snapshot=${snapshot} onOpen=${(dialog) => onOpen({ dialog, snapshot })} />` }] : []),

@@ -133,7 +133,7 @@ public final class ClusterClient {
     return ids;
   }
 
-  private JsonNode get(String path, Map<String, String> query) {
+  public JsonNode get(String path, Map<String, String> query) {
     try {
       return rest.get(path, query);
     } catch (IOException e) {

@@ -95,7 +95,7 @@ class ConsoleIT {
     String jobId = client.submit(ClusterClient.copy(imageId, NORTH, SOUTH));
     client.awaitSucceeded(jobId);
     String copy = client.imageOf(jobId, SOUTH);
-    ConsoleUser user = user().open("#/images").signedIn(cluster.administratorKey());
+    ConsoleUser user = user().open("#/copies").signedIn(cluster.administratorKey());
     assertThat(user.row(copy).locator("[data-column=source]")).containsText(NORTH);
 
     user.row(copy).locator("a.name").click();
@@ -112,13 +112,13 @@ class ConsoleIT {
     assertThat(user.page().locator(".copies")).containsText(copy);
     user.page().goBack();
     user.act(user.top(), "Delete");
-    assertThat(user.page().locator("dialog")).containsText("Delete web in south?");
+    assertThat(user.page().locator("dialog")).containsText("Delete web:1 in south?");
     assertThat(user.page().locator("dialog")).containsText("deleted for good");
     user.examine("image-delete");
     user.confirm();
 
-    assertThat(user.row(imageId)).isVisible();
-    assertThat(user.row(copy)).hasCount(0);
+    assertThat(user.row("web")).isVisible();
+    assertThat(user.page().locator("a[href*='" + copy + "']")).hasCount(0);
     user.open("#/jobs/" + jobId);
     assertThat(user.row(SOUTH)).containsText(copy);
     assertThat(user.row(SOUTH).locator("a")).hasCount(0);
@@ -146,12 +146,12 @@ class ConsoleIT {
     user.page().locator(".sharing form button").click();
     assertThat(user.page().locator(".sharing li")).containsText("partner");
 
-    ConsoleUser partner = user().open("#/images?region=" + NORTH).signedIn(other);
+    ConsoleUser partner = user().open("#/copies?region=" + NORTH).signedIn(other);
     assertThat(partner.heading("No images in north")).isVisible();
-    partner.page().getByText("Shared images").click();
-    assertThat(partner.row(shared)).containsText("shared");
-    assertThat(partner.row(shared)).not().containsText("env: ");
-    partner.row(shared).locator("a.name").click();
+    partner.page().locator(".tabs").getByText("Shared").click();
+    partner.row("administrator/shared").locator("a.name").click();
+    assertThat(partner.page().locator(".rule")).hasCount(0);
+    partner.page().locator("[data-copy=north] a").click();
     assertThat(partner.page().locator(".facts")).containsText("Owner");
     assertThat(partner.page().locator(".facts a")).hasCount(0);
     partner.button("Copy").click();
@@ -172,15 +172,11 @@ class ConsoleIT {
   void anImageUnderTheServiceKeySaysWhyItIsNotShared() throws Exception {
     String sealed =
         client.importImage(
-            NORTH,
-            "under-service-key",
-            DISK.write(work.resolve("sealed.raw")),
-            "--key",
-            "alias/acs/ecs");
+            NORTH, "under-service-key", DISK.write(work.resolve("sealed.raw")), "--key", "service");
     ConsoleUser user = user().open("#/images/" + sealed).signedIn(cluster.administratorKey());
 
     assertThat(user.page().locator("#share-account")).isDisabled();
-    assertThat(user.page().locator(".sharing")).containsText("service key");
+    assertThat(user.page().locator(".sharing")).containsText("key “service”");
   }
 
   @Test
@@ -232,7 +228,7 @@ class ConsoleIT {
     ConsoleUser user = user();
     user.page().route(ManyImages.REQUESTS, route -> ManyImages.answer(route, images));
     user.page().route("**/v1/images/" + imageId, route -> ManyImages.answer(route, image));
-    user.open("#/images").signedIn(client.createAccount("auditor", "VIEWER"));
+    user.open("#/copies").signedIn(client.createAccount("auditor", "VIEWER"));
 
     assertThat(user.row(imageId)).isVisible();
     assertThat(user.account()).containsText("viewer");
@@ -254,7 +250,7 @@ class ConsoleIT {
   @Test
   void tenThousandImagesAreShownByThePageAndTheKeyboardKeepsItsPlace() {
     ManyImages images = new ManyImages(client.get("/v1/images/" + imageId));
-    ConsoleUser user = withManyImages(images).open("#/images").signedIn(cluster.administratorKey());
+    ConsoleUser user = withManyImages(images).open("#/copies").signedIn(cluster.administratorKey());
     Locator rows = user.page().locator("tbody tr");
     assertThat(user.page().locator(".pages")).containsText("1 to 50 of 10000");
 
@@ -268,7 +264,7 @@ class ConsoleIT {
     byName.press("Enter");
     assertThat(rows.first()).containsText("web-9999");
     assertThat(byName).isFocused();
-    user.open("#/images?offset=9900");
+    user.open("#/copies?offset=9900");
     assertThat(rows.first()).containsText("web-9900");
     user.button("Next").press("Enter");
 
@@ -283,7 +279,7 @@ class ConsoleIT {
     String name = "<img src=x onerror=window.hacked=1>";
     ManyImages images = new ManyImages(client.get("/v1/images/" + imageId));
     images.rename(name);
-    ConsoleUser user = withManyImages(images).open("#/images").signedIn(cluster.administratorKey());
+    ConsoleUser user = withManyImages(images).open("#/copies").signedIn(cluster.administratorKey());
 
     assertThat(user.row("m-7").locator("a.name")).hasText(name + "-7");
     user.act(user.row("m-7"), "Copy");
@@ -297,7 +293,7 @@ class ConsoleIT {
     ManyImages images = new ManyImages(client.get("/v1/images/" + imageId));
     ConsoleUser user = withManyImages(images);
     user.page().clock().install();
-    user.open("#/images").signedIn(cluster.administratorKey());
+    user.open("#/copies").signedIn(cluster.administratorKey());
     user.row("m-0").waitFor();
     List<Route> held = new ArrayList<>();
     user.page().route(ManyImages.REQUESTS, held::add);
@@ -322,12 +318,12 @@ class ConsoleIT {
   void regionAndGroupStayInTheAddressWhereverOneGoes() throws Exception {
     ObjectNode wish = ClusterClient.object().put("name", "shop");
     String group = client.post("/v1/resource-groups", wish).path("resourceGroupId").asText();
-    ConsoleUser user = user().open("#/images?region=" + NORTH).signedIn(cluster.administratorKey());
+    ConsoleUser user = user().open("#/copies?region=" + NORTH).signedIn(cluster.administratorKey());
     String chosen = "region=%s&group=%s".formatted(NORTH, group);
 
     user.choose("group", group);
     assertThat(user.heading("No matching images")).isVisible();
-    for (String way : List.of("Shared images", "Custom images", "Snapshots", "Jobs", "Images")) {
+    for (String way : List.of("Shared", "Versions", "Snapshots", "Jobs", "Images", "By region")) {
       user.page().getByText(way, new Page.GetByTextOptions().setExact(true)).first().click();
       assertThat(user.page().locator("a[aria-current]").getByText(way, EXACTLY)).isVisible();
       assertThat(user.page()).hasURL(Pattern.compile(".*" + chosen + ".*"));
@@ -335,8 +331,8 @@ class ConsoleIT {
     user.page().reload();
     assertThat(user.page().locator("#group")).hasValue(group);
     user.open("#/images/" + imageId + "?" + chosen);
-    user.page().getByText("← Images").click();
-    assertThat(user.page()).hasURL(Pattern.compile(".*" + chosen));
+    user.page().getByText("← Versions of web").click();
+    assertThat(user.page()).hasURL(Pattern.compile(".*#/versions/web\\?" + chosen + ".*"));
     user.open("#/images/%zz");
     assertThat(user.heading("Image not found")).isVisible();
   }
@@ -350,7 +346,7 @@ class ConsoleIT {
   })
   void theBrowsersLanguageIsSpokenAndAnotherOnRequest(
       String locale, String images, String start, String other, String imagesInOther) {
-    ConsoleUser user = users.come(locale).open("#/images");
+    ConsoleUser user = users.come(locale).open("");
     user.signedIn(cluster.administratorKey());
 
     assertThat(user.heading(images)).isVisible();

@@ -34,6 +34,10 @@ class ConsolePagesIT {
           Map.ofEntries(
               Map.entry("overview", "#/overview"),
               Map.entry("images", "#/images"),
+              Map.entry("images-thirty", "#/images?thirty"),
+              Map.entry("versions", "#/versions/web-frontend"),
+              Map.entry("versions-thirty", "#/versions/web-frontend?thirty"),
+              Map.entry("copies", "#/copies"),
               Map.entry("images-shared", "#/images?owner=others"),
               Map.entry("image", "#/images/" + WEB),
               Map.entry("image-damaged", "#/images/m-7dq2v5k8c1x4n6s9t3ga"),
@@ -113,7 +117,7 @@ class ConsolePagesIT {
   void allOfItIsSaidInTheBrowsersLanguage(String locale) throws Exception {
     ConsoleUser user = user(locale);
 
-    for (String page : List.of("overview", "images", "jobs", "snapshots", "keys", "regions")) {
+    for (String page : List.of("overview", "copies", "jobs", "snapshots", "keys", "regions")) {
       see(user, "#/" + page);
       String heads = "nav a, h1, h2, summary, dt, thead th:not([data-column=id], :has(input))";
       for (String head : user.page().locator(heads).allTextContents()) {
@@ -130,8 +134,8 @@ class ConsolePagesIT {
 
     Locator go = user.button("Copy to 5 regions");
     assertThat(go).isEnabled();
-    assertThat(user.choice("ap-osaka")).containsText("Key works · 3.7 TiB free · about 1 min");
-    assertThat(user.choice("ap-osaka")).containsText("15 min if all data is sent");
+    assertThat(user.choice("ap-osaka"))
+        .containsText("About 819 MiB of 12.4 GiB to send · about 1 min");
     assertThat(user.choice("eu-zurich")).containsText("No agent is running");
     assertThat(bottom(go)).isLessThan(ConsoleUser.HEIGHT);
     for (Locator choice : user.page().locator("[data-target]").all()) {
@@ -148,10 +152,38 @@ class ConsolePagesIT {
   }
 
   @Test
+  void thirtyRegionsShareOneColumnThatNamesTheUnfinishedOnes() throws Exception {
+    ConsoleUser user = at("#/images?thirty");
+
+    Locator newest = user.row("web-frontend").locator("tr").first();
+    assertThat(newest).containsText("25 of 30 regions");
+    assertThat(newest).containsText("eu-dublin Creating 71 %");
+    assertThat(box(newest).height).isLessThan(ONE_LINE);
+  }
+
+  @Test
+  void aChangedRuleShowsItsDeletionsFirstAndKeepsItsOtherValues() throws Exception {
+    ConsoleUser user = at("#/versions/web-frontend");
+    user.button("Change rule").click();
+
+    user.page().locator("#rule-keep").fill("1");
+
+    assertThat(user.page().locator(".preview"))
+        .containsText("Deletes web-frontend:10, web-frontend:9, web-frontend:8.");
+    user.examine("rule");
+    user.confirm();
+    assertThat(user.page().locator(".said")).containsText("saved");
+    assertThat(user.page().evaluate("sent[0].optional")).isEqualTo(List.of("eu-zurich"));
+    assertThat(
+            user.page().evaluate("sent[0].targets.filter((to) => to.keyId).map((to) => to.region)"))
+        .isEqualTo(List.of("eu-dublin"));
+  }
+
+  @Test
   void aJobWithFiveTargetsAndItsChartFitOnALaptop() throws Exception {
     ConsoleUser user = at("#/jobs/" + RUNNING);
 
-    assertThat(user.page().locator("h1")).hasText("web-frontend → 5 regions");
+    assertThat(user.page().locator("h1")).hasText("web-frontend:12 → 5 regions");
     assertThat(user.page().locator("tbody[data-id]")).hasCount(5);
     assertThat(bottom(user.page().locator("tbody[data-id]").last())).isLessThan(ConsoleUser.HEIGHT);
     assertThat(bottom(user.page().locator(".chart .uplot"))).isLessThan(ConsoleUser.HEIGHT);
@@ -160,9 +192,9 @@ class ConsolePagesIT {
 
   @Test
   void severalImagesAreCopiedAtOnceAndKeepTheirNames() throws Exception {
-    ConsoleUser user = at("#/images");
-    user.page().getByLabel("Select web-frontend in eu-frankfurt").check();
-    user.page().getByLabel("Select ci-runner-ubuntu-24.04 in eu-dublin").check();
+    ConsoleUser user = at("#/copies");
+    user.page().getByLabel("Select web-frontend:12 in eu-frankfurt").check();
+    user.page().getByLabel("Select ci-runner-ubuntu-24.04:1 in eu-dublin").check();
 
     user.page().locator(".selection .primary").click();
     user.tick("ap-osaka", "eu-dublin");
@@ -185,8 +217,12 @@ class ConsolePagesIT {
     ConsoleUser user = at("#/overview");
     Locator attention = user.page().locator(".attention a");
     assertThat(attention.getByText("Almost full: 41.2 GiB free")).isVisible();
+    assertThat(attention.getByText("Lost images: 1 (build-cache)")).isVisible();
+    // These two jobs still run.
+    assertThat(attention.getByText("eu-zurich: The key is disabled")).isVisible();
+    assertThat(attention.getByText("ap-singapore: The key service")).isVisible();
 
-    attention.getByText("postgres-16-primary → 2 regions").click();
+    attention.getByText("postgres-16-primary:1 → 2 regions").click();
 
     assertThat(user.row("ap-singapore")).containsText("Not enough space in the target region");
   }
@@ -225,7 +261,7 @@ class ConsolePagesIT {
     user.act(user.top(), "Delete");
 
     Locator dialog = user.page().locator("dialog");
-    assertThat(dialog).containsText("Delete web-frontend in eu-frankfurt?");
+    assertThat(dialog).containsText("Delete web-frontend:12 in eu-frankfurt?");
     assertThat(dialog).containsText("Running copies of this image fail: eu-dublin");
     assertThat(dialog).containsText("These accounts lose access: partner");
     assertThat(dialog.locator("button.primary")).hasCSS("background-color", "rgb(192, 38, 46)");

@@ -16,6 +16,7 @@ import io.sealift.system.cluster.TestCluster;
 import io.sealift.system.cluster.TestDisk;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,6 +38,7 @@ class CopyConsoleIT {
   private final TestCluster cluster;
   private final ClusterClient client;
   private final String imageId;
+  private int copies;
 
   @RegisterExtension final ConsoleUsers users;
 
@@ -58,8 +60,14 @@ class CopyConsoleIT {
   }
 
   private String submitSlow(String... regions) throws Exception {
-    return client.submit(
-        ClusterClient.copy(imageId, NORTH, regions).put("maxBytesPerSecond", CRAWLING));
+    return submit(ClusterClient.copy(imageId, NORTH, regions).put("maxBytesPerSecond", CRAWLING));
+  }
+
+  /** Gives the copies a new name, because a region has each version only once. */
+  private String submit(ObjectNode request) throws Exception {
+    String name = "copy-" + ++copies;
+    request.withArray("targets").forEach(target -> ((ObjectNode) target).put("name", name));
+    return client.submit(request);
   }
 
   @Tag("smoke")
@@ -68,12 +76,11 @@ class CopyConsoleIT {
     String keyId = client.createKey(SOUTH);
     ConsoleUser user = user().open("#/images?region=" + NORTH).signedIn(cluster.administratorKey());
 
-    user.act(user.row(imageId), "Copy");
+    user.act(user.row("web"), "Copy");
     assertThat(user.page().locator("#copy-name")).hasValue("web");
     assertThat(user.choice(NORTH)).containsText("already here");
     user.tick(SOUTH, WEST);
     user.choose("target-south", keyId);
-    user.choose("target-west", "service");
     user.page().locator(".options summary").click();
     user.page().locator("#copy-name").fill("web-copy");
     user.page().locator("#copy-description").fill("made " + HOSTILE);
@@ -81,8 +88,8 @@ class CopyConsoleIT {
     user.page().getByLabel("Key of tag 1").fill(HOSTILE);
     user.page().getByLabel("Value of tag 1").fill("value");
     user.examine("copy-encrypt");
-    assertThat(user.choice(SOUTH)).containsText("Key works");
-    assertThat(user.choice(WEST)).containsText("Key works");
+    assertThat(user.choice(SOUTH)).containsText("MiB");
+    assertThat(user.choice(WEST)).containsText("MiB");
     user.button("Copy to 2 regions").click();
 
     assertThat(user.page().locator(".said")).containsText("Copy started. Show job");
@@ -93,7 +100,7 @@ class CopyConsoleIT {
       assertThat(past.locator(".states")).containsText("Available");
     }
     assertThat(user.page().locator(".steps")).containsText("Reading from the source");
-    user.open("#/images?region=" + SOUTH);
+    user.open("#/copies?region=" + SOUTH);
     Locator copy = user.page().locator("tbody", new Page.LocatorOptions().setHasText("web-copy"));
     assertThat(copy).containsText("Available");
     assertThat(copy).containsText(keyId);
@@ -115,7 +122,7 @@ class CopyConsoleIT {
     user.tick(WEST);
 
     assertThat(user.choice(SOUTH)).containsText("The key is not enabled");
-    assertThat(user.choice(WEST)).containsText("Key works");
+    assertThat(user.choice(WEST)).containsText("MiB");
     assertThat(user.button("Copy to 2 regions")).isDisabled();
     user.examine("copy-problem");
     client.awaitOperation(client.post("/v1/keys/" + keyId + "/enable", ClusterClient.object()));
@@ -126,7 +133,7 @@ class CopyConsoleIT {
   void aCopyIsCancelledWhileItIsCreating() throws Exception {
     String jobId = submitSlow(WEST);
     client.awaitState(jobId, WEST, "CREATING");
-    ConsoleUser user = user().open("#/images?region=" + WEST).signedIn(cluster.administratorKey());
+    ConsoleUser user = user().open("#/copies?region=" + WEST).signedIn(cluster.administratorKey());
     String copy = client.get("/v1/jobs/" + jobId).path("targets").path(0).path("imageId").asText();
 
     assertThat(user.row(copy)).containsText("Creating");
@@ -200,7 +207,7 @@ class CopyConsoleIT {
   void aFailedTargetSaysWhyAndIsTriedAgain() throws Exception {
     String keyId = client.createKey(WEST);
     String jobId =
-        client.submit(
+        submit(
             ClusterClient.withEncrypted(ClusterClient.copy(imageId, NORTH), WEST, keyId)
                 .put("maxBytesPerSecond", SLOW));
     client.awaitOperation(client.post("/v1/keys/" + keyId + "/disable", ClusterClient.object()));
@@ -209,7 +216,7 @@ class CopyConsoleIT {
     assertThat(user.row(WEST)).containsText("The key is disabled.");
     client.awaitOperation(client.post("/v1/keys/" + keyId + "/enable", ClusterClient.object()));
 
-    user.button("Retry").click();
+    user.button("Retry west").click();
 
     assertThat(user.row(WEST)).containsText("Available", user.inTime());
     assertThat(user.row(WEST)).containsText("Attempt 2");
@@ -218,7 +225,7 @@ class CopyConsoleIT {
   @Test
   void aCopyWhoseSourceIsAwaySaysSoAndGoesOnWhenItIsBack() throws Exception {
     cluster.stopAgent(NORTH, 1);
-    String jobId = client.submit(ClusterClient.copy(imageId, NORTH, WEST));
+    String jobId = submit(ClusterClient.copy(imageId, NORTH, WEST));
     ConsoleUser user = user().open("#/jobs/" + jobId).signedIn(cluster.administratorKey());
     assertThat(user.row(WEST)).containsText("The source region cannot be reached", user.inTime());
     user.examine("job-waiting");
@@ -249,7 +256,7 @@ class CopyConsoleIT {
   void oneOfTwoTargetsFailsAndIsTriedAgainAlone() throws Exception {
     String keyId = client.createKey(WEST);
     String jobId =
-        client.submit(
+        submit(
             ClusterClient.withEncrypted(ClusterClient.copy(imageId, NORTH, SOUTH), WEST, keyId)
                 .put("maxBytesPerSecond", SLOW));
     client.awaitOperation(client.post("/v1/keys/" + keyId + "/disable", ClusterClient.object()));
@@ -267,6 +274,51 @@ class CopyConsoleIT {
   }
 
   @Test
+  void aRuleCopiesEachVersionAndARollbackMakesTheEarlierOneTheLatest() throws Exception {
+    String keyId = client.createKey(SOUTH);
+    client.importImage(NORTH, "app", new TestDisk(1, 1, 2).write(work.resolve("app-1.raw")));
+    ConsoleUser user = user().open("").signedIn(cluster.administratorKey());
+    user.row("app").locator("a.name").click();
+    Locator dialog = user.page().locator("dialog");
+
+    user.button("Set rule").click();
+    user.tick(SOUTH);
+    user.choose("rule-key-south", keyId);
+    user.choose("rule-manual", "manual");
+    assertThat(dialog).containsText("Copies app:1 to south.");
+    user.confirm();
+    Locator south = user.page().locator("[data-copy=south]");
+    assertThat(south).containsText("sent", user.inTime());
+    assertThat(south).containsText(keyId);
+    client.importImage(NORTH, "app", new TestDisk(2, 1, 2).write(work.resolve("app-2.raw")));
+    assertThat(user.row("app:2")).containsText("Ready to release", user.inTime());
+    user.button("Release").click();
+    user.confirm();
+    assertThat(user.top()).containsText("Latest: app:2");
+
+    user.button("Roll back").click();
+    assertThat(dialog).containsText("app:1 becomes the latest");
+    user.examine("rollback");
+    user.confirm();
+    assertThat(user.row("app:2")).containsText("Withdrawn");
+    assertThat(client.get("/v1/lookup", Map.of("image", "app")).at("/image/version").asInt())
+        .isEqualTo(1);
+
+    user.act(user.row("app:1"), "Pin");
+    assertThat(user.row("app:1")).containsText("Pinned");
+    user.act(user.row("app:1"), "Unpin");
+    user.act(user.row("app:2"), "Delete");
+    user.confirm();
+    assertThat(user.row("app:2")).hasCount(0);
+    user.act(user.top(), "Stop rule");
+    user.confirm();
+    assertThat(user.page().locator(".rule")).containsText("No rule");
+    user.act(user.top(), "Delete all versions");
+    user.confirm();
+    assertThat(user.page().locator(".said")).containsText("app is deleted");
+  }
+
+  @Test
   void aKeyboardIsEnough() {
     ConsoleUser user = user().open("");
     Keyboard keyboard = user.page().keyboard();
@@ -278,9 +330,9 @@ class CopyConsoleIT {
     keyboard.press("Enter");
     user.tabTo("nav a[href='#/images']");
     keyboard.press("Enter");
-    user.row(imageId).waitFor();
+    user.row("web").waitFor();
 
-    String menu = "[data-id='" + imageId + "'] [aria-haspopup]";
+    String menu = "[data-id=web] [aria-haspopup]";
     user.tabTo(menu);
     keyboard.press("Enter");
     assertThat(user.page().locator("[role=menuitem]").first()).isFocused();

@@ -125,7 +125,8 @@ class ImportConsoleIT {
     user.button("Import to north").click();
 
     JsonNode image = available(user, "weekly-3");
-    assertThat(user.page().getByText("weekly-3 was uploaded")).containsText("8 MiB, 1 MiB sent");
+    assertThat(user.page().getByText("weekly-3:1 is imported"))
+        .containsText("1 of 8 MiB sent, 87 % saved");
     user.examine("import-sent");
     JsonNode job = cluster.client().get("/v1/jobs/" + image.path("jobId").asText());
     assertThat(job.at("/targets/0/bytesTransferred").asLong()).isEqualTo(1 << 20);
@@ -134,6 +135,30 @@ class ImportConsoleIT {
             .client()
             .exportImage(image.path("imageId").asText(), NORTH, work.resolve("weekly.raw"));
     assertThat(Files.mismatch(exported, file)).isEqualTo(-1);
+  }
+
+  @Test
+  void anExistingNameGetsItsNextVersionOnlyForOtherContent() throws Exception {
+    byte[] bytes = new byte[2 << 20];
+    new Random(6).nextBytes(bytes);
+    Path file = Files.write(work.resolve("nightly.raw"), bytes);
+    ConsoleUser user = users.come().open("#/images").signedIn(cluster.administratorKey());
+    Locator page = user.page().locator("main");
+    begin(user, file);
+    assertThat(page).containsText("nightly:1 is imported", user.inTime());
+
+    // No block of this disk is new, but it has less data.
+    Arrays.fill(bytes, 1 << 20, bytes.length, (byte) 0);
+    chosen(user, Files.write(file, bytes));
+    assertThat(user.page().locator("dialog")).containsText("next version after nightly:1");
+    user.page().locator("#import-label").fill("build 2");
+    user.button("Import to north").click();
+    assertThat(page).containsText("nightly:2 is imported", user.inTime());
+    begin(user, file);
+
+    assertThat(page).containsText("Up to date: nightly:2", user.inTime());
+    assertThat(user.row("nightly").locator("tr").first()).containsText("2 build 2", user.inTime());
+    assertThat(user.row("nightly").locator("tr")).hasCount(2);
   }
 
   private JsonNode available(ConsoleUser user, String name) throws Exception {

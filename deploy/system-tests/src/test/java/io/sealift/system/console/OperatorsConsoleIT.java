@@ -5,7 +5,6 @@ import static io.sealift.system.cluster.TestCluster.NORTH;
 import static io.sealift.system.cluster.TestCluster.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
@@ -64,11 +63,13 @@ class OperatorsConsoleIT {
 
     user.button("Create key").click();
     assertThat(user.page().locator("#key-region")).hasValue(SOUTH);
+    user.page().locator("#key-name").fill("prod");
     user.page().locator("#key-description").fill(HOSTILE);
     user.examine("key-create");
     user.confirm();
     Locator row = user.page().locator("tbody", new Page.LocatorOptions().setHasText(HOSTILE));
     assertThat(row).containsText("Enabled");
+    assertThat(row.locator(".name")).hasText("prod");
     assertThat(user.page().evaluate("window.hacked === undefined")).isEqualTo(true);
     String keyId = row.getAttribute("data-id");
     user.act(user.row(keyId), "Disable");
@@ -216,7 +217,7 @@ class OperatorsConsoleIT {
     ConsoleUser user = users.come().open("").signedIn(key);
     assertThat(user.heading("No images yet")).isVisible();
     assertThat(user.button("Import disk")).isVisible();
-    user.examine("overview-empty");
+    user.examine("images-empty");
 
     String command = user.page().locator("pre").textContent();
     assertThat(command).isEqualTo("sealift image import disk.qcow2 --region " + NORTH);
@@ -226,10 +227,10 @@ class OperatorsConsoleIT {
             ClientSettings.ACCESS_KEY_ID, key.id(),
             ClientSettings.ACCESS_KEY_SECRET, key.secret());
     String typed = command.replace("sealift ", "").replace("disk.qcow2", qcow2.toString());
-    JsonNode made = new Terminal(work, environment).here(typed.split(" "));
+    new Terminal(work, environment).here(typed.split(" "));
 
     user.open("#/images");
-    assertThat(user.row(made.path("imageId").asText())).containsText("disk", user.inTime());
+    assertThat(user.row("disk")).containsText("Available", user.inTime());
   }
 
   @Test
@@ -311,7 +312,7 @@ class OperatorsConsoleIT {
 
   @Test
   void aViewerSeesKeysAndRegionsAndNoActions() throws Exception {
-    client.importImage(NORTH, "under-the-service-key", disk, "--key", "alias/acs/ecs");
+    client.importImage(NORTH, "under-the-service-key", disk, "--key", "service");
     ConsoleUser user =
         users
             .come()
@@ -319,7 +320,7 @@ class OperatorsConsoleIT {
             .signedIn(client.createAccount("onlooker", "VIEWER"));
 
     // Other tests may have made keys here.
-    assertThat(user.page().getByText("Service key")).isVisible();
+    assertThat(user.page().getByText("key “service”")).isVisible();
     assertThat(user.button("Create key")).hasCount(0);
     Locator menu = user.menu(user.page().locator("tbody").first());
     assertThat(menu.getByRole(AriaRole.MENUITEM)).hasText("Show images");

@@ -1,0 +1,99 @@
+// What a person can do with a version, and the questions before it.
+import { html, useState } from '../html.js';
+import { api } from '../api.js';
+import { CopyDialog } from '../copy/copy.js';
+import { t } from '../i18n.js';
+import { Alert, failureText, Said } from '../parts/basics.js';
+import { Asking } from '../parts/dialog.js';
+import { Menu } from '../parts/menu.js';
+import { isComplete, referenceOf, someOf } from './facts.js';
+import { RuleDialog } from './rule.js';
+
+const UNFINISHED = ['CREATING', 'FAILED'];
+const RELEASABLE = ['READY', 'SKIPPED', 'WITHDRAWN'];
+
+export const isUsable = ({ regions }) => regions.some(({ state }) => state === 'AVAILABLE');
+
+/**
+ * Returns `act(action, family, version?)`, and the messages and dialogs for the page.
+ *
+ * @param onChanged is called after each change
+ */
+export function useActions(accountId, onChanged) {
+  const [open, setOpen] = useState(null);
+  const [said, setSaid] = useState(null);
+  const [failure, setFailure] = useState(null);
+  const done = (message) => {
+    setOpen(null);
+    setSaid(message);
+    onChanged();
+  };
+  const act = async (action, family, version) => {
+    setSaid(null);
+    setFailure(null);
+    const name = version ? referenceOf(family, version) : family.name;
+    try {
+      if (action === 'pin' || action === 'unpin') {
+        await api.post('/v1/versions/' + action, { image: name });
+        done({ text: `version.${action}.done`, name });
+      } else if (action === 'copy') {
+        const { image } = await api.get('/v1/lookup', { image: `${family.owner}/${name}` });
+        setOpen({ action, sources: [{ ...image, isShared: family.owner !== accountId }] });
+      } else {
+        setOpen({ action, family, version, name });
+      }
+    } catch (e) {
+      setFailure(e);
+    }
+  };
+  const shown = html`<${Said} said=${said} />
+    ${failure && html`<${Alert}>${failureText(failure)}<//>`}
+    ${open && html`<${DIALOGS[open.action]} ...${open} onClose=${() => setOpen(null)} onDone=${done} onSubmitted=${done} />`}`;
+  return [act, shown];
+}
+
+export function VersionMenu({ family, version, isOwn, act, more = [] }) {
+  const item = (action, options) => ({ text: t('version.' + action), onPress: () => act(action, family, version), ...options });
+  const isFinished = !UNFINISHED.includes(version.state);
+  return html`<${Menu} label=${t('actions.of', { name: referenceOf(family, version) })} items=${[
+    item('copy', { text: t('copy.image'), why: !isUsable(version) && t('copy.not') }),
+    ...(isOwn ? [
+      ...more,
+      RELEASABLE.includes(version.state) && item('release'),
+      isFinished && item(version.pinned ? 'unpin' : 'pin'),
+      version.latest && family.versionCount > 1 && item('rollback', { danger: true }),
+      isFinished && version.state !== 'WITHDRAWN' && item('withdraw', { danger: true }),
+      item('delete', { text: t('image.delete'), danger: true, why: version.pinned && t('version.delete.pinned') }),
+    ] : []),
+  ]} />`;
+}
+
+/** Asks, and then sends one request. */
+const Change = ({ action, name, path = '/v1/versions/' + action, body = { image: name }, go = t('version.' + action), ready = true, danger, onClose, onDone, children }) => html`<${Asking}
+  title=${t(`version.${action}.of`, { name })} go=${go} ready=${ready} danger=${danger} onClose=${onClose} onDo=${async () => {
+    await api.post(path, body);
+    onDone({ text: `version.${action}.done`, name });
+  }}>${children}<//>`;
+
+function Rollback(asked) {
+  const { family, version, name } = asked;
+  const earlier = family.versions.find((each) => each.version < version.version && each.state === 'RELEASED' && isComplete(family, each));
+  // The page may not have loaded the version that becomes the latest.
+  const isPossible = Boolean(earlier) || family.versions.length < family.versionCount;
+  return html`<${Change} ...${asked} ready=${isPossible} danger=${isPossible && t('version.withdraw.what', { name })}>
+    <p>${earlier ? t('version.rollback.to', { name: referenceOf(family, earlier) }) : t(isPossible ? 'version.rollback.older' : 'version.rollback.none')}</p><//>`;
+}
+
+const Withdraw = (asked) => html`<${Change} ...${asked} danger=${t('version.withdraw.what', asked)}>${asked.version.latest && html`<p>${t('version.latest.leaves')}</p>`}<//>`;
+
+const Release = (asked) => html`<${Change} ...${asked}><p>${t(asked.version.version > (asked.family.latest || 0) ? 'version.release.what' : 'version.release.older', asked)}</p><//>`;
+
+const Delete = (asked) => html`<${Change} ...${asked} go=${t('image.delete')} danger=${t('version.delete.what', { regions: someOf(asked.version.regions.filter(({ imageId }) => imageId).map(({ region }) => region)) })}>
+  ${asked.version.latest && html`<p>${t('version.latest.leaves')}</p>`}<//>`;
+
+const DeleteAll = (asked) => html`<${Change} ...${asked} path="/v1/versions/delete" body=${{ image: asked.name, allVersions: true }}
+  danger=${t('version.deleteAll.what', { n: asked.family.versionCount })} />`;
+
+const Stop = (asked) => html`<${Change} ...${asked} path="/v1/families/stop" body=${{ name: asked.name }} danger=${t('version.stop.what')} />`;
+
+const DIALOGS = { copy: CopyDialog, rule: RuleDialog, stop: Stop, rollback: Rollback, withdraw: Withdraw, release: Release, delete: Delete, deleteAll: DeleteAll };

@@ -1,0 +1,42 @@
+// Facts about versions that several pages show.
+import { html } from '../html.js';
+import { address } from '../address.js';
+import { ago, time } from '../format.js';
+import { t } from '../i18n.js';
+import { State } from '../parts/basics.js';
+
+/** "web:7" */
+export const referenceOf = (family, { version }) => `${family.name}:${version}`;
+
+/** The page of a name. `account` is the owner of a shared one. */
+export const versionsAddress = (name, query) => address('versions', name, query);
+
+const MOVING = ['CREATING', 'WAITING'];
+
+/** Whether a copy of the family runs, so that a page should load it more often. */
+export const isMoving = ({ versions }) => versions.some(({ regions }) => regions.some(({ state }) => MOVING.includes(state)));
+
+/** Whether a version can be used in every region that a release waits for. */
+export function isComplete({ rule }, { regions }) {
+  const usable = regions.filter(({ state }) => state === 'AVAILABLE').map(({ region }) => region);
+  return usable.length > 0 && (!rule || rule.regions.every(({ region, optional }) => optional || usable.includes(region)));
+}
+
+const MOST_NAMED = 4;
+
+/** A few names, and how many more there are. */
+export const someOf = (names) => (names.length > MOST_NAMED + 1 ? `${names.slice(0, MOST_NAMED).join(', ')} ${t('more', { n: names.length - MOST_NAMED })}` : names.join(', '));
+
+/** Where a version stands. A released version needs no word, unless it is the latest of several. */
+export function Standing({ family, version }) {
+  const { state, latest, pinned, deleteAt, needsUser } = version;
+  const isStuck = needsUser && state === 'CANDIDATE';
+  return html`<span class="row">${latest && family.versionCount > 1 && html`<span class="badge" data-tone="accent">${t('version.latest')}</span>`}
+    ${state !== 'RELEASED' && html`<${State} state=${isStuck ? 'FAILED' : state} text=${t(isStuck ? 'overview.attention' : 'version.' + state)} />`}
+    ${pinned && html`<span class="badge">${t('version.pinned')}</span>`}
+    ${deleteAt && html`<span class="badge" data-tone="warn" title=${time(deleteAt)}>${new Date(deleteAt) > Date.now() ? t('version.expires', { when: ago(deleteAt) }) : t('version.expired')}</span>`}</span>`;
+}
+
+/** The state of a version in one region. */
+export const CopyState = ({ copy: { state, progress, reason } }) => html`<${State} state=${state === 'MISSING' && reason ? 'HELD' : state}
+  text=${state === 'CREATING' ? html`<span class="unseen">${t('state.CREATING')}</span> <span class="number">${progress} %</span>` : t('state.' + (state === 'MISSING' ? 'WAITING' : state))} />`;

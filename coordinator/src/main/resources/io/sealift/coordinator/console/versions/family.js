@@ -1,0 +1,105 @@
+// The page of one name: its rule, and each version in each region.
+import { html } from '../html.js';
+import { address } from '../address.js';
+import { api } from '../api.js';
+import { duration, sentText } from '../format.js';
+import { knows, t } from '../i18n.js';
+import { Key } from '../images/facts.js';
+import { ImportButton } from '../import/button.js';
+import { Uploads } from '../import/running.js';
+import { keyText } from '../keys/names.js';
+import { Alert, Detail, Empty, failureText, Heading, Icon, Loading } from '../parts/basics.js';
+import { Menu } from '../parts/menu.js';
+import { usePolled } from '../parts/polled.js';
+import { Table } from '../parts/table.js';
+import { isUsable, useActions, VersionMenu } from './actions.js';
+import { factColumns, Label, regionColumns, regionsOf } from './columns.js';
+import { CopyState, isMoving, referenceOf, someOf } from './facts.js';
+
+const VERSIONS = 10;
+
+export function Family({ view, session, mayChange, narrow }) {
+  const { account = session.accountId, all } = view.query;
+  const isOwn = account === session.accountId;
+  const asked = { name: view.id, owner: isOwn ? 'self' : 'others', versions: all ? '' : VERSIONS };
+  const found = usePolled(() => api.get('/v1/families', asked), JSON.stringify(asked), ({ families }) => (families.some(isMoving) ? 1000 : 3000));
+  const [act, acting] = useActions(session.accountId, found.again);
+  const family = found.value && found.value.families.find(({ owner }) => owner === account);
+  const back = html`<a class="back" href=${address('images', '', { owner: isOwn ? '' : 'others' })}>← ${t('nav.images')}</a>`;
+  if (!found.value && !found.failure) return html`<${Heading} title=${view.id} back=${back} /><${Loading} />`;
+  if (!family) return html`${acting}<${Empty} page title=${found.value ? t('image.none') : failureText(found.failure)}><p>${back}</p><//>`;
+  const isOwner = mayChange && isOwn;
+  const latest = family.versions.find((version) => version.latest);
+  const opened = Number(view.query.version ?? family.versions[0].version);
+  return html`<${Heading} title=${isOwn ? family.name : `${account}/${family.name}`} back=${back}
+      facts=${html`<span>${latest ? t('versions.latest', { name: referenceOf(family, latest) }) : t('versions.unreleased')}</span>`}>
+      <div class="row controls">
+        ${isOwner && html`<${Menu} label=${t('actions.of', { name: family.name })} items=${[
+          family.rule && { text: t('version.stop'), danger: true, onPress: () => act('stop', family) },
+          { text: t('version.deleteAll'), danger: true, onPress: () => act('deleteAll', family) },
+        ]} />`}
+        ${isOwner && latest && family.versionCount > 1 && html`<button type="button" onClick=${() => act('rollback', family, latest)}>${t('version.rollback')}</button>`}
+        ${mayChange && latest && isUsable(latest) && html`<button type="button" onClick=${() => act('copy', family, latest)}>${t('copy.image')}</button>`}
+        ${isOwner && html`<${ImportButton} name=${family.name} region=${view.query.region} />`}</div><//>
+    ${acting}
+    <${Uploads} onImported=${found.again} />
+    ${found.failure && html`<${Alert}>${failureText(found.failure)}<//>`}
+    <${Next} family=${family} act=${isOwner && act} />
+    ${isOwn && html`<${Rule} family=${family} act=${isOwner && act} />`}
+    <section class="section versions"><h2>${t('versions')}</h2>
+      <${Table} caption=${t('versions')} rows=${family.versions.map((version) => ({ family, version }))} rowKey=${({ version }) => referenceOf(family, version)}
+        columns=${columnsFor({ family, opened, isOwn, act: mayChange && act, onOpen: (version) => narrow({ version }) })}
+        below=${({ version }) => version.version === opened && html`<${Copies} family=${family} version=${version} />`} />
+      ${family.versionCount > family.versions.length && html`<p><button type="button" class="link" onClick=${() => narrow({ all: 'yes' })}>${t('versions.all', { n: family.versionCount })}</button></p>`}</section>`;
+}
+
+const columnsFor = ({ family, opened, isOwn, act, onOpen }) => [
+  { id: 'version', label: t('version'), cell: ({ version }) => html`<button type="button" class="link opener" aria-label=${t('version.show', { name: referenceOf(family, version) })} aria-expanded=${version.version === opened}
+    onClick=${() => onOpen(version.version === opened ? 0 : version.version)}><${Icon} name="down" />${version.version}</button> <${Label} version=${version} />` },
+  ...factColumns(),
+  ...regionColumns(regionsOf([family])),
+  ...(act ? [{ id: 'actions', label: t('actions'), cell: ({ version }) => html`<${VersionMenu} family=${family} version=${version} isOwn=${isOwn} act=${act} />` }] : []),
+];
+
+/** What the next release waits for. */
+function Next({ family, act }) {
+  if (family.rule?.held) return html`<${Alert} kind="warn">${t('rule.held')}<//>`;
+  const newer = family.versions.filter(({ version }) => version > (family.latest || 0));
+  const ready = family.rule?.manual && newer.find(({ state }) => state === 'READY');
+  const candidate = newer.find(({ state, waitsFor }) => state === 'CANDIDATE' && waitsFor.length > 0);
+  return html`${candidate && html`<${Alert} kind=${candidate.needsUser ? 'warn' : 'info'}>${t(candidate.needsUser ? 'version.stuck' : 'version.waits', { name: referenceOf(family, candidate), regions: someOf(candidate.waitsFor) })}<//>`}
+    ${ready && html`<${Alert} kind="info"><span class="row">${t('version.ready', { name: referenceOf(family, ready) })}
+      ${act && html`<button type="button" onClick=${() => act('release', family, ready)}>${t('version.release')}</button>`}</span><//>`}`;
+}
+
+function Rule({ family, act }) {
+  const { rule } = family;
+  return html`<section class="card rule"><div class="row"><h2>${t('rule')}</h2><span class="space"></span>
+      ${act && html`<button type="button" onClick=${() => act('rule', family)}>${t(rule ? 'rule.change' : 'rule.set')}</button>`}</div>
+    ${rule ? html`<${RuleFacts} ...${rule} />` : html`<p class="soft">${t('rule.none')}</p>`}</section>`;
+}
+
+function RuleFacts({ allRegions, regions, keep, graceSeconds, manual }) {
+  const notes = ({ keyName, optional }) => [keyName !== 'default' && `${t('key')}: ${keyText(keyName)}`, optional && t('rule.optional')].filter(Boolean).join(', ');
+  const named = regions.filter((each) => !allRegions || notes(each));
+  return html`<dl class="facts">
+    <div class="broad"><dt>${t('nav.regions')}</dt><dd><ul class="tags">${allRegions && html`<li>${t('region.all')}</li>`}
+      ${named.map((each) => html`<li key=${each.region}>${each.region} ${notes(each) && html`<span class="soft">(${notes(each)})</span>`}</li>`)}</ul></dd></div>
+    <div><dt>${t('rule.keep')}</dt><dd>${keep ?? t('rule.keep.all')}</dd></div>
+    ${keep && html`<div><dt>${t('rule.others')}</dt><dd>${graceSeconds > 0 ? t('rule.others.after', { time: duration(graceSeconds) }) : t('rule.others.now')}</dd></div>`}
+    <div><dt>${t('rule.release')}</dt><dd>${t(manual ? 'rule.manual' : 'rule.automatic')}</dd></div></dl>`;
+}
+
+/** One version in each of its regions: its key, how much was sent, and what it waits for. */
+function Copies({ family, version }) {
+  const isOptional = (region) => family.rule?.regions.some((each) => each.region === region && each.optional);
+  // Among many regions, the unfinished ones must not be hard to find.
+  const copies = [...version.regions].sort((one, other) => (one.state === 'AVAILABLE') - (other.state === 'AVAILABLE'));
+  return html`<ul class="plain by-region">${copies.map((copy) => html`<li key=${copy.region} data-copy=${copy.region}>
+    <span>${copy.imageId ? html`<a href=${address('images', copy.imageId)}>${copy.region}</a>` : copy.region} ${isOptional(copy.region) && html`<span class="small">${t('rule.optional')}</span>`}</span>
+    <span><${CopyState} copy=${copy} /></span>
+    <span class="soft">${copy.imageId && html`<${Key} ...${copy} isLabelled />`}</span>
+    <div>${copy.bytesTransferred !== undefined && sentText(copy.bytesTransferred, copy.bytesTotal)}
+      ${copy.reason && (knows('reason.' + copy.reason) ? t('reason.' + copy.reason) : html`<${Detail} text=${copy.reason} />`)}
+      ${copy.jobId && copy.bytesTotal === undefined && html`<a href=${address('jobs', copy.jobId)}>${t('job.show')}</a>`}</div></li>`)}</ul>`;
+}

@@ -1,0 +1,125 @@
+// Sets or changes the replication rule of a name. A dry run shows what the rule would copy and delete.
+import { html, useEffect, useState } from '../html.js';
+import { api } from '../api.js';
+import { ago } from '../format.js';
+import { t } from '../i18n.js';
+import { KeyOptions, ownKeys, SERVICE_KEY } from '../keys/names.js';
+import { Alert, failureText, Field, Loading } from '../parts/basics.js';
+import { Asking, Dialog } from '../parts/dialog.js';
+import { referenceOf, someOf } from './facts.js';
+
+const PATH = '/v1/families/replicate';
+const PAUSE = 300;
+const HOUR = 3600;
+const MOST_LINES = 3;
+
+/** The present rule. A new one starts with the regions and keys of the newest version. */
+function wishOf({ rule, versions }, keys) {
+  const keyOf = ({ region, keyName }) => (keyName === 'service' ? SERVICE_KEY : keys.find((key) => key.owner && key.region === region && key.name === keyName)?.keyId);
+  const targets = rule ? rule.regions : versions[0].regions.map((copy) => ({ region: copy.region, keyId: keyOf(copy) }));
+  return {
+    all: Boolean(rule?.allRegions),
+    regions: targets.map(({ region }) => region),
+    optional: targets.filter(({ optional }) => optional).map(({ region }) => region),
+    keys: Object.fromEntries(targets.map(({ region, keyId }) => [region, keyId || ''])),
+    keep: rule?.keep ?? '',
+    hours: (rule?.graceSeconds ?? 24 * HOUR) / HOUR,
+    manual: Boolean(rule?.manual),
+  };
+}
+
+function requestFor(name, wish, regions) {
+  const chosen = regions.filter((region) => wish.all || wish.regions.includes(region));
+  return chosen.length > 0 && {
+    name,
+    allRegions: wish.all,
+    targets: chosen.filter((region) => !wish.all || wish.keys[region]).map((region) => ({ region, keyId: wish.keys[region] || undefined })),
+    optional: chosen.filter((region) => wish.optional.includes(region)),
+    ...(wish.keep === '' ? { keepAll: true } : { keep: Number(wish.keep), graceSeconds: Math.round(wish.hours * HOUR) }),
+    manual: wish.manual,
+  };
+}
+
+/** The dry run of a request: {plan} or {failure}. `isStale` while the answer belongs to an earlier request. */
+function usePlan(request) {
+  const wanted = JSON.stringify(request);
+  const [result, setResult] = useState({});
+  useEffect(() => {
+    if (!request) return undefined;
+    let over = false;
+    const timer = setTimeout(() => api.post(PATH, { ...request, dryRun: true }).then((plan) => ({ plan }), (failure) => ({ failure }))
+      .then((answer) => over || setResult({ wanted, ...answer })), PAUSE);
+    return () => {
+      over = true;
+      clearTimeout(timer);
+    };
+  }, [wanted]);
+  return request ? { ...result, isStale: result.wanted !== wanted } : {};
+}
+
+export function RuleDialog({ family, onClose, onDone }) {
+  const [found, setFound] = useState({});
+  useEffect(() => {
+    Promise.all([api.get('/v1/regions'), api.get('/v1/keys')])
+      .then(([{ regions }, { keys }]) => setFound({ regions: regions.map(({ region }) => region).sort(), keys }), (failure) => setFound({ failure }));
+  }, []);
+  const title = t('rule.of', { name: family.name });
+  if (found.regions) return html`<${RuleForm} ...${found} title=${title} family=${family} onClose=${onClose} onDone=${onDone} />`;
+  return html`<${Dialog} title=${title} wide onClose=${onClose}><div>${found.failure ? html`<${Alert}>${failureText(found.failure)}<//>` : html`<${Loading} />`}</div><//>`;
+}
+
+function RuleForm({ title, family, regions, keys, onClose, onDone }) {
+  const [wish, setWish] = useState(() => wishOf(family, keys));
+  const change = (changes) => setWish((before) => ({ ...before, ...changes }));
+  const request = requestFor(family.name, wish, regions);
+  const { plan, failure, isStale } = usePlan(request);
+  const save = async () => {
+    await api.post(PATH, request);
+    onDone({ text: 'rule.saved' });
+  };
+  const status = !request ? t('copy.choose') : failure ? html`<span class="bad">${failureText(failure)}</span>` : plan ? html`<${Preview} ...${plan} />` : t('plan.checking');
+  return html`<${Asking} title=${title} wide go=${t('rule.save')} ready=${plan && !isStale} status=${status} onClose=${onClose} onDo=${save}>
+    <fieldset class="targets"><legend class="unseen">${t('nav.regions')}</legend>
+      <div class="target heads"><span>${t('nav.regions')}</span><span></span><span>${t('key')}</span></div>
+      <div class="target"><label><input id="rule-all" type="checkbox" checked=${wish.all} onChange=${() => change({ all: !wish.all })} /> <span>${t('region.all')}</span></label>
+        <span class="check">${t('rule.all.hint')}</span></div>
+      ${regions.map((region) => html`<${Target} key=${region} region=${region} wish=${wish} keys=${keys} onWish=${change} />`)}
+      <p class="hint">${t('rule.optional.hint')}</p></fieldset>
+    <div class="fields">
+      <${Field} id="rule-keep" label=${t('rule.keep')} hint=${t('rule.keep.hint')}>
+        <input id="rule-keep" type="number" min="1" max="10000" placeholder=${t('rule.keep.all')} value=${wish.keep} aria-describedby="rule-keep-hint" onInput=${(e) => change({ keep: e.target.value })} /><//>
+      <${Field} id="rule-grace" label=${t('rule.grace')} hint=${t('rule.grace.hint')}>
+        <input id="rule-grace" type="number" min="0" step="any" required disabled=${wish.keep === ''} value=${wish.hours} aria-describedby="rule-grace-hint" onInput=${(e) => change({ hours: e.target.value })} /><//>
+      <${Field} id="rule-manual" label=${t('rule.release')} hint=${t('rule.release.hint')}>
+        <select id="rule-manual" value=${wish.manual ? 'manual' : 'automatic'} aria-describedby="rule-manual-hint" onChange=${(e) => change({ manual: e.target.value === 'manual' })}>
+          <option value="automatic">${t('rule.automatic')}</option><option value="manual">${t('rule.manual')}</option></select><//></div><//>`;
+}
+
+const toggled = (all, one) => (all.includes(one) ? all.filter((each) => each !== one) : [...all, one]);
+
+function Target({ region, wish, keys, onWish }) {
+  const isChosen = wish.all || wish.regions.includes(region);
+  const key = wish.keys[region] || '';
+  return html`<div class="target" data-target=${region}>
+    <label><input type="checkbox" checked=${isChosen} disabled=${wish.all} onChange=${() => onWish({ regions: toggled(wish.regions, region) })} /> <span>${region}</span></label>
+    ${isChosen && html`<label class="check row"><input type="checkbox" aria-label=${t('rule.optional.of', { region })} checked=${wish.optional.includes(region)}
+        onChange=${() => onWish({ optional: toggled(wish.optional, region) })} /> ${t('rule.optional')}</label>
+      <select id=${'rule-key-' + region} aria-label=${t('copy.key', { region })} value=${key} onChange=${(e) => onWish({ keys: { ...wish.keys, [region]: e.target.value } })}>
+        <option value="">${t('key.default')}</option>
+        ${key === SERVICE_KEY && html`<option value=${SERVICE_KEY}>${t('key.service')}</option>`}
+        <${KeyOptions} keys=${keys.filter((each) => each.region === region && (each.keyId === key || ownKeys(keys).includes(each)))} /></select>`}
+  </div>`;
+}
+
+function Preview({ family, copies, deletions }) {
+  const name = (version) => referenceOf(family, { version });
+  const versions = [...new Set(copies.map(({ version }) => version))];
+  const regionsOf = (version) => someOf(copies.filter((copy) => copy.version === version).map(({ region }) => region));
+  const [first] = family.versions.map(({ deleteAt }) => deleteAt).filter(Boolean).sort();
+  return html`<ul class="plain preview">
+    ${versions.length === 0 && html`<li>${t('rule.copies.none')}</li>`}
+    ${versions.slice(0, MOST_LINES).map((version) => html`<li key=${version}>${t('rule.copies', { name: name(version), regions: regionsOf(version) })}</li>`)}
+    ${versions.length > MOST_LINES && html`<li>${t('rule.copies.more', { n: versions.length - MOST_LINES })}</li>`}
+    ${deletions.length === 0 ? html`<li>${t('rule.deletes.none')}</li>` : html`<li class="bad">${t('rule.deletes', { names: someOf(deletions.map(name)) })}
+      ${first && t('rule.deletes.first', { when: new Date(first) > Date.now() ? ago(first) : t('now') })}</li>`}</ul>`;
+}

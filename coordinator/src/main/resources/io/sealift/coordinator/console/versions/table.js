@@ -1,0 +1,53 @@
+// The start page: which region has which version of each image.
+import { html } from '../html.js';
+import { api } from '../api.js';
+import { t } from '../i18n.js';
+import { ImagesHeading, NoImages } from '../images/heading.js';
+import { Restore } from '../overview/restore.js';
+import { Alert, failureText, Loading } from '../parts/basics.js';
+import { RegionChoice, Search } from '../parts/filters.js';
+import { usePolled } from '../parts/polled.js';
+import { Pages, Table } from '../parts/table.js';
+import { useActions, VersionMenu } from './actions.js';
+import { factColumns, Label, regionColumns, regionsOf } from './columns.js';
+import { isMoving, versionsAddress } from './facts.js';
+
+const SIZE = 50;
+const VERSIONS = 2;
+
+export function Images({ view, session, mayChange, narrow }) {
+  const { region = '', search = '', owner = 'self' } = view.query;
+  const isOwn = owner === 'self';
+  const offset = Number(view.query.offset) || 0;
+  const asked = { owner, search, versions: VERSIONS, offset, limit: SIZE };
+  const found = usePolled(() => api.get('/v1/families', asked), JSON.stringify(asked), ({ families }) => (families.some(isMoving) ? 1000 : 5000));
+  const [act, acting] = useActions(session.accountId, found.again);
+  const { value } = found;
+  const pageOf = (family, query) => versionsAddress(family.name, { account: isOwn ? '' : family.owner, ...query });
+  const columns = value && [
+    { id: 'name', label: t('images.name'), cell: ({ family, isFirst }) => isFirst && html`<${Name} family=${family} isOwn=${isOwn} href=${pageOf(family)} />` },
+    { id: 'version', label: t('version'), isLabelled: true, cell: ({ family, version }) => html`<a class="cell number" href=${pageOf(family, { version: version.version })}>${version.version}</a> <${Label} version=${version} />` },
+    ...factColumns(),
+    ...regionColumns(region ? [region] : regionsOf(value.families)),
+    ...(mayChange ? [{ id: 'actions', label: t('actions'), cell: ({ family, version }) => html`<${VersionMenu} family=${family} version=${version} isOwn=${isOwn} act=${act}
+      more=${[{ text: t(family.rule ? 'rule.change' : 'rule.set'), onPress: () => act('rule', family) }]} />` }] : []),
+  ];
+  return html`<${ImagesHeading} tab=${owner} region=${region} mayChange=${mayChange} onImported=${found.again} />
+    ${session.role === 'ADMINISTRATOR' && html`<${Restore} />`}
+    ${acting}
+    ${found.failure && html`<${Alert}>${failureText(found.failure)}<//>`}
+    <div class="filters"><${Search} label=${t('images.search')} value=${search} onSearch=${(text) => narrow({ search: text, offset: '' })} />
+      <${RegionChoice} view=${view} narrow=${narrow} /></div>
+    ${!value && !found.failure && html`<${Loading} />`}
+    ${value && value.families.length === 0 && html`<${NoImages} isOwn=${isOwn} isFiltered=${search} region=${region} mayChange=${mayChange} />`}
+    ${value && value.families.length > 0 && html`<div class="versions"><${Table} caption=${t('nav.images')} columns=${columns} rows=${value.families} busy=${found.busy}
+      rowKey=${(family) => (family.owner === session.accountId ? family.name : `${family.owner}/${family.name}`)}
+      linesOf=${(family) => family.versions.map((version, i) => ({ key: version.version, family, version, isFirst: i === 0 }))} /></div>`}
+    ${value && value.total > 0 && html`<${Pages} offset=${offset} size=${SIZE} total=${value.total} onOffset=${(next) => narrow({ offset: next || '' })} />`}`;
+}
+
+function Name({ family, isOwn, href }) {
+  const name = isOwn ? family.name : `${family.owner}/${family.name}`;
+  const facts = [family.rule && t('rule.is'), family.versionCount > family.versions.length && t('versions.count', { n: family.versionCount })].filter(Boolean);
+  return html`<span class="titled"><a class="name cut" title=${name} href=${href}>${name}</a> ${facts.length > 0 && html`<span class="small soft">${facts.join(' · ')}</span>`}</span>`;
+}
