@@ -14,15 +14,14 @@ import java.util.SplittableRandom;
 import java.util.function.Function;
 
 /**
- * How to start each process of a cluster with the regions a and b. The order does not matter, and
- * each can be restarted.
+ * How to start each process of a cluster. The order does not matter, and each can be restarted.
  *
  * @param starts by the name of the process; each takes the environment of the process
  * @param clientFiles lines for the environment of clients
  */
 public record ClusterLayout(
     Map<String, Function<Map<String, String>, SealiftProcess>> starts, List<Path> clientFiles) {
-  /** The regions of every layout. */
+  /** The regions of a cluster in one process. */
   public static final List<String> REGIONS = List.of("a", "b");
 
   private static final int FIRST_PORT = 20_000;
@@ -38,7 +37,10 @@ public record ClusterLayout(
         List.of(directory.resolve("client.env")));
   }
 
-  /** A broker, two coordinators, and agents with names such as {@code a-1}. */
+  /**
+   * A broker, two coordinators, and agents with names such as {@code a-1}. The letter is the
+   * region.
+   */
   public static ClusterLayout separateRoles(
       Path directory, Path outputs, SplittableRandom random, List<String> agents) {
     try {
@@ -59,7 +61,7 @@ public record ClusterLayout(
                 outputs.resolve("coordinator-%d.properties".formatted(number)),
                 List.of(
                     "coordinator.id = coordinator-" + number,
-                    "regions = " + String.join(", ", REGIONS),
+                    "regions = " + String.join(", ", regionsOf(agents)),
                     "kafka.bootstrap-servers = localhost:" + kafka,
                     "kafka.replication-factor = 1",
                     "coordinator.data-directory = " + directory.resolve("coordinator"),
@@ -77,6 +79,10 @@ public record ClusterLayout(
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  private static List<String> regionsOf(List<String> agents) {
+    return agents.stream().map(name -> name.substring(0, 1)).distinct().toList();
   }
 
   private static Path agent(Path directory, Path outputs, String name, String kafka)

@@ -26,7 +26,8 @@ class RolesIT {
   @Test
   void copiesOutliveAgentsThatLeaveACoordinatorAnAgentTheBrokerAndAFrozenAgent() {
     Path disk = DiskImages.write(work.resolve("disk.raw"), MEBIBYTES, 5);
-    try (SeparateRoles roles = new SeparateRoles(work)) {
+    try (SeparateRoles roles =
+        new SeparateRoles(work, List.of("a-1", "a-2", "b-1", "b-2"), List.of("b-3", "b-4"))) {
       roles.awaitAgents();
       // A standby signs the tickets of an upload itself.
       String source =

@@ -16,33 +16,41 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
-/**
- * A broker, two coordinators and two agents in each of the regions a and b, each in a process of
- * its own.
- */
+/** A broker, two coordinators and agents, each in a process of its own. */
 final class SeparateRoles implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
-  private static final int AGENTS = 4;
 
   private final Path work;
+  private final int agentCount;
   private final ClusterLayout layout;
   private final Map<String, SealiftProcess> processes = new LinkedHashMap<>();
   private final Map<String, String> endpoints = new HashMap<>();
   private final HttpClient http = HttpClient.newHttpClient();
 
-  SeparateRoles(Path work) {
+  /**
+   * Starts the cluster.
+   *
+   * @param agents names such as {@code a-1}, for the region a
+   * @param spare the agents that start only on demand
+   */
+  SeparateRoles(Path work, List<String> agents, List<String> spare) {
     this.work = work;
+    agentCount = agents.size();
     layout =
         ClusterLayout.separateRoles(
-            work, work, new SplittableRandom(), List.of("a-1", "a-2", "b-1", "b-2", "b-3", "b-4"));
+            work,
+            work,
+            new SplittableRandom(),
+            Stream.concat(agents.stream(), spare.stream()).toList());
     boolean started = false;
     try {
       // In this order, agents have no reason for warnings.
       start("kafka");
       start("coordinator-1");
-      List<String> others = List.of("coordinator-2", "a-1", "a-2", "b-1", "b-2");
+      List<String> others = Stream.concat(Stream.of("coordinator-2"), agents.stream()).toList();
       others.forEach(this::launch);
       others.forEach(this::awaitReady);
       started = true;
@@ -100,7 +108,7 @@ final class SeparateRoles implements AutoCloseable {
                 RunningCluster.elements(terminal().get("/v1/agents").path("agents"))
                         .filter(agent -> agent.path("alive").asBoolean())
                         .count()
-                    == AGENTS);
+                    == agentCount);
   }
 
   SealiftProcess process(String name) {
@@ -122,6 +130,13 @@ final class SeparateRoles implements AutoCloseable {
     endpoints.remove(owner);
     assertThat(awaitOwner()).isNotEqualTo(owner);
     return terminal();
+  }
+
+  /** Starts the killed coordinator again. */
+  void restartCoordinator() {
+    Stream.of("coordinator-1", "coordinator-2")
+        .filter(name -> !endpoints.containsKey(name))
+        .forEach(this::start);
   }
 
   private String awaitOwner() {
