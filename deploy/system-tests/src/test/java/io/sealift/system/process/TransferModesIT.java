@@ -27,7 +27,8 @@ class TransferModesIT {
       assertThat(moved(terminal, "compact")).allMatch(percent -> percent < 60).endsWith(1L);
       assertThat(moved(terminal, "auto")).allMatch(percent -> percent <= 100);
 
-      String full = "image import -r a --transfer full --base plain " + work.resolve("auto.raw");
+      String full =
+          "image import -r a -n other --transfer full --base plain " + work.resolve("auto.raw");
       assertThat(terminal.run(full.split(" ", -1)).err()).contains("uses no older version");
     }
   }
