@@ -39,7 +39,7 @@ public sealed interface Command
         FileCommand,
         HealthCommand,
         StackCommand,
-        VersionCommand {
+        FamilyCommand {
   /**
    * Returns whether the command adds images or snapshots. Such commands are refused when the
    * cluster is low on space.

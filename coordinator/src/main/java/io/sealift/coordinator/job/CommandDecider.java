@@ -4,11 +4,11 @@ import io.sealift.coordinator.command.AccountCommand;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
+import io.sealift.coordinator.command.FamilyCommand;
 import io.sealift.coordinator.command.FileCommand;
 import io.sealift.coordinator.command.HealthCommand;
 import io.sealift.coordinator.command.ImportRequest;
 import io.sealift.coordinator.command.StackCommand;
-import io.sealift.coordinator.command.VersionCommand;
 import io.sealift.coordinator.refusal.Refusal;
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.AccountResources;
@@ -135,7 +135,7 @@ final class CommandDecider {
     } else if (command instanceof HealthCommand.RepairImage repair) {
       return new Repairs(changes, lifecycle, policy.catalog(), roster, ids, now)
           .requested(account, repair);
-    } else if (command instanceof VersionCommand versions) {
+    } else if (command instanceof FamilyCommand versions) {
       return new VersionDecider(changes, policy.catalog(), lifecycle, account).decide(versions);
     } else if (command instanceof StackCommand stack) {
       return new StackDecider(changes, policy, jobs, lifecycle).decide(account, stack, now);

@@ -103,10 +103,7 @@ record Releases(
           FIELD, "%s is not finished in any region".formatted(version.id()));
     }
     if (family.rule().isPresent() && version.number() > latest()) {
-      if (Restore.isUnconfirmed(changes.state())) {
-        throw RefusedException.conflict(
-            FIELD, "releases wait until an administrator runs: sealift confirm-restore");
-      }
+      requireConfirmed();
       if (!isComplete(version)) {
         String lacking =
             family.lacking(version.id(), required()).stream()
@@ -134,6 +131,13 @@ record Releases(
                         ImageProfile.Standing.CURRENT,
                         profile.traits(),
                         profile.shares())));
+  }
+
+  void requireConfirmed() {
+    if (Restore.isUnconfirmed(changes.state())) {
+      throw RefusedException.conflict(
+          FIELD, "releases wait until an administrator runs: sealift confirm-restore");
+    }
   }
 
   void rollBack(Version version, boolean force) {

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.job;
 
-import io.sealift.coordinator.command.VersionCommand;
+import io.sealift.coordinator.command.FamilyCommand;
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.DeletionRules;
@@ -32,15 +32,15 @@ record VersionDecider(
   }
 
   /** Carries out a command and returns its outcome. */
-  String decide(VersionCommand command) {
-    if (command instanceof VersionCommand.Replicate replicate) {
+  String decide(FamilyCommand command) {
+    if (command instanceof FamilyCommand.Replicate replicate) {
       return replicate(replicate);
-    } else if (command instanceof VersionCommand.StopReplication stop) {
+    } else if (command instanceof FamilyCommand.StopReplication stop) {
       return stop(own(stop.name()).family());
-    } else if (command instanceof VersionCommand.ChangeVersion change) {
+    } else if (command instanceof FamilyCommand.ChangeVersion change) {
       return change(change);
     }
-    return delete((VersionCommand.DeleteVersions) command);
+    return delete((FamilyCommand.DeleteVersions) command);
   }
 
   private ImageReference own(String text) {
@@ -51,7 +51,7 @@ record VersionDecider(
     return new Releases(changes, lifecycle.versions(), family, policy);
   }
 
-  private String replicate(VersionCommand.Replicate request) {
+  private String replicate(FamilyCommand.Replicate request) {
     Family wanted = new ReplicationRules(state(), policy, account).check(request);
     FamilyVersions family = new FamilyVersions(state(), wanted.id());
     if (!wanted.rule().equals(family.rule())) {
@@ -97,6 +97,7 @@ record VersionDecider(
       boolean isOpen =
           plain.has(Standing.WAITING) || plain.has(Standing.CANDIDATE) || plain.has(Standing.READY);
       if (isOpen && family.isFinished(plain)) {
+        releases(family).requireConfirmed();
         lifecycle.versions().move(plain, Standing.RELEASED);
       } else if (isOpen || !plain.equals(version)) {
         changes.put(isOpen ? plain.with(Standing.RELEASED) : plain);
@@ -105,9 +106,9 @@ record VersionDecider(
     return family.id().name();
   }
 
-  private String change(VersionCommand.ChangeVersion change) {
+  private String change(FamilyCommand.ChangeVersion change) {
     ImageReference reference = own(change.image());
-    if (reference.number().isEmpty() && change.action() != VersionCommand.VersionAction.ROLLBACK) {
+    if (reference.number().isEmpty() && change.action() != FamilyCommand.VersionAction.ROLLBACK) {
       throw RefusedException.invalid(FIELD, "name the version: " + reference.numbers());
     }
     Version version = reference.version();
@@ -122,7 +123,7 @@ record VersionDecider(
     return version.id().toString();
   }
 
-  private String delete(VersionCommand.DeleteVersions delete) {
+  private String delete(FamilyCommand.DeleteVersions delete) {
     ImageReference reference = own(delete.image());
     FamilyVersions family = reference.family();
     Optional<RegionId> region =

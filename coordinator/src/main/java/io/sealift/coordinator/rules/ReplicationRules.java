@@ -1,6 +1,6 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.coordinator.command.VersionCommand.Replicate;
+import io.sealift.coordinator.command.FamilyCommand.Replicate;
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Family;

@@ -8,8 +8,8 @@ import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.command.VersionCommand;
-import io.sealift.coordinator.command.VersionCommand.VersionAction;
+import io.sealift.coordinator.command.FamilyCommand;
+import io.sealift.coordinator.command.FamilyCommand.VersionAction;
 import io.sealift.coordinator.rules.ImageReference;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
@@ -346,7 +346,7 @@ class ReplicationTest {
       assertThat(web.refusal(command))
           .contains("web:2 has no earlier version that is complete in all required regions");
     }
-    web.run(new VersionCommand.ChangeVersion("web", VersionAction.ROLLBACK, true));
+    web.run(new FamilyCommand.ChangeVersion("web", VersionAction.ROLLBACK, true));
     assertThat(web.latest()).isEqualTo(1);
   }
 
@@ -366,7 +366,7 @@ class ReplicationTest {
   void aStoppedRuleKeepsItsImagesAndCopiesNoMore() {
     web.set(TestRule.to(SOUTH).keep(1).noGrace());
 
-    web.run(new VersionCommand.StopReplication("web"));
+    web.run(new FamilyCommand.StopReplication("web"));
     web.imported();
 
     assertThat(web.availableIn(NORTH)).containsExactly(1, 2);

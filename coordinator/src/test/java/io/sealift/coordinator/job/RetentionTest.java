@@ -8,7 +8,7 @@ import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.command.VersionCommand.VersionAction;
+import io.sealift.coordinator.command.FamilyCommand.VersionAction;
 import io.sealift.coordinator.rules.KeptVersions;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;

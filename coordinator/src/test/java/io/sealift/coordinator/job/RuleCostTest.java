@@ -5,7 +5,7 @@ import static io.sealift.coordinator.job.TestCluster.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import io.sealift.coordinator.command.VersionCommand.VersionAction;
+import io.sealift.coordinator.command.FamilyCommand.VersionAction;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Family;
 import io.sealift.coordinator.state.FamilyId;

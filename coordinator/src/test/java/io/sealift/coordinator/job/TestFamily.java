@@ -11,9 +11,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.command.FamilyCommand;
+import io.sealift.coordinator.command.FamilyCommand.VersionAction;
 import io.sealift.coordinator.command.ImportRequest;
-import io.sealift.coordinator.command.VersionCommand;
-import io.sealift.coordinator.command.VersionCommand.VersionAction;
 import io.sealift.coordinator.rules.RuleCopies;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.CopyJob;
@@ -169,7 +169,7 @@ final class TestFamily {
   }
 
   static Command change(VersionAction action, String image) {
-    return new VersionCommand.ChangeVersion(image, action, false);
+    return new FamilyCommand.ChangeVersion(image, action, false);
   }
 
   void run(VersionAction action, String image) {
@@ -177,7 +177,7 @@ final class TestFamily {
   }
 
   static Command delete(String image, Optional<RegionId> region, boolean allVersions) {
-    return new VersionCommand.DeleteVersions(
+    return new FamilyCommand.DeleteVersions(
         image, region.map(RegionId::value), allVersions, CatalogCommand.Retention.DELETE);
   }
 

@@ -2,7 +2,7 @@ package io.sealift.coordinator.job;
 
 import static java.util.Optional.empty;
 
-import io.sealift.coordinator.command.VersionCommand.Replicate;
+import io.sealift.coordinator.command.FamilyCommand.Replicate;
 import io.sealift.copy.RegionId;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,7 +70,6 @@ final class TestRule {
         keep,
         empty(),
         graceSeconds,
-        manual,
-        empty());
+        manual);
   }
 }

@@ -7,8 +7,8 @@ import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.command.VersionCommand.Replicate;
-import io.sealift.coordinator.command.VersionCommand.VersionAction;
+import io.sealift.coordinator.command.FamilyCommand.Replicate;
+import io.sealift.coordinator.command.FamilyCommand.VersionAction;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Operation;
@@ -93,7 +93,6 @@ class VersionRestoreTest {
             Optional.of(1),
             empty(),
             Optional.of(3_600L),
-            empty(),
             empty()));
     web.stores.backUp();
     restore();

@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CopyOption;
-import io.sealift.coordinator.command.VersionCommand.VersionAction;
+import io.sealift.coordinator.command.FamilyCommand.VersionAction;
 import io.sealift.coordinator.rules.ImageReference;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;

@@ -2,7 +2,7 @@ package io.sealift.coordinator.simulation;
 
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.command.VersionCommand;
+import io.sealift.coordinator.command.FamilyCommand;
 import io.sealift.coordinator.job.Changes;
 import io.sealift.coordinator.state.CatalogEntry;
 import io.sealift.coordinator.state.ClusterState;
@@ -100,7 +100,7 @@ final class VersionModel {
   }
 
   private static boolean deletes(Command command) {
-    return command instanceof VersionCommand.DeleteVersions
+    return command instanceof FamilyCommand.DeleteVersions
         || command instanceof CatalogCommand.DeleteImage;
   }
 
@@ -116,7 +116,7 @@ final class VersionModel {
         after);
     note(Seen.SKIP, after.numbers().stream().anyMatch(n -> after.standing(n) == Standing.SKIPPED));
     boolean isForced =
-        command.orElse(null) instanceof VersionCommand.ChangeVersion change && change.force();
+        command.orElse(null) instanceof FamilyCommand.ChangeVersion change && change.force();
     if (latest == before.latest() || latest == 0 || after.rule().isEmpty() || isForced) {
       return;
     }
@@ -129,7 +129,7 @@ final class VersionModel {
           before,
           after);
     }
-    boolean isByHand = command.orElse(null) instanceof VersionCommand.ChangeVersion;
+    boolean isByHand = command.orElse(null) instanceof FamilyCommand.ChangeVersion;
     if (latest > before.latest()) {
       require(!Restore.isUnconfirmed(state), "a release before the confirmation", before, after);
       require(

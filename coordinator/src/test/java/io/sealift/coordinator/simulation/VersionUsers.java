@@ -2,10 +2,10 @@ package io.sealift.coordinator.simulation;
 
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.command.FamilyCommand;
+import io.sealift.coordinator.command.FamilyCommand.Replicate;
+import io.sealift.coordinator.command.FamilyCommand.VersionAction;
 import io.sealift.coordinator.command.ImportRequest;
-import io.sealift.coordinator.command.VersionCommand;
-import io.sealift.coordinator.command.VersionCommand.Replicate;
-import io.sealift.coordinator.command.VersionCommand.VersionAction;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.FamilyId;
@@ -66,7 +66,7 @@ final class VersionUsers {
           cluster.command(
               id.account(),
               scheduler.chance(40)
-                  ? new VersionCommand.StopReplication(id.name())
+                  ? new FamilyCommand.StopReplication(id.name())
                   : delete(id.name(), scheduler.chance(20)));
       case 3, 4, 5 -> change(family, VersionAction.RELEASE);
       case 6, 7 -> change(family, VersionAction.ROLLBACK);
@@ -141,8 +141,7 @@ final class VersionUsers {
             keep,
             keep.isPresent() ? Optional.empty() : maybe(50, true),
             Optional.of(scheduler.pick(List.of(0L, 0L, 15L))),
-            maybe(70, scheduler.chance(25)),
-            Optional.empty()));
+            maybe(70, scheduler.chance(25))));
   }
 
   private Optional<String> key(AccountId account, RegionId region) {
@@ -168,12 +167,12 @@ final class VersionUsers {
             : some(family);
     cluster.command(
         family.id().account(),
-        new VersionCommand.ChangeVersion(
+        new FamilyCommand.ChangeVersion(
             image, action, action == VersionAction.WITHDRAW && scheduler.chance(25)));
   }
 
   private Command delete(String image, boolean allVersions) {
-    return new VersionCommand.DeleteVersions(
+    return new FamilyCommand.DeleteVersions(
         image,
         maybe(40, scheduler.pick(cluster.size.regions()).value()),
         allVersions,
@@ -281,7 +280,6 @@ final class VersionUsers {
               Optional.empty(),
               Optional.empty(),
               Optional.of(rule.graceSeconds() == 1 ? 2L : 1L),
-              Optional.empty(),
               Optional.empty()));
     }
   }

@@ -7,8 +7,8 @@ import io.sealift.coordinator.api.http.Endpoint;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.CatalogCommand.Retention;
-import io.sealift.coordinator.command.VersionCommand;
-import io.sealift.coordinator.command.VersionCommand.VersionAction;
+import io.sealift.coordinator.command.FamilyCommand;
+import io.sealift.coordinator.command.FamilyCommand.VersionAction;
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.FieldRules;
 import io.sealift.coordinator.rules.ImageReference;
@@ -76,7 +76,7 @@ public record FamiliesResource(
   private record RuleChange(
       String name,
       Optional<Boolean> allRegions,
-      Optional<List<VersionCommand.Replicate.RuleTarget>> targets,
+      Optional<List<FamilyCommand.Replicate.RuleTarget>> targets,
       Optional<List<String>> optional,
       Optional<Integer> keep,
       Optional<Boolean> keepAll,
@@ -144,8 +144,8 @@ public record FamiliesResource(
   /** Sets or changes the replication rule of a name. */
   private CompletionStage<Response> replicateFamily(Call call) {
     RuleChange body = call.body(RuleChange.class);
-    VersionCommand.Replicate request =
-        new VersionCommand.Replicate(
+    FamilyCommand.Replicate request =
+        new FamilyCommand.Replicate(
             body.name(),
             body.allRegions(),
             body.targets(),
@@ -153,10 +153,9 @@ public record FamiliesResource(
             body.keep(),
             body.keepAll(),
             body.graceSeconds(),
-            body.manual(),
-            body.dryRun());
+            body.manual());
     audit(call, request.name(), FamiliesResource::newest);
-    if (request.dryRun().orElse(false)) {
+    if (body.dryRun().orElse(false)) {
       ReplicationPlan planned =
           view.read(
               state ->
@@ -210,7 +209,7 @@ public record FamiliesResource(
     audit(call, name, FamiliesResource::newest);
     return commands.send(
         call,
-        new VersionCommand.StopReplication(name),
+        new FamilyCommand.StopReplication(name),
         stopped -> Response.ok(family(call, stopped)));
   }
 
@@ -220,7 +219,7 @@ public record FamiliesResource(
       audit(call, body.image(), FamiliesResource::named);
       return commands.send(
           call,
-          new VersionCommand.ChangeVersion(body.image(), action, body.force().orElse(false)),
+          new FamilyCommand.ChangeVersion(body.image(), action, body.force().orElse(false)),
           version -> {
             // The latest may have moved before the engine decided.
             audit(call, version, FamiliesResource::named);
@@ -280,7 +279,7 @@ public record FamiliesResource(
     audit(call, body.image(), FamiliesResource::all);
     return commands.send(
         call,
-        new VersionCommand.DeleteVersions(
+        new FamilyCommand.DeleteVersions(
             body.image(),
             body.region(),
             body.allVersions().orElse(false),

@@ -8,7 +8,7 @@ import java.util.Optional;
  * The commands about versions and replication rules. The outcome is the family's name, unless a
  * command says otherwise.
  */
-public sealed interface VersionCommand extends Command {
+public sealed interface FamilyCommand extends Command {
 
   /** Sets or changes the rule of a family. Absent fields keep their values. */
   @JsonInclude(JsonInclude.Include.NON_ABSENT)
@@ -20,9 +20,8 @@ public sealed interface VersionCommand extends Command {
       Optional<Integer> keep,
       Optional<Boolean> keepAll,
       Optional<Long> graceSeconds,
-      Optional<Boolean> manual,
-      Optional<Boolean> dryRun)
-      implements VersionCommand {
+      Optional<Boolean> manual)
+      implements FamilyCommand {
 
     /**
      * A region of the rule.
@@ -34,7 +33,7 @@ public sealed interface VersionCommand extends Command {
   }
 
   /** Removes the rule of a family, if it has one. Its images stay. */
-  record StopReplication(String name) implements VersionCommand {}
+  record StopReplication(String name) implements FamilyCommand {}
 
   /**
    * Changes the standing of a version. A repeated command changes nothing more. Outcome: the
@@ -43,7 +42,7 @@ public sealed interface VersionCommand extends Command {
    * @param force whether the latest version may be withdrawn without an earlier complete one
    */
   record ChangeVersion(String image, VersionAction action, boolean force)
-      implements VersionCommand {}
+      implements FamilyCommand {}
 
   /**
    * Deletes a version or all versions, in one region or in all. Outcome: the number of deleted
@@ -54,7 +53,7 @@ public sealed interface VersionCommand extends Command {
       Optional<String> region,
       boolean allVersions,
       CatalogCommand.Retention snapshots)
-      implements VersionCommand {}
+      implements FamilyCommand {}
 
   /** The actions of {@link ChangeVersion}. */
   enum VersionAction {
