@@ -494,7 +494,7 @@ export default {
   'audit.resources': '対象',
   'audit.keys': 'キー',
   'detail': '詳細（英語）',
-  'sent': '{total} 中 {sent} を転送、{saved} % 削減',
+  'sent': '{sent} / {total} を転送、{saved} % 削減',
   'sent.all': '{sent} を転送',
   'versions': 'バージョン',
   'versions.of': '{name} のバージョン',

@@ -23,9 +23,9 @@ export function failureOf(job) {
 const columns = () => [
   { id: 'name', label: t('jobs.job'), cell: (job) => html`<${JobName} job=${job} />` },
   { id: 'status', label: t('images.state'), isWide: true, cell: (job) => html`<${Doing} state=${job.state} progress=${totalOf(job).progress} name=${titleOf(job)} />` },
-  { id: 'transfer', label: t('copy.transfer'), cell: transferText },
+  { id: 'transfer', isWide: true, label: t('copy.transfer'), cell: transferText },
   { id: 'source', isRare: true, isLabelled: true, label: t('jobs.source'), cell: (job) => job.sourceRegion || t('kind.' + job.kind) },
-  { id: 'created', label: t('job.started'), cell: (job) => html`<${When} at=${job.createdAt} />` },
+  { id: 'created', label: t('job.started'), isLabelled: true, cell: (job) => html`<${When} at=${job.createdAt} />` },
   { id: 'id', isRare: true, label: t('id'), cell: (job) => html`<${Id} id=${job.jobId} />` },
 ];
 

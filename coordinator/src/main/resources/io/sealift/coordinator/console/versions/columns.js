@@ -46,7 +46,7 @@ export const Label = ({ version: { label } }) => label && html`<span class="labe
 
 export const factColumns = () => [
   { id: 'standing', label: t('images.state'), cell: (line) => html`<${Standing} ...${line} />` },
-  { id: 'created', label: t('images.created'), cell: ({ version }) => html`<${When} at=${version.createdAt} />` },
+  { id: 'created', label: t('images.created'), isLabelled: true, cell: ({ version }) => html`<${When} at=${version.createdAt} />` },
   { id: 'size', label: t('images.size'), align: 'end', isRare: true, only: 'table', cell: ({ version }) => bytes(version.sizeBytes) },
 ];
 

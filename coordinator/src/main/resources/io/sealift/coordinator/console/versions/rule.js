@@ -28,12 +28,21 @@ function wishOf({ rule, versions }, keys) {
   };
 }
 
-function requestFor(name, wish, regions) {
-  const chosen = regions.filter((region) => wish.all || wish.regions.includes(region));
+const chosenOf = (wish, regions) => regions.filter((region) => wish.all || wish.regions.includes(region));
+
+const placesOf = (wish, regions) => ({
+  allRegions: wish.all,
+  targets: chosenOf(wish, regions).filter((region) => !wish.all || wish.keys[region]).map((region) => ({ region, keyId: wish.keys[region] || undefined })),
+});
+
+function requestFor(family, wish, regions, keys) {
+  const chosen = chosenOf(wish, regions);
+  const places = placesOf(wish, regions);
+  // The server refuses a disabled key in a request. That must not prevent other changes of the rule.
+  const isSame = family.rule && JSON.stringify(places) === JSON.stringify(placesOf(wishOf(family, keys), regions));
   return chosen.length > 0 && {
-    name,
-    allRegions: wish.all,
-    targets: chosen.filter((region) => !wish.all || wish.keys[region]).map((region) => ({ region, keyId: wish.keys[region] || undefined })),
+    name: family.name,
+    ...(!isSame && places),
     optional: chosen.filter((region) => wish.optional.includes(region)),
     ...(wish.keep === '' ? { keepAll: true } : { keep: Number(wish.keep), graceSeconds: Math.round(wish.hours * HOUR) }),
     manual: wish.manual,
@@ -71,7 +80,7 @@ export function RuleDialog({ family, onClose, onDone }) {
 function RuleForm({ title, family, regions, keys, onClose, onDone }) {
   const [wish, setWish] = useState(() => wishOf(family, keys));
   const change = (changes) => setWish((before) => ({ ...before, ...changes }));
-  const request = requestFor(family.name, wish, regions);
+  const request = requestFor(family, wish, regions, keys);
   const { plan, failure, isStale } = usePlan(request);
   const save = async () => {
     await api.post(PATH, request);

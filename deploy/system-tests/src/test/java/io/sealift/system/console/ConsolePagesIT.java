@@ -166,6 +166,7 @@ class ConsolePagesIT {
     ConsoleUser user = at("#/versions/web-frontend");
     user.button("Change rule").click();
 
+    user.choice("us-virginia").locator("input").first().uncheck();
     user.page().locator("#rule-keep").fill("1");
 
     assertThat(user.page().locator(".preview"))

@@ -304,6 +304,11 @@ class CopyConsoleIT {
     assertThat(client.get("/v1/lookup", Map.of("image", "app")).at("/image/version").asInt())
         .isEqualTo(1);
 
+    client.awaitOperation(client.post("/v1/keys/" + keyId + "/disable", ClusterClient.object()));
+    user.button("Change rule").click();
+    user.page().locator("#rule-keep").fill("1");
+    assertThat(dialog).containsText("Deletes app:2.");
+    user.confirm();
     user.act(user.row("app:1"), "Pin");
     assertThat(user.row("app:1")).containsText("Pinned");
     user.act(user.row("app:1"), "Unpin");
