@@ -67,7 +67,7 @@ class KeyRingIT {
     assertThatThrownBy(this::accept).hasMessageContaining("nothing was given up");
     awaitStatus(second, "KEY_MISSING");
     assertThat(accept("--yes"))
-        .contains("(second) of account administrator is lost")
+        .contains("(second:1) of account administrator is lost")
         .doesNotContain(first);
     awaitStatus(second, "LOST");
     Awaitility.await()

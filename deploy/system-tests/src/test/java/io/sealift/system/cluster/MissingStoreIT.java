@@ -43,7 +43,7 @@ class MissingStoreIT {
       awaitStatus(client, image, "UNREACHABLE");
       String told = ClusterClient.run(new AcceptStoreCommand(client.environment()), NORTH);
       assertThat(told)
-          .contains("image %s (web) of account administrator is lost".formatted(image))
+          .contains("image %s (web:1) of account administrator is lost".formatted(image))
           .contains("region north now uses another store; 1 images and 1 snapshots are lost");
       awaitStatus(client, image, "LOST");
 
