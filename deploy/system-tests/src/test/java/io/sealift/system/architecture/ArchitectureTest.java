@@ -96,6 +96,7 @@ class ArchitectureTest {
             "EngineTime.after", // Tasks, once at a takeover.
             "KeyDirectives.all", // Keys, once at a takeover.
             "KeyDirectives.changed", // Regions, at each step of a restore.
+            "Numbering.hasReadAll", // Regions, for a new version after a restore.
             "StoreDecider.accept"); // Regions, once for each new one.
   }
 
