@@ -307,7 +307,7 @@ class CopyConsoleIT {
     client.awaitOperation(client.post("/v1/keys/" + keyId + "/disable", ClusterClient.object()));
     user.button("Change rule").click();
     user.page().locator("#rule-keep").fill("1");
-    assertThat(dialog).containsText("Deletes app:2.");
+    assertThat(dialog).containsText("Deletes nothing now.");
     user.confirm();
     user.act(user.row("app:1"), "Pin");
     assertThat(user.row("app:1")).containsText("Pinned");
