@@ -25,6 +25,7 @@ import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImportSource;
 import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.AccountId;
@@ -223,10 +224,9 @@ final class CommandDecider {
       throw RefusedException.conflict("jobId", "job " + job.jobId() + " is not an import");
     }
     TargetState current = target.state();
-    if (current instanceof TargetState.Committing || current instanceof TargetState.Available) {
-      return job.jobId().value();
-    }
-    if (!(current instanceof TargetState.Creating)) {
+    boolean isRepeated =
+        current instanceof TargetState.Committing || current instanceof TargetState.Available;
+    if (!isRepeated && !(current instanceof TargetState.Creating)) {
       throw RefusedException.conflict("jobId", "the import does not accept uploads now");
     }
     List<SnapshotId> named =
@@ -234,8 +234,15 @@ final class CommandDecider {
     if (!named.equals(target.snapshots())) {
       throw RefusedException.invalid("disks", "must name the import's snapshots in order");
     }
+    // A repeated request is checked too: another client may have completed the import with more
+    // data.
     for (Command.UploadedDisk disk : complete.disks()) {
-      Collection<Integer> sealed = state().segments().of(disk.snapshotId()).keySet();
+      Collection<Integer> sealed =
+          state()
+              .snapshot(disk.snapshotId())
+              .flatMap(Snapshot::committed)
+              .<Collection<Integer>>map(manifest -> manifest.segments().stream().boxed().toList())
+              .orElseGet(() -> state().segments().of(disk.snapshotId()).keySet());
       List<Integer> wanted = disk.dataSegments().stream().sorted().distinct().toList();
       if (!List.copyOf(sealed).equals(wanted)) {
         throw RefusedException.conflict(
@@ -244,7 +251,9 @@ final class CommandDecider {
                 .formatted(sealed.size(), disk.snapshotId(), wanted.size()));
       }
     }
-    lifecycle.commit(target);
+    if (!isRepeated) {
+      lifecycle.commit(target);
+    }
     return job.jobId().value();
   }
 

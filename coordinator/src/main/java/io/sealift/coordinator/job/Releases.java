@@ -144,7 +144,7 @@ record Releases(
     if (version.has(Standing.WITHDRAWN)) {
       return;
     }
-    if (version.number() != latest()) {
+    if (version.number() < latest()) {
       throw RefusedException.conflict(
           FIELD,
           "a rollback withdraws the latest version, and %s is not the latest%s"
@@ -152,7 +152,10 @@ record Releases(
                   version.id(),
                   family.latest().map(latest -> "; that is " + latest.id()).orElse("")));
     }
-    stepBack(version, force);
+    // A newer one is not released yet, for example after a restore. It must stay so.
+    if (version.number() == latest()) {
+      stepBack(version, force);
+    }
     ledger.move(version, Standing.WITHDRAWN);
   }
 

@@ -139,6 +139,7 @@ record VersionDecider(
                     FIELD, "%s is pinned; unpin it first".formatted(pinned.id()));
               });
       if (!delete.allVersions()) {
+        DeletionRules.requireRuleStays(family);
         releases(family).leave(versions.get(0), false);
       }
       versions.forEach(this::cancelCopies);

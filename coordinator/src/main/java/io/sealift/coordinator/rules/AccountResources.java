@@ -5,6 +5,8 @@ import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.FamilyId;
+import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.RegionKey;
@@ -228,5 +230,14 @@ public record AccountResources(ClusterState state, AccountId account) {
     if (open.isPresent()) {
       throw new RefusedException(Reason.SNAPSHOT_BEING_COPIED, field, open.get().jobId());
     }
+  }
+
+  /** Returns the key that a family's rule names for a region. It holds if a request names none. */
+  Optional<KeyReference> ruleKey(String field, FamilyId family, RegionId region) {
+    return new FamilyVersions(state, family)
+        .rule()
+        .map(rule -> rule.keyIn(region))
+        .filter(key -> !key.equals(KeyReference.STORAGE))
+        .map(key -> requireEncryptingKey(field, region, key.value()));
   }
 }

@@ -228,11 +228,15 @@ public final class CopyRules {
       Set<CopyOption> options,
       Transfer transfer) {
     requireEncryption(field, wanted, region, source);
-    KeyReference key = key(field, wanted, region, source, options);
     Image.Attributes attributes = attributes(field, wanted, source, options);
     CopyVersions versions = new CopyVersions(state, own.account(), options);
     Optional<VersionId> version =
         source.image().flatMap(image -> versions.of(field, image.image(), wanted.name(), region));
+    KeyReference key =
+        version
+            .filter(id -> wanted.encrypt().isEmpty())
+            .flatMap(id -> own.ruleKey(field + ".keyId", id.family(), region))
+            .orElseGet(() -> key(field, wanted, region, source, options));
     // A repeated request may have a source with another key than the first one.
     List<KeyReference> fitting =
         wanted.encrypt().orElse(false) ? List.of(key) : List.of(key, KeyReference.STORAGE);
@@ -248,7 +252,13 @@ public final class CopyRules {
             version,
             version.flatMap(id -> versions.existing(field, id, region, fitting)));
     if (source.image().isPresent() && !target.isPresent()) {
-      if (source.image().get().needsEncryption(region) && !wanted.encrypt().orElse(false)) {
+      // Another name is a reason for a copy within the region, but not for the ECS interface.
+      boolean needsReason =
+          options.contains(CopyOption.ALWAYS_NEW_IMAGE)
+              || version.equals(source.image().map(image -> image.image().version()));
+      if (needsReason
+          && source.image().get().needsEncryption(region)
+          && !wanted.encrypt().orElse(false)) {
         throw new RefusedException(Reason.SAME_REGION, field + ".encrypt", region);
       }
       requireRoom(field, wanted, region, source.image().get().image(), options);

@@ -27,19 +27,45 @@ record CopyVersions(ClusterState state, AccountId account, Set<CopyOption> optio
     String family = source.version().family().name();
     if (options.contains(CopyOption.ALWAYS_NEW_IMAGE)) {
       return name.map(
-              given ->
-                  isOwn && given.equals(family)
-                      ? source.version()
-                      : Numbering.under(state, new FamilyId(account, given), source))
-          .map(version -> Numbering.freeIn(state, version, region));
+          given ->
+              isOwn && given.equals(family)
+                  ? free(field, source.version(), region)
+                  : Numbering.freeIn(state, under(given, source), region));
     }
-    Optional<String> other =
-        name.filter(given -> !given.equals(family) && !given.equals(source.attributes().name()));
-    other.ifPresent(given -> ImageReference.requireNoVersion(field + ".name", given));
-    return Optional.of(
-        isOwn && other.isEmpty()
-            ? source.version()
-            : Numbering.under(state, new FamilyId(account, other.orElse(family)), source));
+    if (isOwn
+        && name.filter(given -> !given.equals(family) && !given.equals(source.attributes().name()))
+            .isEmpty()) {
+      return Optional.of(source.version());
+    }
+    name.ifPresent(given -> ImageReference.requireNoVersion(field + ".name", given));
+    VersionId version = under(name.orElse(family), source);
+    FamilyVersions own = new FamilyVersions(state, version.family());
+    // The other account chooses this name, and can change it at any time.
+    if (name.isEmpty()
+        && own.find(version.number()).isEmpty()
+        && own.newestFirst().findAny().isPresent()) {
+      throw RefusedException.conflict(
+          field + ".name",
+          "you have an image %s, too; give the copy a name, also if it is to be the next version of that one"
+              .formatted(family));
+    }
+    return Optional.of(version);
+  }
+
+  private VersionId under(String name, Image source) {
+    return Numbering.under(state, new FamilyId(account, name), source);
+  }
+
+  /** A new number would make an old version the latest. */
+  private VersionId free(String field, VersionId version, RegionId region) {
+    if (new FamilyVersions(state, version.family())
+        .in(version, region)
+        .filter(image -> !FamilyVersions.isVacant(image))
+        .isPresent()) {
+      throw new RefusedException(
+          Reason.NAME_TAKEN, field + ".name", version.family().name(), region);
+    }
+    return version;
   }
 
   /**

@@ -50,9 +50,28 @@ public final class DeletionRules {
     return image;
   }
 
-  /** Refuses to take a single image from a family if its rule needs the image. */
+  /** Refuses to delete a version if it is the only one under a rule. The rule would end with it. */
+  public static void requireRuleStays(FamilyVersions family) {
+    if (family.rule().isPresent() && family.newestFirst().limit(2).count() == 1) {
+      throw RefusedException.conflict(
+          "imageId",
+          "the replication rule of %1$s would end with its only version; import another one first, or run: sealift image delete %1$s --all-versions"
+              .formatted(family.id().name()));
+    }
+  }
+
+  /** Refuses to take a single image from a family if a pin or its rule needs the image. */
   public static void requireNotKept(ClusterState state, Image image) {
     FamilyVersions family = new FamilyVersions(state, image.version().family());
+    boolean isLast =
+        image.isFinished() && family.images(image.version()).filter(Image::isFinished).count() == 1;
+    if (isLast && Version.of(state, image.version()).pinned()) {
+      throw RefusedException.conflict(
+          "imageId", "%s is pinned; unpin it first".formatted(image.version()));
+    }
+    if (family.images(image.version()).count() == 1) {
+      requireRuleStays(family);
+    }
     Optional<ReplicationRule> rule = family.rule().filter(any -> image.isFinished());
     if (rule.isEmpty()) {
       return;
@@ -63,8 +82,7 @@ public final class DeletionRules {
             && family.in(image.version(), image.region()).equals(Optional.of(image))
             && KeptVersions.of(family, rule.get()).wanted().contains(image.version());
     boolean isLastOfLatest =
-        family.latest().map(Version::id).equals(Optional.of(image.version()))
-            && family.images(image.version()).filter(Image::isFinished).count() == 1;
+        isLast && family.latest().map(Version::id).equals(Optional.of(image.version()));
     if (wouldReturn || isLastOfLatest) {
       throw RefusedException.conflict(
           "imageId",

@@ -85,6 +85,11 @@ public final class ImportRules {
     return request
         .keyId()
         .map(id -> own.requireEncryptingKey("keyId", region, id))
+        .or(
+            () ->
+                request.encrypt().isPresent()
+                    ? Optional.empty()
+                    : own.ruleKey("keyId", new FamilyId(own.account(), request.name()), region))
         .orElse(encrypt ? KeyReference.SERVICE : KeyReference.STORAGE);
   }
 
@@ -105,7 +110,8 @@ public final class ImportRules {
   }
 
   /**
-   * Plans an import from files. Their disks are encrypted with the region's default key.
+   * Plans an import from files. Their disks get the key of their family's rule, or the region's
+   * default key.
    *
    * @param found the files as an agent found them
    */
@@ -129,16 +135,19 @@ public final class ImportRules {
         || found.stream().anyMatch(file -> file.diskBytes() > SnapshotGeometry.MAX_SIZE_BYTES)) {
       throw new RefusedException(Reason.INVALID_SIZE, "files");
     }
+    Optional<VersionId> version = Numbering.next(state, account, request.traits(), request.name());
     return new ImportPlan(
         FieldRules.token(request.token()),
         region,
         attributes,
         request.traits(),
-        KeyReference.STORAGE,
+        version
+            .flatMap(id -> own.ruleKey("name", id.family(), region))
+            .orElse(KeyReference.STORAGE),
         found.stream().map(file -> SnapshotGeometry.ofSize(file.diskBytes())).toList(),
         Transfer.AUTO,
         List.of(),
-        Numbering.next(state, account, request.traits(), request.name()),
+        version,
         Optional.empty());
   }
 

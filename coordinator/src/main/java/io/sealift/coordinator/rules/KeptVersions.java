@@ -15,6 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The versions that a rule keeps and copies, at one moment.
@@ -30,17 +31,20 @@ public record KeptVersions(List<VersionId> wanted, Set<VersionId> expired) {
 
   /** Keeps the newest released versions, all that are newer than the latest, and pinned ones. */
   public static KeptVersions of(FamilyVersions family, ReplicationRule rule) {
-    int latest = family.latest().map(Version::number).orElse(0);
+    return of(family, rule, family::isReleased);
+  }
+
+  /** Does the same as if exactly these versions were released. */
+  public static KeptVersions of(
+      FamilyVersions family, ReplicationRule rule, Predicate<Version> isReleased) {
+    int latest = family.newestFirst().filter(isReleased).findFirst().map(Version::number).orElse(0);
     int room = rule.keep().orElse(Integer.MAX_VALUE);
     List<Version> copied = new ArrayList<>();
     Set<VersionId> expired = new LinkedHashSet<>();
     for (Version version : family.newestFirst().toList()) {
-      boolean counts = room > 0 && family.isReleased(version);
-      // A version that is lost or damaged everywhere must not push out an intact one.
-      if (counts
-          && family
-              .images(version.id())
-              .anyMatch(image -> image.status() == Image.Status.AVAILABLE)) {
+      boolean counts = room > 0 && isReleased.test(version);
+      // A version that no region can read must not push out a usable one.
+      if (counts && family.images(version.id()).anyMatch(family::isUsable)) {
         room--;
       }
       if (!counts && rule.keep().isPresent() && version.number() < latest && !version.pinned()) {
@@ -71,7 +75,7 @@ public record KeptVersions(List<VersionId> wanted, Set<VersionId> expired) {
     }
   }
 
-  /** Whether the image is released, and its region has no newer released one that is intact. */
+  /** Whether the image is released, and its region has no newer released one that is usable. */
   public static boolean isNewestOfRegion(FamilyVersions family, Image image) {
     return image.isFinished()
         && !FamilyVersions.isVacant(image)
@@ -81,6 +85,6 @@ public record KeptVersions(List<VersionId> wanted, Set<VersionId> expired) {
             .takeWhile(version -> version.number() > image.version().number())
             .filter(version -> version.has(Standing.RELEASED))
             .flatMap(version -> family.in(version.id(), image.region()).stream())
-            .noneMatch(newer -> newer.status() == Image.Status.AVAILABLE);
+            .noneMatch(family::isUsable);
   }
 }

@@ -1,6 +1,7 @@
 package io.sealift.coordinator.view;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.coordinator.rules.KeptVersions;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.FamilyVersions;
@@ -9,6 +10,7 @@ import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Suspended;
 import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
@@ -41,6 +43,7 @@ public record RestoreJson(
    * A replication rule that releases and deletes nothing until the confirmation.
    *
    * @param waiting the versions that it may release then
+   * @param expiring the versions that it deletes after these releases and its grace period
    */
   @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record HeldRule(
@@ -48,14 +51,12 @@ public record RestoreJson(
       String name,
       Optional<Integer> latest,
       List<Integer> waiting,
-      Optional<Integer> keep) {}
+      Optional<Integer> keep,
+      List<Integer> expiring) {}
 
   private static HeldRule held(FamilyVersions family) {
     Optional<Integer> latest = family.latest().map(Version::number);
-    return new HeldRule(
-        family.id().account(),
-        family.id().name(),
-        latest,
+    List<Version> waiting =
         family
             .newestFirst()
             .takeWhile(version -> version.number() > latest.orElse(0))
@@ -64,9 +65,22 @@ public record RestoreJson(
                     family.isFinished(version)
                         && !version.has(Version.Standing.WITHDRAWN)
                         && !version.has(Version.Standing.SKIPPED))
-            .map(Version::number)
-            .toList(),
-        family.rule().flatMap(ReplicationRule::keep));
+            .toList();
+    ReplicationRule rule = family.rule().orElseThrow();
+    Set<VersionId> expiring =
+        KeptVersions.of(
+                family,
+                rule,
+                version ->
+                    family.isReleased(version) || (!rule.manual() && waiting.contains(version)))
+            .expired();
+    return new HeldRule(
+        family.id().account(),
+        family.id().name(),
+        latest,
+        waiting.stream().map(Version::number).toList(),
+        rule.keep(),
+        expiring.stream().map(VersionId::number).toList());
   }
 
   /**

@@ -222,7 +222,6 @@ final class SameWishTest {
     "m-1,moon,'','',UNKNOWN_TARGET_REGION",
     "m-1,west,true,key-none,NO_SUCH_KEY",
     "m-1,west,'',key-1,KEY_WITHOUT_ENCRYPT",
-    "m-1,east,'','',SAME_REGION",
     "m-runs,west,'','',IMAGE_BEING_COPIED"
   })
   void theSameIsRefused(String imageId, String region, String encrypt, String keyId, Reason reason)

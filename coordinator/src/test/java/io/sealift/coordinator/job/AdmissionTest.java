@@ -96,13 +96,11 @@ class AdmissionTest {
   }
 
   @Test
-  void anotherNameInTheSourcesOwnRegionNeedsEncrypt() {
+  void anotherNameInTheSourcesOwnRegionNeedsNoOtherKey() {
     Image image = cluster.image(0);
 
-    assertThat(refused(copy("t", image, TestImages.named(NORTH, "other", Optional.empty()))))
-        .startsWith("INVALID targets[0].encrypt: ");
-    assertThat(admitted(image, TestImages.named(NORTH, "other", Optional.of(true))).mode())
-        .isEqualTo(CopyMode.RESEALED);
+    assertThat(admitted(image, TestImages.named(NORTH, "other", Optional.empty())).keyReference())
+        .isEqualTo(image.keyReference());
   }
 
   @Test

@@ -123,30 +123,32 @@ public final class ConfirmRestoreCommand extends ClientCommand {
   }
 
   private static void printRules(JsonNode rules, Printout printout) {
-    if (rules.isEmpty()) {
-      return;
-    }
     printout.line(
-        "These rules release and delete nothing yet. First repeat the pins and rollbacks since the"
-            + " backup:");
-    printout.table(
-        List.of("IMAGE", "LATEST", "WAITING", "KEEP"),
-        rules
-            .valueStream()
-            .map(
-                rule ->
-                    List.of(
-                        rule.path("owner").asText() + "/" + rule.path("name").asText(),
-                        rule.path("latest").asText("-"),
-                        rule.path("waiting").isEmpty()
-                            ? "-"
-                            : rule.path("waiting")
-                                .valueStream()
-                                .map(JsonNode::asText)
-                                .collect(Collectors.joining(", ")),
-                        rule.path("keep").asText("all")))
-            .toList());
+        "Pins, rollbacks and changes of rules since the backup are lost: repeat them first.");
+    printout.line("Without a rule, the newest version that came back is the latest already.");
+    if (!rules.isEmpty()) {
+      printout.line("");
+      printout.table(
+          List.of("RULE OF", "LATEST", "WAITING", "KEEP", "WILL DELETE"),
+          rules
+              .valueStream()
+              .map(
+                  rule ->
+                      List.of(
+                          rule.path("owner").asText() + "/" + rule.path("name").asText(),
+                          rule.path("latest").asText("-"),
+                          numbers(rule.path("waiting")),
+                          rule.path("keep").asText("all"),
+                          numbers(rule.path("expiring"))))
+              .toList());
+    }
     printout.line("");
+  }
+
+  private static String numbers(JsonNode versions) {
+    return versions.isEmpty()
+        ? "-"
+        : versions.valueStream().map(JsonNode::asText).collect(Collectors.joining(", "));
   }
 
   private static List<List<String>> rights(JsonNode restore) {

@@ -11,6 +11,7 @@ import io.sealift.cli.terminal.Printout;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -62,7 +63,18 @@ public final class CopyCommand extends FollowingCommand {
     }
     Optional.ofNullable(result.path("targets").path(0).get("version"))
         .ifPresent(version -> result.set("version", version));
-    Optional.ofNullable(original.get("notice")).ifPresent(notice -> result.set("notice", notice));
+    JsonNode named = original;
+    if (result.has("version") && !name.equals(original.path("family").asText())) {
+      // The copy may have joined a version of that name that is withdrawn.
+      named =
+          new ObjectFinder(client)
+              .find(kind, name + ":" + result.path("version").asText(), Optional.empty());
+      noteVersion(named);
+    }
+    Stream.of(original, named)
+        .filter(image -> image.has("notice"))
+        .findFirst()
+        .ifPresent(image -> result.set("notice", image.get("notice")));
     if (started.changesNothing()) {
       printout.result(result.put("state", "SUCCEEDED"));
       return ExitCode.DONE;

@@ -79,7 +79,8 @@ public final class DiskFile implements AutoCloseable {
   }
 
   /** Creates the error for a file that differs from the data that was imported earlier. */
-  LocalFileException differs(int segment) {
+  LocalFileException differs(int segment) throws IOException {
+    requireIntact();
     return new LocalFileException.Differs(
         "%s is not the disk that this import started with: segment %d differs"
             .formatted(path, segment));

@@ -13,7 +13,7 @@ public sealed class LocalFileException extends IOException {
   }
 
   /** The file has other bytes than an image that it was compared with. */
-  static final class Differs extends LocalFileException {
+  public static final class Differs extends LocalFileException {
     Differs(String message) {
       super(message);
     }

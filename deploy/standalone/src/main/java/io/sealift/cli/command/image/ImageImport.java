@@ -103,6 +103,11 @@ public final class ImageImport extends FollowingCommand {
   private final InputStream input;
 
   /**
+   * Whether this run may join the job of another client, and leaves its job to one with other data.
+   */
+  private boolean yieldsJob;
+
+  /**
    * Creates a command that finds its cluster in this environment, and reads {@code -} from the
    * input.
    */
@@ -141,17 +146,8 @@ public final class ImageImport extends FollowingCommand {
       throws IOException, InterruptedException, CommandFailure {
     ImportState state =
         requestToken == null
-            ? ImportState.of(file, typed, source.identities())
+            ? ImportState.of(file, typed, source.identities()).current(client, file, this::note)
             : ImportState.ofToken(requestToken);
-    if (state.outdatedJob().isPresent()) {
-      String outcome = new ImportJob(client, state.outdatedJob().get()).cancel();
-      note("%s has changed since job %s: %s".formatted(file, state.outdatedJob().get(), outcome));
-    }
-    if (state.resumedJob().isPresent()
-        && new ImportJob(client, state.resumedJob().get()).hasFailed()) {
-      note("job %s has ended: the import starts again".formatted(state.resumedJob().get()));
-      state = state.renewed();
-    }
     Optional<JsonNode> earlier = state.request();
     if (earlier.isPresent()) {
       return send(
@@ -160,7 +156,14 @@ public final class ImageImport extends FollowingCommand {
     ObjectNode request = options.resolved(client, typed, requestToken != null, this::note);
     ArrayNode disks = request.putArray("disks");
     source.disks().forEach(disk -> disks.addObject().put("sizeBytes", disk.sizeBytes()));
-    return importIfNew(client, printout, source, request, state);
+    yieldsJob = requestToken == null;
+    try {
+      return importIfNew(client, printout, source, request, state);
+    } catch (LocalFileException.Differs e) {
+      note("another client has put other data into this import; starting again as a new version");
+      yieldsJob = false;
+      return importIfNew(client, printout, source, request, state.renewed());
+    }
   }
 
   private ObjectNode importIfNew(
@@ -181,7 +184,7 @@ public final class ImageImport extends FollowingCommand {
                           source.disks(), connections.count, COMPARE_PATIENCE, Transfer.AUTO),
                   display,
                   this::note)
-              .compare(requestToken == null);
+              .compare(yieldsJob);
     }
     if (verdict instanceof NewestVersion.IsSame same) {
       state.delete();
@@ -346,7 +349,7 @@ public final class ImageImport extends FollowingCommand {
           !(e instanceof LocalFileException
               || e instanceof TransferRefusedException
               || (e instanceof RestFailure refusal && refusal.refused()));
-      if (passing) {
+      if (passing || (yieldsJob && e instanceof LocalFileException.Differs)) {
         throw e;
       }
       notResumable();

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.client.JobWatcher;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.client.RestFailure;
+import io.sealift.cli.command.version.Families;
 import io.sealift.cli.disk.ImageUpload;
 import io.sealift.cli.disk.TransferOffer;
 import io.sealift.cli.disk.TransferProgress;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Runs the job of an import to its end. */
 final class ImportJob {
@@ -64,7 +66,7 @@ final class ImportJob {
         () -> TransferOffer.read(client.postRepeatable(path + "/upload", empty));
     TransferOffer offer = offers.fetch();
     List<BitSet> dataSegments = upload.run(offers, progress);
-    uploaded = true;
+
     ObjectNode complete = StrictJson.mapper().createObjectNode();
     ArrayNode disks = complete.putArray("disks");
     for (int disk = 0; disk < dataSegments.size(); disk++) {
@@ -73,6 +75,7 @@ final class ImportJob {
       dataSegments.get(disk).stream().forEach(segments::add);
     }
     client.postRepeatable(path + "/complete", complete);
+    uploaded = true;
   }
 
   private TransferOffer download() throws IOException, InterruptedException {
@@ -91,6 +94,25 @@ final class ImportJob {
       return JobWatcher.hasEnded(job) && JobWatcher.exitCode(job) != ExitCode.DONE;
     } catch (RestFailure e) {
       // The next request of the import reports the reason.
+      return false;
+    }
+  }
+
+  /** Whether the job still runs, and its name has got a newer version meanwhile. */
+  boolean isOvertaken() throws IOException, InterruptedException {
+    try {
+      JsonNode job =
+          client.withPatience(JobWatcher.START_PATIENCE).get("/v1/jobs/" + jobId, Map.of());
+      return !JobWatcher.hasEnded(job)
+          && Families.own(client, job.path("name").asText(), NewestVersion.VERSIONS)
+              .path("versions")
+              .valueStream()
+              .anyMatch(
+                  version ->
+                      version.path("version").asInt() > job.path("version").asInt()
+                          && !Set.of("CREATING", "FAILED")
+                              .contains(version.path("state").asText()));
+    } catch (RestFailure e) {
       return false;
     }
   }

@@ -3,6 +3,7 @@ package io.sealift.cli.command.image;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.cli.client.RestClient;
 import io.sealift.cli.client.RestFailure;
 import io.sealift.cli.disk.DiskFile;
 import io.sealift.file.AtomicFile;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
 
 /**
  * The request and the job of an unfinished import, in a small file beside the disk image. With it,
@@ -110,13 +112,34 @@ final class ImportState {
     return Optional.ofNullable(state.get(REQUEST));
   }
 
-  /** The job of an earlier run, if the disk images have changed since. It cannot be completed. */
-  Optional<String> outdatedJob() {
-    return outdatedJob;
+  /**
+   * Ends the job of an earlier run if it must not be continued. Returns the state to go on with.
+   */
+  ImportState current(RestClient client, Path image, Consumer<String> notes)
+      throws IOException, InterruptedException {
+    if (outdatedJob.isPresent()) {
+      notes.accept(
+          "%s has changed since job %s: %s"
+              .formatted(
+                  image, outdatedJob.get(), new ImportJob(client, outdatedJob.get()).cancel()));
+    }
+    Optional<ImportJob> job = resumedJob().map(id -> new ImportJob(client, id));
+    if (job.isPresent() && job.get().isOvertaken()) {
+      notes.accept(
+          "a newer version was imported since job %s: %s, and starts again"
+              .formatted(resumedJob().orElseThrow(), job.get().cancel()));
+      return renewed();
+    }
+    if (job.isPresent() && job.get().hasFailed()) {
+      notes.accept(
+          "job %s has ended: the import starts again".formatted(resumedJob().orElseThrow()));
+      return renewed();
+    }
+    return this;
   }
 
   /** The job of an earlier run that this run continues. */
-  Optional<String> resumedJob() {
+  private Optional<String> resumedJob() {
     return resumed ? Optional.ofNullable(state.get(JOB)).map(JsonNode::asText) : Optional.empty();
   }
 

@@ -39,7 +39,7 @@ record NewestVersion(
     Consumer<String> notes) {
 
   /** How many failed and unfinished versions may hide the newest one. */
-  private static final int VERSIONS = 20;
+  static final int VERSIONS = 20;
 
   /** An import without progress for this time has lost its client. */
   private static final Duration ABANDONED = Duration.ofSeconds(10);

@@ -60,6 +60,17 @@ public final class VersionAction extends ClientCommand {
     printout.result(((ObjectNode) family).set("version", image.path("version")));
     printout.line(
         "%s is %s; %s".formatted(Wording.version(image), outcome, FamilyTable.latest(family)));
+    for (JsonNode passed : family.path("versions")) {
+      int number = passed.path("version").asInt();
+      if (outcome.equals("withdrawn")
+          && passed.path("state").asText().equals("SKIPPED")
+          && number > family.path("latest").asInt()
+          && number < image.path("version").asInt()) {
+        note(
+            "%1$s:%2$d is skipped, because it was not complete; to use it later: sealift image release %1$s:%2$d"
+                .formatted(family.path("name").asText(), number));
+      }
+    }
     return ExitCode.DONE;
   }
 }

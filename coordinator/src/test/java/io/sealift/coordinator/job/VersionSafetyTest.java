@@ -1,0 +1,132 @@
+package io.sealift.coordinator.job;
+
+import static io.sealift.coordinator.job.TestCluster.ACME;
+import static io.sealift.coordinator.job.TestCluster.BOLD;
+import static io.sealift.coordinator.job.TestCluster.NORTH;
+import static io.sealift.coordinator.job.TestCluster.SOUTH;
+import static java.util.Optional.empty;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.command.CopyOption;
+import io.sealift.coordinator.command.FamilyCommand.VersionAction;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.copy.KeyId;
+import io.sealift.copy.KeyReference;
+import io.sealift.protocol.TaskMessage;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** No request changes the latest version, a key or a rule unless it asks for that. */
+class VersionSafetyTest {
+  private final TestFamily web = new TestFamily();
+  private final TestCluster cluster = web.cluster;
+
+  @Test
+  void theOwnerOfASharedImageDoesNotChooseTheReceiversName() {
+    Image shared = web.imported();
+    web.share(shared, true);
+    web.imported(BOLD, web.request("web", empty(), empty(), empty()));
+    String id = shared.imageId().value();
+
+    assertThat(cluster.refusal(BOLD, new Command.SubmitCopy(web.copy(id, TestCluster.to(NORTH)))))
+        .contains("you have an image web, too");
+    cluster.accepted(
+        BOLD, new Command.SubmitCopy(web.copy(id, TestImages.named(NORTH, "web", empty()))));
+  }
+
+  @Test
+  void copyImageDoesNotGiveAnOldVersionANewNumber() {
+    Image old = web.imported();
+    web.copied("web", TestCluster.to(SOUTH));
+    web.imported();
+
+    web.refusal(
+        new Command.SubmitCopy(
+            web.copy(old.imageId().value(), TestImages.named(SOUTH, "web", empty())),
+            Set.of(CopyOption.ALWAYS_NEW_IMAGE)));
+
+    assertThat(web.latest()).isEqualTo(2);
+  }
+
+  @Test
+  void aPinKeepsTheLastImageOfItsVersion() {
+    web.imports(2);
+    web.copied("web:1", TestCluster.to(SOUTH));
+    web.run(VersionAction.PIN, "web:1");
+
+    web.run(TestFamily.delete("web:1", Optional.of(SOUTH), false));
+
+    assertThat(web.refusal(TestFamily.delete("web:1", Optional.of(NORTH), false)))
+        .endsWith("web:1 is pinned; unpin it first");
+  }
+
+  @Test
+  void aRuleDoesNotEndWithItsOnlyVersion() {
+    web.imported();
+    web.set(TestRule.to(SOUTH));
+
+    assertThat(web.refusal(TestFamily.delete("web:1", empty(), false))).endsWith("--all-versions");
+  }
+
+  @Test
+  void aSecondClientDoesNotCompleteAnImportWithOtherData() {
+    TargetCopy upload = web.uploaded(ACME, web.request("web", empty(), empty(), empty()));
+    web.completed(upload);
+
+    cluster.done(ACME, TestCluster.complete(upload, 0));
+    assertThat(web.refusal(TestCluster.complete(upload, 0, 2))).startsWith("CONFLICT");
+  }
+
+  @Test
+  void aRollbackKeepsAnUnreleasedVersionFromBecomingTheLatest() {
+    web.imported();
+    web.set(TestRule.to(SOUTH));
+    web.slow.add(SOUTH);
+    web.imported();
+
+    web.run(VersionAction.ROLLBACK, "web:2");
+    web.recover(SOUTH);
+
+    assertThat(web.latest()).isEqualTo(1);
+    assertThat(web.events()).contains("withdrawn 2");
+  }
+
+  @Test
+  void anImportWithoutAKeyGetsTheKeyOfTheRule() {
+    web.imported();
+    KeyReference prod = KeyReference.of(web.key(NORTH, "prod"));
+    web.set(TestRule.to(SOUTH).key(NORTH, "prod"));
+
+    assertThat(web.imported().keyReference()).isEqualTo(prod);
+    assertThat(web.image(2, SOUTH).keyReference()).isEqualTo(KeyReference.STORAGE);
+  }
+
+  @Test
+  void aCopyWithoutAKeyGetsTheKeyOfTheRuleAndCanBeRepeated() {
+    web.imports(2);
+    KeyReference prod = KeyReference.of(web.key(SOUTH, "prod"));
+    web.set(TestRule.to().key(SOUTH, "prod").keep(1));
+
+    assertThat(web.copied("web:1", TestCluster.to(SOUTH)).keyReference()).isEqualTo(prod);
+    assertThat(web.copied("web", TestCluster.to(SOUTH)).imageId())
+        .contains(web.image(2, SOUTH).imageId());
+  }
+
+  @Test
+  void aVersionUnderADisabledKeyDoesNotPushOutAUsableOne() {
+    web.imported();
+    KeyId key = web.key(NORTH, "prod");
+    web.set(TestRule.to().key(NORTH, "prod"));
+    web.imported();
+    web.run(new Command.ChangeKey(key.value(), TaskMessage.KeyAction.DISABLE, empty()));
+
+    web.set(TestRule.to(NORTH).keep(1).noGrace());
+    web.pass(Duration.ofDays(1));
+
+    assertThat(web.availableIn(NORTH)).containsExactly(1, 2);
+  }
+}
