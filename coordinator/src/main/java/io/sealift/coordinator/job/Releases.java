@@ -2,18 +2,18 @@ package io.sealift.coordinator.job;
 
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.coordinator.rules.RuleCopies;
 import io.sealift.coordinator.state.FamilyVersions;
+import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
-import io.sealift.coordinator.state.ReplicationRule;
+import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Version.Standing;
-import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.RegionId;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -41,12 +41,8 @@ record Releases(
     return family.newestFirst().filter(version -> version.has(standing)).toList();
   }
 
-  /**
-   * Takes the rule's next step towards a release. Returns false if there is none.
-   *
-   * @param needsUser whether a version cannot become complete by itself
-   */
-  boolean advance(ReplicationRule rule, Predicate<VersionId> needsUser) {
+  /** Takes the rule's next step towards a release. Returns false if there is none. */
+  boolean advance(RuleCopies copies) {
     if (required().stream().anyMatch(region -> Restore.holds(changes.state(), region))) {
       return false;
     }
@@ -55,7 +51,7 @@ record Releases(
         with(Standing.READY).stream().filter(version -> version.number() > latest).toList();
     Optional<Version> due =
         ready.stream().filter(this::isComplete).min(Comparator.comparing(Version::number));
-    if (due.isPresent() && !rule.manual() && !Restore.isUnconfirmed(changes.state())) {
+    if (due.isPresent() && !copies.rule().manual() && !Restore.isUnconfirmed(changes.state())) {
       ledger.move(due.get(), Standing.RELEASED);
       return true;
     }
@@ -72,22 +68,26 @@ record Releases(
       ledger.move(complete.get(), Standing.READY);
       return true;
     }
-    chooseCandidate(open, ready.isEmpty() ? latest : ready.get(0).number(), needsUser);
+    chooseCandidate(open, ready.isEmpty() ? latest : ready.get(0).number(), copies);
     return false;
   }
 
   /**
    * A candidate keeps its turn, however many versions follow. Otherwise slow links would never
-   * complete one.
+   * complete one. It gives way if it needs a user, or if only the newest version has a source.
    */
-  private void chooseCandidate(List<Version> open, int passed, Predicate<VersionId> needsUser) {
+  private void chooseCandidate(List<Version> open, int passed, RuleCopies copies) {
     List<Version> able =
         open.stream()
             .filter(version -> version.number() > passed && family.isFinished(version))
             .toList();
     Optional<Version> candidate =
         able.stream()
-            .filter(version -> version.has(Standing.CANDIDATE) && !needsUser.test(version.id()))
+            .filter(version -> version.has(Standing.CANDIDATE) && !copies.needsUser(version.id()))
+            .filter(
+                version ->
+                    !copies.sources(version.id()).isEmpty()
+                        || copies.sources(able.get(0).id()).isEmpty())
             .findFirst()
             .or(() -> able.stream().findFirst());
     candidate.ifPresent(version -> ledger.move(version, Standing.CANDIDATE));
@@ -181,12 +181,27 @@ record Releases(
         .toList();
   }
 
+  /** A region that had the version when its storage went missing does not hold up a rollback. */
+  private boolean canFollowRollback(Version version) {
+    return family.isComplete(
+        version.id(),
+        required().stream()
+            .filter(
+                region ->
+                    !RegionStore.isMissing(changes.state(), region)
+                        || family
+                            .in(version.id(), region)
+                            .filter(image -> image.status() == Image.Status.AVAILABLE)
+                            .isEmpty())
+            .toList());
+  }
+
   /** Skips the released versions between the latest and the next complete one. */
   private void stepBack(Version latest, boolean force) {
     List<Version> earlier = earlier(latest);
-    if (earlier.stream().anyMatch(this::isComplete)) {
+    if (earlier.stream().anyMatch(this::canFollowRollback)) {
       earlier.stream()
-          .takeWhile(version -> !isComplete(version))
+          .takeWhile(version -> !canFollowRollback(version))
           .toList()
           .forEach(version -> ledger.move(version, Standing.SKIPPED));
     } else if (!force) {

@@ -76,7 +76,7 @@ record Replicator(
     Releases releases = new Releases(changes, lifecycle.versions(), family, policy);
     boolean moves = true;
     while (moves) {
-      moves = releases.advance(rule, copies::needsUser);
+      moves = releases.advance(copies);
     }
     KeptVersions kept = KeptVersions.of(family, rule);
     List<Image> running =

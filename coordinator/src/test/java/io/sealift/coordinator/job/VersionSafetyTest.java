@@ -4,6 +4,7 @@ import static io.sealift.coordinator.job.TestCluster.ACME;
 import static io.sealift.coordinator.job.TestCluster.BOLD;
 import static io.sealift.coordinator.job.TestCluster.NORTH;
 import static io.sealift.coordinator.job.TestCluster.SOUTH;
+import static io.sealift.coordinator.job.TestCluster.WEST;
 import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,9 +12,13 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CopyOption;
 import io.sealift.coordinator.command.FamilyCommand.VersionAction;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.Version;
+import io.sealift.copy.ClusterId;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyReference;
+import io.sealift.copy.StoreId;
 import io.sealift.protocol.TaskMessage;
 import java.time.Duration;
 import java.util.Optional;
@@ -93,6 +98,35 @@ class VersionSafetyTest {
 
     assertThat(web.latest()).isEqualTo(1);
     assertThat(web.events()).contains("withdrawn 2");
+  }
+
+  @Test
+  void aRollbackDoesNotWaitForAMissingStore() {
+    web.imports(2);
+    web.set(TestRule.to(NORTH, SOUTH));
+    RegionStore store =
+        new RegionStore(SOUTH, new StoreId("st-1"), new ClusterId("cl-1"), empty())
+            .missing(empty(), cluster.now);
+    cluster.state.apply(store.key(), store);
+
+    cluster.done(ACME, TestFamily.change(VersionAction.ROLLBACK, "web:2"));
+
+    assertThat(web.latest()).isEqualTo(1);
+  }
+
+  @Test
+  void aCandidateThatCannotBeReachedGivesWayToOneThatCan() {
+    web.imported();
+    web.set(TestRule.to(SOUTH));
+    web.stop(SOUTH);
+    web.imports(2);
+    web.copied("web:3", TestCluster.to(WEST));
+    assertThat(web.version(2).standing()).isEqualTo(Version.Standing.CANDIDATE);
+
+    web.stop(NORTH);
+    web.recover(SOUTH);
+
+    assertThat(web.latest()).isEqualTo(3);
   }
 
   @Test
