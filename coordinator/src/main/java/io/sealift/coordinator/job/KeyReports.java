@@ -1,6 +1,7 @@
 package io.sealift.coordinator.job;
 
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.KeyProfile;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionKey;
@@ -55,7 +56,11 @@ record KeyReports(Changes changes, TargetLifecycle lifecycle, TargetRights right
             changes.put(
                 operation.succeeded(
                     "key %s, version %d, is %s%s"
-                        .formatted(key.keyId(), key.version(), words(key.state()), ended),
+                        .formatted(
+                            KeyAlias.nameOf(changes.state(), KeyReference.of(key.keyId())),
+                            key.version(),
+                            words(key.state()),
+                            ended),
                     now)));
   }
 

@@ -13,6 +13,7 @@ import io.sealift.coordinator.state.ImageProfile.Share;
 import io.sealift.coordinator.state.ImageProfile.Standing;
 import io.sealift.coordinator.state.ImageProfile.Traits;
 import io.sealift.coordinator.state.Suspended;
+import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.KeyReference;
@@ -72,7 +73,7 @@ public final class ImageRules {
         image.imageId().value(),
         image.withAttributes(attributes).as(version(state, image, change)),
         new ImageProfile(
-            image.imageId(), standing(image, profile, change), traits, profile.shares()));
+            image.imageId(), standing(state, image, profile, change), traits, profile.shares()));
   }
 
   /**
@@ -93,10 +94,7 @@ public final class ImageRules {
       return image.version();
     }
     DeletionRules.requireNotKept(state, image);
-    return Numbering.freeIn(
-        state,
-        Numbering.under(state, new FamilyId(image.account(), other.get()), image),
-        image.region());
+    return Numbering.moved(state, new FamilyId(image.account(), other.get()), image);
   }
 
   private static void requireWellFormed(ImageChange change) {
@@ -117,12 +115,14 @@ public final class ImageRules {
         Reason.MALFORMED_STATUS, "status", change.status(), List.of("Deprecated", "Available"));
   }
 
-  private static Standing standing(Image image, ImageProfile profile, ImageChange change) {
+  private static Standing standing(
+      ClusterState state, Image image, ImageProfile profile, ImageChange change) {
     if (change.status().isEmpty()) {
       return profile.standing();
     }
     if (change.status().get().equals("Available")) {
-      if (profile.standing() != Standing.DEPRECATED) {
+      if (profile.standing() != Standing.DEPRECATED
+          && !Version.of(state, image.version()).has(Version.Standing.WITHDRAWN)) {
         throw new RefusedException(Reason.NOT_DEPRECATED, "status", image.imageId());
       }
       return Standing.CURRENT;

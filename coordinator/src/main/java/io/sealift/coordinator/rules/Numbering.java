@@ -64,6 +64,18 @@ public final class Numbering {
         .orElseGet(() -> next(state, id));
   }
 
+  /** Returns the version of an image that changes its family: that of its copies, or the next. */
+  static VersionId moved(ClusterState state, FamilyId id, Image image) {
+    FamilyVersions family = new FamilyVersions(state, id);
+    return family
+        .newestFirst()
+        .map(Version::id)
+        .filter(version -> family.descendsFrom(version, family.origins(image)))
+        .filter(version -> family.in(version, image.region()).isEmpty())
+        .findFirst()
+        .orElseGet(() -> next(state, id));
+  }
+
   /** Returns the version, or the next one if the region has an image of it. */
   static VersionId freeIn(ClusterState state, VersionId wanted, RegionId region) {
     return new FamilyVersions(state, wanted.family()).in(wanted, region).isEmpty()

@@ -4,6 +4,7 @@ import io.sealift.coordinator.command.FamilyCommand.Replicate;
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Family;
+import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.ReplicationRule.Target;
 import io.sealift.copy.AccountId;
@@ -39,7 +40,7 @@ public record ReplicationRules(ClusterState state, CatalogPolicy policy, Account
     boolean all = namesRegions ? request.allRegions().orElse(false) : old.allRegions();
     List<Target> targets =
         new ArrayList<>(
-            namesRegions ? targets(request.targets().orElse(List.of())) : old.targets());
+            namesRegions ? targets(request.targets().orElse(List.of()), old) : old.targets());
     Predicate<RegionId> isCovered =
         region -> all || targets.stream().anyMatch(target -> target.region().equals(region));
     List<RegionId> optional =
@@ -73,20 +74,24 @@ public record ReplicationRules(ClusterState state, CatalogPolicy policy, Account
                 request.manual().orElse(old.manual()))));
   }
 
-  private List<Target> targets(List<Replicate.RuleTarget> wanted) {
+  private List<Target> targets(List<Replicate.RuleTarget> wanted, ReplicationRule old) {
     Map<RegionId, Target> targets = new TreeMap<>();
     for (int i = 0; i < wanted.size(); i++) {
       String field = "targets[" + i + "]";
       RegionId region =
           FieldRules.region(field + ".region", wanted.get(i).region(), policy.regions());
+      KeyReference before = old.keyIn(region);
+      // The rule's own key may stay while it is disabled.
       KeyReference key =
           wanted
               .get(i)
               .keyId()
               .map(
                   named ->
-                      new AccountResources(state, account)
-                          .requireKey(field + ".keyId", region, named))
+                      List.of(before.value(), KeyAlias.nameOf(state, before)).contains(named)
+                          ? before
+                          : new AccountResources(state, account)
+                              .requireKey(field + ".keyId", region, named))
               .orElse(KeyReference.STORAGE);
       if (targets.put(region, new Target(region, key)) != null) {
         throw RefusedException.invalid(field + ".region", region + " is named twice");

@@ -66,6 +66,14 @@ public final class ImageIndex {
           .map(Unusable::stage)
           .orElseGet(() -> ownStage(image, ImageProfile.of(state, image.imageId())));
     }
+
+    /** Returns the stage for lists. They show all images of a withdrawn version as deprecated. */
+    public static Stage listed(ClusterState state, Image image) {
+      Stage stage = of(state, image);
+      return stage == AVAILABLE && isWithdrawn(Version.of(state, image.version()))
+          ? DEPRECATED
+          : stage;
+    }
   }
 
   // Does not depend on the region's store or key ring, so that their loss does not move all images.
@@ -98,8 +106,8 @@ public final class ImageIndex {
   private final LargeMap<SnapshotId, Set<ImageId>> users = new LargeMap<>();
   private final Map<KeyReference, Set<ImageId>> underKey = new HashMap<>();
 
-  /** The shelves of the images that their key makes unusable. */
-  private final Map<ImageId, Stage> keyStages = new HashMap<>();
+  /** The shelves of the images that their key makes unusable, or whose version is withdrawn. */
+  private final Map<ImageId, Stage> otherStages = new HashMap<>();
 
   ImageIndex(ClusterState state) {
     this.state = state;
@@ -126,6 +134,9 @@ public final class ImageIndex {
     } else if (after instanceof Snapshot snapshot && Unusable.lacksKey(state, snapshot)) {
       // A replay may read the image before its snapshot.
       reshelve(madeOf(snapshot.snapshotId()));
+    } else if (isWithdrawn(before) != isWithdrawn(after)) {
+      VersionId id = ((Version) Objects.requireNonNullElse(after, before)).id();
+      reshelve(new FamilyVersions(state, id.family()).images(id).map(Image::imageId).toList());
     }
     if (before instanceof Image image) {
       remove(image, ImageProfile.of(state, image.imageId()));
@@ -143,6 +154,10 @@ public final class ImageIndex {
     }
   }
 
+  private static boolean isWithdrawn(@Nullable Entity entity) {
+    return entity instanceof Version version && version.has(Version.Standing.WITHDRAWN);
+  }
+
   private void keyChanged(@Nullable RegionKey before, @Nullable RegionKey after) {
     if (!effect(before).equals(effect(after))) {
       RegionKey key = after == null ? Objects.requireNonNull(before) : after;
@@ -157,7 +172,7 @@ public final class ImageIndex {
         : List.of(key.description().state(), key.missingVersions(), key.isDestroyed());
   }
 
-  private void reshelve(Set<ImageId> ids) {
+  private void reshelve(Collection<ImageId> ids) {
     for (ImageId id : List.copyOf(ids)) {
       state
           .image(id)
@@ -174,10 +189,14 @@ public final class ImageIndex {
   }
 
   private void add(Image image, ImageProfile profile) {
+    if (image.status() == Image.Status.AVAILABLE
+        && isWithdrawn(Version.of(state, image.version()))) {
+      otherStages.put(image.imageId(), Stage.DEPRECATED);
+    }
     if (image.status() == Image.Status.AVAILABLE && image.keyReference().isCustomerKey()) {
       underKey.computeIfAbsent(image.keyReference(), key -> new HashSet<>()).add(image.imageId());
       Unusable.ofKey(state, image)
-          .ifPresent(cause -> keyStages.put(image.imageId(), cause.stage()));
+          .ifPresent(cause -> otherStages.put(image.imageId(), cause.stage()));
     }
     Map<Shelf, SortedChunks<Image>> shelves =
         regions.computeIfAbsent(image.region(), region -> new HashMap<>());
@@ -192,14 +211,14 @@ public final class ImageIndex {
     shelves(image, profile)
         .forEach(shelf -> Groups.remove(shelvesIn(image.region()), shelf, image));
     Groups.remove(underKey, image.keyReference(), image.imageId());
-    keyStages.remove(image.imageId());
+    otherStages.remove(image.imageId());
     Groups.remove(named, Named.of(image), image.imageId());
     image.snapshots().forEach(snapshot -> Groups.remove(users, snapshot, image.imageId()));
   }
 
   /** A shelf may appear twice. That does no harm, because shelves are sets. */
   private List<Shelf> shelves(Image image, ImageProfile profile) {
-    Stage stage = keyStages.getOrDefault(image.imageId(), ownStage(image, profile));
+    Stage stage = otherStages.getOrDefault(image.imageId(), ownStage(image, profile));
     List<Shelf> all = new ArrayList<>();
     all.add(new Shelf(image.account(), Relation.OWN, stage));
     for (ImageProfile.Share share : profile.shares()) {

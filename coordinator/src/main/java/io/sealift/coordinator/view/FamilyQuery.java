@@ -17,7 +17,7 @@ import java.util.Set;
  * Selects families and a page. They are ordered by name.
  *
  * @param name the exact name
- * @param search a part of the name, or of an image's id or tag
+ * @param search a part of the name, of a label, or of an image's id or tag
  * @param owner the account's own families (default), or those with an image that is shared with it
  * @param versions 1 to 100000; how many of the newest versions each family shows, besides its
  *     latest. By default, all
@@ -73,7 +73,12 @@ public record FamilyQuery(
   private static boolean isFound(FamilyVersions family, TextSearch search) {
     return family
         .newestFirst()
-        .flatMap(version -> family.images(version.id()))
-        .anyMatch(image -> ImageQuery.isFound(image.seenBy(family.viewer()), search));
+        .anyMatch(
+            version ->
+                version.label().filter(search::finds).isPresent()
+                    || family
+                        .images(version.id())
+                        .anyMatch(
+                            image -> ImageQuery.isFound(image.seenBy(family.viewer()), search)));
   }
 }

@@ -43,7 +43,7 @@ public record RegionJson(
     List<BrokenImage> brokenImages,
     ScrubJson scrub) {
 
-  /** A damaged or lost image. */
+  /** A damaged or lost image. Its name ends with its version, as in {@code web:7}. */
   public record BrokenImage(
       ImageId imageId, String name, AccountId owner, ImageJson.Status status) {}
 }

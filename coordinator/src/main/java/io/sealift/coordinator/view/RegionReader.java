@@ -93,7 +93,7 @@ public record RegionReader(Set<RegionId> regions, LiveAgents agents, ProgressAgg
                         image ->
                             new RegionJson.BrokenImage(
                                 image.imageId(),
-                                image.attributes().name(),
+                                image.version().toString(),
                                 image.account(),
                                 ImageJson.Status.of(stage))))
         .limit(MAX_BROKEN)

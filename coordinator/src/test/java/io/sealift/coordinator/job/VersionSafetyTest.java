@@ -158,7 +158,7 @@ class VersionSafetyTest {
     web.imported();
     web.run(new Command.ChangeKey(key.value(), TaskMessage.KeyAction.DISABLE, empty()));
 
-    web.set(TestRule.to(NORTH).keep(1).noGrace());
+    web.set(TestRule.to().key(NORTH, "prod").keep(1).noGrace());
     web.pass(Duration.ofDays(1));
 
     assertThat(web.availableIn(NORTH)).containsExactly(1, 2);

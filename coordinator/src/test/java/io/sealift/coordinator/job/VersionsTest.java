@@ -15,6 +15,8 @@ import io.sealift.coordinator.command.FamilyCommand.VersionAction;
 import io.sealift.coordinator.rules.ImageReference;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageIndex.Relation;
+import io.sealift.coordinator.state.ImageIndex.Stage;
 import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.VersionId;
@@ -283,6 +285,42 @@ class VersionsTest {
 
     assertThat(web.image(2, NORTH).imageId()).isEqualTo(other.imageId());
     assertThat(ImageReference.find(cluster.state, ACME, "nightly")).isEmpty();
+  }
+
+  @Test
+  void copiesThatJoinAFamilyOneByOneShareTheirVersion() {
+    for (String name : List.of("old", "new")) {
+      Image image = web.imported(ACME, web.request(name, empty(), empty(), empty()));
+      web.copied(name, TestCluster.to(SOUTH));
+      web.run(modify(image, empty(), empty(), Optional.of("web")));
+    }
+
+    for (String name : List.of("new", "old")) {
+      web.run(modify(reference(ACME, name).in(SOUTH), empty(), empty(), Optional.of("web")));
+    }
+
+    assertThat(web.availableIn(SOUTH)).containsExactly(1, 2);
+  }
+
+  @Test
+  void aWithdrawnVersionIsListedAsDeprecatedUntilItIsMadeAvailable() {
+    web.imported();
+    Image second = web.imported();
+
+    web.run(VersionAction.ROLLBACK, "web:2");
+    assertThat(Stage.listed(cluster.state, second)).isEqualTo(Stage.DEPRECATED);
+    assertThat(deprecated()).containsExactly(second);
+
+    web.run(modify(second, empty(), Optional.of("Available"), empty()));
+    assertThat(deprecated()).isEmpty();
+    assertThat(web.latest()).isEqualTo(2);
+  }
+
+  private List<Image> deprecated() {
+    return cluster
+        .state
+        .images()
+        .seenBy(ACME, NORTH, List.of(Relation.OWN), List.of(Stage.DEPRECATED));
   }
 
   @Test

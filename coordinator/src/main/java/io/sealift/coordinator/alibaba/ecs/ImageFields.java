@@ -68,7 +68,7 @@ record ImageFields(ClusterState state, ProgressAggregator progress, AccountId vi
         .put("ProductCode", "")
         .put("Usage", "none")
         .put("CreationTime", image.createdAt())
-        .put("Status", status(Stage.of(state, image)))
+        .put("Status", status(Stage.listed(state, image)))
         .put("Progress", percent + "%")
         .put("Size", size(image))
         .put("IsSelfShared", own && !profile.shares().isEmpty() ? "True" : "False")

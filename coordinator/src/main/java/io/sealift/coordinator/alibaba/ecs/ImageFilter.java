@@ -82,7 +82,7 @@ final class ImageFilter {
 
   private boolean isSeen(ClusterState state, Image image) {
     return image.region().equals(region)
-        && stages.contains(Stage.of(state, image))
+        && stages.contains(Stage.listed(state, image))
         && state.images().relation(viewer, image).filter(relations::contains).isPresent();
   }
 

@@ -94,10 +94,26 @@ public final class StatusCommand extends ClientCommand {
     for (JsonNode region : regions) {
       printWarnings(region, printout);
     }
+    printStuckVersions(hurried.get("/v1/families", Map.of("versions", "1")), printout);
     if (session.path("role").asText().equals("ADMINISTRATOR")) {
       printBackupWarnings(regions, printout);
     }
     return ExitCode.DONE;
+  }
+
+  private void printStuckVersions(JsonNode families, Printout printout) {
+    for (JsonNode family : families.path("families")) {
+      for (JsonNode version : family.path("versions")) {
+        if (version.path("needsUser").asBoolean()) {
+          printout.line(
+              "Warning: the replication of %1$s:%2$s needs you. See why: %3$s image list --name %1$s"
+                  .formatted(
+                      family.path("name").asText(),
+                      version.path("version").asText(),
+                      spec().root().name()));
+        }
+      }
+    }
   }
 
   private void printWarnings(JsonNode region, Printout printout) {

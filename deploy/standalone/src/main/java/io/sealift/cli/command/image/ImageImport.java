@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -235,15 +236,20 @@ public final class ImageImport extends FollowingCommand {
       }
       result.set("imageId", started.accepted().at("/targets/0/imageId"));
     }
+    List<String> ignored =
+        Stream.of("label", "description", "tags")
+            .filter(field -> request.has(field) && !request.path(field).equals(image.path(field)))
+            .filter(field -> !request.path(field).isObject() || !request.path(field).isEmpty())
+            .toList();
     boolean isWithdrawn = same.version().path("state").asText().equals("WITHDRAWN");
     printout.line(result.path("imageId").asText());
     note(
         "%s is up to date%s%s"
             .formatted(
                 Wording.version(image),
-                request.has("label") && !request.path("label").equals(image.path("label"))
-                    ? ", and does not get the new label"
-                    : "",
+                ignored.isEmpty()
+                    ? ""
+                    : ", and does not get the new " + String.join(" and ", ignored),
                 isWithdrawn
                     ? ", but it is withdrawn; to use it again: sealift image release "
                         + Wording.version(image)

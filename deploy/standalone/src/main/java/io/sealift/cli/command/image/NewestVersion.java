@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.cli.client.JobWatcher;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.client.RestFailure;
-import io.sealift.cli.command.KeyChoice;
 import io.sealift.cli.command.version.Families;
 import io.sealift.cli.disk.ImageUpload;
 import io.sealift.cli.disk.LocalFileException;
@@ -162,7 +161,7 @@ record NewestVersion(
     boolean isSameRequest =
         image.path("region").equals(request.path("region"))
             && image.path("label").equals(request.path("label"))
-            && hasKey(image, request);
+            && (!request.has("encrypt") || hasKey(image, request));
     try {
       return isSameRequest
           && uploads
@@ -175,14 +174,11 @@ record NewestVersion(
     }
   }
 
-  /** Whether an image has the key that a request asks for. */
+  /** Whether an image has the key that a request with {@code encrypt} asks for. */
   static boolean hasKey(JsonNode image, JsonNode request) {
     return request.has("keyId")
         ? request.path("keyId").equals(image.path("keyId"))
-        : image
-            .path("keyName")
-            .asText()
-            .equals(request.has("encrypt") ? "service" : KeyChoice.DEFAULT);
+        : image.path("keyName").asText().equals("service");
   }
 
   private TransferOffer.Source offers(String path) {

@@ -42,7 +42,7 @@ public final class ImageList extends ClientCommand {
   @Option(
       names = {"-s", "--search"},
       paramLabel = "TEXT",
-      description = "Only with this text in the name, an id or a tag.")
+      description = "Only with this text in the name, a label, an id or a tag.")
   private @Nullable String search;
 
   @Option(
