@@ -116,7 +116,7 @@
     const everywhere = (names) => names.map((name) => held({ ...web, region: name, origin: 'COPY' }));
     const ruled = [...complete, ZURICH].sort().map((name) => ({ region: name, keyName: 'default', optional: name === ZURICH, ...(name === DUBLIN && under(keys[1])) }));
     return { name: web.name, owner: 'platform', latest: 11, versionCount: 6, rule: { allRegions: false, regions: ruled, keep: 2, graceSeconds: DAY, manual: false, held: false }, versions: [
-      version(12, 2 * HOUR, [...[web, ...running].map(held), ...everywhere(further), missing(ZURICH)], { state: 'CANDIDATE', label: web.label, waitsFor: running.map((each) => each.region) }),
+      version(12, 2 * HOUR, [...[web, ...running].map(held), ...everywhere(further), missing(ZURICH)], { state: 'CANDIDATE', label: web.label, needsUser: location.hash.includes('stuck'), waitsFor: running.map((each) => each.region) }),
       version(11, 7 * DAY, [...everywhere(complete), missing(ZURICH)], { latest: true, label: 'build 4630' }),
       version(10, 14 * DAY, everywhere(complete), { state: 'WITHDRAWN', label: 'build 4588', deleteAt: ago(-5 * HOUR) }),
       version(9, 21 * DAY, everywhere([...complete, ZURICH]), { label: 'build 4502' }),
@@ -137,7 +137,10 @@
     '/v1/regions': () => ({ regions, maxTargets: 5 }),
     '/v1/families': (query) => list('families', families(query)),
     '/v1/families/replicate': (query, { keep }) => ({ family: replicated(), copies: [{ version: 11, region: ZURICH }], deletions: keep === 1 ? [10, 9, 8] : [10, 8] }),
-    '/v1/lookup': () => ({ image: web }),
+    '/v1/lookup': (query) => {
+      const found = images.find(({ imageId }) => imageId === query.get('image')) || web;
+      return { image: found, copies: images.filter(({ name }) => name === found.name) };
+    },
     '/v1/restore': () => (location.hash.includes('restored') ? restore : { confirmed: true }),
     '/v1/restore/confirm': () => ({}),
     '/v1/agents': () => ({ agents }),

@@ -11,7 +11,7 @@ import { Link } from '../parts/links.js';
 import { Menu } from '../parts/menu.js';
 import { usePolled } from '../parts/polled.js';
 import { Table } from '../parts/table.js';
-import { versionsAddress } from '../versions/facts.js';
+import { Standing, versionsAddress } from '../versions/facts.js';
 import { Copies } from './copies.js';
 import { Export } from './export.js';
 import { isMade, Key, Size, Source, Status } from './facts.js';
@@ -59,7 +59,7 @@ export function Image({ view, session, mayChange: mayChangeOwn }) {
     close();
     found.again();
   };
-  return html`<${Heading} title=${nameOf(image)} back=${html`<a class="back" href=${versions}>← ${t('versions.of', { name: image.family })}</a>`} facts=${html`<${Status} image=${image} /><span>${t('in', { region: image.region })}</span><${Id} id=${image.imageId} />`}>
+  return html`<${Heading} title=${nameOf(image)} back=${html`<a class="back" href=${versions}>← ${t('versions.of', { name: image.family })}</a>`} facts=${html`<${Status} image=${image} /><${VersionStanding} image=${image} isOwn=${isOwn} /><span>${t('in', { region: image.region })}</span><${Id} id=${image.imageId} />`}>
       <div class="row controls">
         ${mayChange && html`<${Menu} label=${t('actions.of', { name: nameOf(image) })} items=${[
           (isAvailable || image.status === 'DAMAGED') && { text: t('image.verify'), onPress: verify },
@@ -74,7 +74,7 @@ export function Image({ view, session, mayChange: mayChangeOwn }) {
     ${image.statusReason && html`<${Alert}>${t('unusable.' + image.status)}${image.status === 'DAMAGED' && html` <${Detail} text=${image.statusReason} />`}<//>`}
     <div class="card"><${Facts} image=${image} isOwn=${isOwn} /></div>
     ${isOwn && html`<${Copies} imageId=${image.imageId} />`}
-    <section class="section"><h2>${t('image.disks')}</h2>
+    <section class="section disks"><h2>${t('image.disks')}</h2>
       <${Table} caption=${t('image.disks')} columns=${DISKS()} rows=${image.disks} rowKey=${(disk) => disk.snapshotId} /></section>
     ${isOwn && html`<${Sharing} image=${image} mayChange=${mayChange} onShare=${share} />`}
     ${isAvailable && isOwn && html`<${Export} image=${image} mayChange=${mayChange} onExport=${write} />`}
@@ -85,6 +85,20 @@ export function Image({ view, session, mayChange: mayChangeOwn }) {
     ${dialog === 'cancel' && html`<${Cancel} jobId=${image.jobId} region=${image.region} name=${nameOf(image)} onClose=${close} onCancelled=${() => go(address('jobs', image.jobId))} />`}
     ${dialog === 'tags' && html`<${EditTags} image=${image} onClose=${close} onTags=${tag} />`}
     ${dialog === 'delete' && html`<${DeleteImage} image=${image} onClose=${close} onDeleted=${() => go(address('images'))} />`}`;
+}
+
+// How many of the newest versions are searched for the one of an image.
+const VERSIONS = 100;
+
+/** Whether the version of an image is the latest, withdrawn, pinned or about to be deleted. */
+function VersionStanding({ image, isOwn }) {
+  const asked = { name: image.family, owner: isOwn ? 'self' : 'others', versions: VERSIONS };
+  const { value } = usePolled(() => api.get('/v1/families', asked), JSON.stringify(asked), () => 5000);
+  const family = value?.families.find(({ name, owner }) => name === image.family && owner === image.owner);
+  const version = family?.versions.find((each) => each.version === image.version);
+  // The state of the image already says that it is unfinished.
+  if (!version || ['CREATING', 'FAILED'].includes(version.state)) return null;
+  return html`<${Standing} family=${family} version=${version} />`;
 }
 
 const DISKS = () => [

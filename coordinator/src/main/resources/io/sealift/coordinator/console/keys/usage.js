@@ -1,4 +1,4 @@
-// The images that need a key, and the snapshots that belong to no image.
+// The rules and images that need a key, and the snapshots that belong to no image.
 import { html, useEffect, useState } from '../html.js';
 import { address } from '../address.js';
 import { api } from '../api.js';
@@ -6,6 +6,7 @@ import { nameOf } from '../format.js';
 import { t } from '../i18n.js';
 import { SERVICE_KEY } from './names.js';
 import { Alert, failureText, Loading } from '../parts/basics.js';
+import { ruledFamilies, someOf } from '../versions/facts.js';
 
 const AT_ONCE = 1000;
 const MOST_SHOWN = 50;
@@ -26,11 +27,12 @@ async function sealedUnder(key, path, field) {
 }
 
 async function usageOf(key) {
-  const [images, disks] = await Promise.all([sealedUnder(key, '/v1/images', 'images'), sealedUnder(key, '/v1/snapshots', 'snapshots')]);
-  return { images, snapshots: disks.filter((disk) => disk.imageIds.length === 0) };
+  const [images, disks, ruled] = await Promise.all([sealedUnder(key, '/v1/images', 'images'), sealedUnder(key, '/v1/snapshots', 'snapshots'), ruledFamilies(1)]);
+  const rules = ruled.filter(({ rule }) => rule.regions.some(({ region, keyName }) => region === key.region && keyName === key.name));
+  return { rules: rules.map(({ name }) => name), images, snapshots: disks.filter((disk) => disk.imageIds.length === 0) };
 }
 
-/** What needs a key: {} while it loads, then {images, snapshots} or {failure}. */
+/** What needs a key: {} while it loads, then {rules, images, snapshots} or {failure}. */
 export function useUsage(key) {
   const [usage, setUsage] = useState({});
   useEffect(() => {
@@ -43,11 +45,12 @@ export function useUsage(key) {
   return usage;
 }
 
-export function Usage({ images, snapshots, failure }) {
+export function Usage({ rules, images, snapshots, failure }) {
   if (failure) return html`<${Alert}>${failureText(failure)}<//>`;
   if (!images) return html`<${Loading} />`;
-  if (images.length + snapshots.length === 0) return html`<p class="usage" role="status">${t('keys.unused')}</p>`;
+  if (rules.length + images.length + snapshots.length === 0) return html`<p class="usage" role="status">${t('keys.unused')}</p>`;
   return html`<div class="usage">
+    ${rules.length > 0 && html`<p role="status">${t('keys.used.rules', { names: someOf(rules) })}</p>`}
     ${images.length > 0 && html`<p role="status">${t('keys.used', { n: images.length })}</p>
       <${Names} all=${images} idOf=${(image) => image.imageId} to=${({ imageId, region }) => address('images', imageId, { region })} />`}
     ${snapshots.length > 0 && html`<p role="status">${t('keys.used.snapshots', { n: snapshots.length })}</p>

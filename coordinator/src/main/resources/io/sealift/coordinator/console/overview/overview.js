@@ -13,14 +13,18 @@ import { Alert, Empty, failureText, Heading, Icon, Loading, When } from '../part
 import { usePolled } from '../parts/polled.js';
 import { Table } from '../parts/table.js';
 import { hasUnsavedKeys, isScarce, RegionTable, troubleOf } from '../regions/regions.js';
-import { someOf } from '../versions/facts.js';
+import { referenceOf, ruledFamilies, someOf, versionsAddress } from '../versions/facts.js';
 import { Restore } from './restore.js';
 
 const BUSY_PAUSE = 2000;
 const PAUSE = 5000;
+// All names are read for their rules, so this is done less often.
+const RULES_PAUSE = 15000;
 const MOST = 5;
 // How many running jobs are searched for targets with a problem.
 const SEARCHED = 100;
+// How many of the newest versions of a name are searched for a problem.
+const VERSIONS = 3;
 const WEEK = 7 * 24 * 60 * 60 * 1000;
 
 async function load() {
@@ -39,17 +43,19 @@ async function load() {
 
 export function Overview({ mayChange, session }) {
   const found = usePolled(load, 'overview', ({ running }) => (running.total > 0 ? BUSY_PAUSE : PAUSE));
+  const ruled = usePolled(() => ruledFamilies(VERSIONS), 'rules', () => RULES_PAUSE);
   const { value } = found;
+  const failure = found.failure || ruled.failure;
   return html`<${Heading} title=${t('nav.overview')}>
       ${mayChange && value && (value.images > 0 ? html`<a class="button primary" href=${address('images')}>${t('overview.copy')}</a>` : html`<${ImportButton} />`)}<//>
     <${Uploads} />
     ${session.role === 'ADMINISTRATOR' && html`<${Restore} />`}
-    ${found.failure && html`<${Alert}>${failureText(found.failure)}<//>`}
+    ${failure && html`<${Alert}>${failureText(failure)}<//>`}
     ${!value && !found.failure && html`<${Loading} />`}
-    ${value && html`<${Content} ...${value} mayChange=${mayChange} accountId=${session.accountId} isAdministrator=${session.role === 'ADMINISTRATOR'} />`}`;
+    ${value && html`<${Content} ...${value} ruled=${ruled.value || []} mayChange=${mayChange} accountId=${session.accountId} isAdministrator=${session.role === 'ADMINISTRATOR'} />`}`;
 }
 
-function Content({ running, failures, images, regions, mayChange, accountId, isAdministrator }) {
+function Content({ running, failures, ruled, images, regions, mayChange, accountId, isAdministrator }) {
   const sum = (field) => regions.reduce((total, region) => total + region[field], 0);
   return html`${images === 0 && html`<div class="section"><${Empty} title=${t('images.none')}>
       <p>${t(mayChange ? 'images.none.next' : 'none.viewer')}</p>${mayChange && html`<${ImportCommand} />`}<//></div>`}
@@ -58,7 +64,7 @@ function Content({ running, failures, images, regions, mayChange, accountId, isA
       <div><dt>${t('regions.rate')}</dt><dd>${rate(sum('bytesPerSecond'))}</dd></div>
       <div><dt>${t('nav.images')}</dt><dd>${images}</dd></div>
       <div><dt>${t('overview.free')}</dt><dd>${bytes(sum('storeFreeBytes'))}</dd></div></dl>`}
-    <${Attention} running=${running.jobs} accountId=${accountId} failures=${failures} regions=${regions} unsaved=${isAdministrator && images > 0 ? regions.filter(hasUnsavedKeys) : []} />
+    <${Attention} running=${running.jobs} accountId=${accountId} failures=${failures} ruled=${ruled} regions=${regions} unsaved=${isAdministrator && images > 0 ? regions.filter(hasUnsavedKeys) : []} />
     ${running.jobs.length > 0 && html`<section class="section running"><h2>${t('overview.running')}</h2>
       <${Table} caption=${t('overview.running')} columns=${RUNNING()} rows=${running.jobs.slice(0, MOST)} rowKey=${(job) => job.jobId} />
       ${running.total > MOST && html`<p class="hint"><a href=${address('jobs', '', { state: 'RUNNING' })}>${t('more', { n: running.total - MOST })}</a></p>`}</section>`}
@@ -80,14 +86,23 @@ function lostLine({ region, lostImages, brokenImages }, accountId) {
   return { id: region + ' lost', to, name: region, why: t('overview.lost', { n: lostImages, names: someOf(names) || '…' }) };
 }
 
+/** The newest version that a rule cannot copy without help. There may be no job that shows it. */
+const stuckLines = (family) => family.versions.filter(({ needsUser }) => needsUser).slice(0, 1).map((version) => ({
+  id: 'rule ' + family.name,
+  to: versionsAddress(family.name, { version: version.version }),
+  name: referenceOf(family, version),
+  why: t('overview.stuck', { regions: someOf(version.waitsFor) }),
+}));
+
 /** Problems that need a person. Each line leads to its cause. */
-function Attention({ running, accountId, failures, regions, unsaved }) {
+function Attention({ running, accountId, failures, ruled, regions, unsaved }) {
   const full = regions.filter((region) => region.storeTotalBytes > 0 && isScarce(region));
   const lines = [
     ...regions.filter(troubleOf).map(({ region, ...state }) => ({ id: region, to: address('regions', '', { region }), name: region, why: troubleOf({ region, ...state }) })),
     ...regions.filter(({ lostImages }) => lostImages > 0).map((region) => lostLine(region, accountId)),
     ...full.map(({ region, storeFreeBytes }) => ({ id: region + ' store', to: address('copies', '', { region, order: 'oldest' }), name: region, why: t('overview.full', { bytes: bytes(storeFreeBytes) }) })),
     ...(unsaved.length === 0 ? [] : [{ id: 'no backup', to: address('regions'), name: unsaved.map(({ region }) => region).join(', '), why: t('backup.needed') }]),
+    ...ruled.flatMap(stuckLines).slice(0, 2 * MOST),
     ...running.flatMap(targetLines).slice(0, 2 * MOST),
     ...failures.map((job) => ({ id: job.jobId, to: address('jobs', job.jobId), name: titleOf(job), why: failureOf(job), at: job.finishedAt })),
   ];

@@ -2,6 +2,9 @@
 import { html, useLayoutEffect, useRef, useState } from '../html.js';
 import { Icon } from './basics.js';
 
+// Pixels between a panel and the left edge of the screen.
+const EDGE = 8;
+
 /** A button that opens a panel. Escape, a click elsewhere and leaving with Tab close it. */
 export function Popup({ label, text, role, children }) {
   const [open, setOpen] = useState(false);
@@ -15,7 +18,9 @@ export function Popup({ label, text, role, children }) {
   useLayoutEffect(() => {
     if (!open) return undefined;
     const panel = box.current.lastElementChild;
-    if (panel.getBoundingClientRect().bottom > innerHeight) panel.dataset.up = '';
+    const { bottom, left } = panel.getBoundingClientRect();
+    if (bottom > innerHeight) panel.dataset.up = '';
+    if (left < EDGE) panel.style.translate = `${EDGE - left}px`;
     const first = panel.querySelector('[role=menuitem]');
     if (first) first.focus();
     const pressed = (event) => box.current.contains(event.target) || setOpen(false);

@@ -92,7 +92,7 @@ const Delete = (asked) => html`<${Change} ...${asked} go=${t('image.delete')} da
   ${asked.version.latest && html`<p>${t('version.latest.leaves')}</p>`}<//>`;
 
 const DeleteAll = (asked) => html`<${Change} ...${asked} path="/v1/versions/delete" body=${{ image: asked.name, allVersions: true }}
-  danger=${t('version.deleteAll.what', { n: asked.family.versionCount })} />`;
+  danger=${t('version.deleteAll.what', { n: asked.family.versionCount })}>${asked.family.rule && html`<p>${t('version.deleteAll.rule')}</p>`}<//>`;
 
 const Stop = (asked) => html`<${Change} ...${asked} path="/v1/families/stop" body=${{ name: asked.name }} danger=${t('version.stop.what')} />`;
 

@@ -1,6 +1,7 @@
 // Facts about versions that several pages show.
 import { html } from '../html.js';
 import { address } from '../address.js';
+import { api } from '../api.js';
 import { ago, time } from '../format.js';
 import { t } from '../i18n.js';
 import { State } from '../parts/basics.js';
@@ -10,6 +11,9 @@ export const referenceOf = (family, { version }) => `${family.name}:${version}`;
 
 /** The page of a name. `account` is the owner of a shared one. */
 export const versionsAddress = (name, query) => address('versions', name, query);
+
+/** The account's families that have a rule, each with its latest and this many of its newest versions. */
+export const ruledFamilies = async (versions) => (await api.get('/v1/families', { versions })).families.filter(({ rule }) => rule);
 
 const MOVING = ['CREATING', 'WAITING'];
 

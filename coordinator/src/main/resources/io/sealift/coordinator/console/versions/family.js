@@ -30,13 +30,14 @@ export function Family({ view, session, mayChange, narrow }) {
   if (!family) return html`${acting}<${Empty} page title=${found.value ? t('image.none') : failureText(found.failure)}><p>${back}</p><//>`;
   const isOwner = mayChange && isOwn;
   const latest = family.versions.find((version) => version.latest);
+  const pinned = family.versions.find((version) => version.pinned);
   const opened = Number(view.query.version ?? family.versions[0].version);
   return html`<${Heading} title=${isOwn ? family.name : `${account}/${family.name}`} back=${back}
       facts=${html`<span>${latest ? t('versions.latest', { name: referenceOf(family, latest) }) : t('versions.unreleased')}</span>`}>
       <div class="row controls">
         ${isOwner && html`<${Menu} label=${t('actions.of', { name: family.name })} items=${[
           family.rule && { text: t('version.stop'), danger: true, onPress: () => act('stop', family) },
-          { text: t('version.deleteAll'), danger: true, onPress: () => act('deleteAll', family) },
+          { text: t('version.deleteAll'), danger: true, why: pinned && t('version.deleteAll.pinned', { name: referenceOf(family, pinned) }), onPress: () => act('deleteAll', family) },
         ]} />`}
         ${isOwner && latest && family.versionCount > 1 && html`<button type="button" onClick=${() => act('rollback', family, latest)}>${t('version.rollback')}</button>`}
         ${mayChange && latest && isUsable(latest) && html`<button type="button" onClick=${() => act('copy', family, latest)}>${t('copy.image')}</button>`}

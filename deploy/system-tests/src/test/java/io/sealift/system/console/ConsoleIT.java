@@ -101,8 +101,8 @@ class ConsoleIT {
     user.row(copy).locator("a.name").click();
     assertThat(user.top()).containsText(copy);
     assertThat(user.page().locator(".facts")).containsText(jobId);
-    assertThat(user.page().locator("tbody tr")).hasCount(1);
-    assertThat(user.page().locator("tbody")).containsText(client.snapshotOf(jobId, SOUTH));
+    assertThat(user.page().locator(".disks tbody tr")).hasCount(1);
+    assertThat(user.page().locator(".disks")).containsText(client.snapshotOf(jobId, SOUTH));
     assertThat(user.page().locator("pre")).containsText("export " + copy);
     user.act(user.top(), "Verify now");
     assertThat(user.page().locator(".said")).containsText("Verified", user.inTime());

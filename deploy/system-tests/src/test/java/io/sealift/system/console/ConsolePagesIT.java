@@ -229,6 +229,51 @@ class ConsolePagesIT {
   }
 
   @Test
+  void theOverviewLeadsToAVersionThatItsRuleCannotCopy() throws Exception {
+    ConsoleUser user = at("#/overview?stuck");
+    Locator line = user.page().locator(".attention a").getByText("The rule needs your help");
+    assertThat(line).containsText("eu-dublin");
+    user.measure("overview-stuck");
+
+    line.click();
+
+    assertThat(user.page()).hasURL(Pattern.compile("#/versions/web-frontend\\?version=12"));
+  }
+
+  @Test
+  void aCopyShowsWhereItsVersionStandsAndItsOtherRegions() throws Exception {
+    ConsoleUser user = at("#/versions/web-frontend");
+
+    user.page().locator("[data-copy=eu-dublin] a").first().click();
+
+    assertThat(user.page().locator(".copies tbody[data-id]")).hasCount(4);
+    assertThat(user.row(WEB)).containsText("eu-frankfurt");
+    assertThat(user.top()).containsText("Copying");
+  }
+
+  @Test
+  void aKeyNamesTheRulesThatNeedItBeforeItIsDisabled() throws Exception {
+    ConsoleUser user = at("#/keys");
+
+    user.act(user.page().locator("tbody:has-text('customers'):has-text('eu-dublin')"), "Disable");
+
+    assertThat(user.page().locator("dialog"))
+        .containsText("Rules that need this key: web-frontend.");
+  }
+
+  @Test
+  void theMenuOfANameFitsOnAPhoneAndNamesThePinThatForbidsDeletion() throws Exception {
+    ConsoleUser user = user("en-GB");
+    user.page().setViewportSize(ConsoleUser.PHONE, ConsoleUser.HEIGHT);
+
+    Locator menu = see(user, "#/versions/web-frontend").menu(user.top());
+
+    BoundingBox box = box(menu);
+    assertThat(box.x).isBetween(0.0, ConsoleUser.PHONE - box.width);
+    assertThat(menu.locator("[aria-disabled]")).containsText("Unpin web-frontend:3 first");
+  }
+
+  @Test
   void aRestoreIsConfirmedWithoutTheRightsThatWereWithdrawn() throws Exception {
     ConsoleUser user = at("#/overview?restored");
     assertThat(user.page().locator(".restore tbody")).hasCount(2);
