@@ -1,6 +1,7 @@
 package io.sealift.coordinator.job;
 
 import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.FinishedRestore;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RebuildTally;
 import io.sealift.coordinator.state.Restore;
@@ -65,7 +66,12 @@ record RebuildReports(
     } else if (comparison.tally().added() > rebuild.tally().added()
         && Restore.of(changes.state()).isEmpty()) {
       // Manifests do not know which versions were pinned or withdrawn.
-      changes.put(new Restore(now, policy.regions().stream().sorted().toList(), false, 0));
+      changes.put(
+          new Restore(
+              now,
+              policy.regions().stream().sorted().toList(),
+              false,
+              FinishedRestore.highestVersion(changes.state())));
     }
     Operation further = operation.with(rebuild.with(comparison.tally()));
     changes.ensure(further);

@@ -155,7 +155,7 @@ record Restoring(
   private void keepOrEnd(Restore restore) {
     if (restore.confirmed() && restore.compared().containsAll(policy.regions())) {
       changes.remove(Restore.KEY);
-      changes.put(new FinishedRestore(restore.at(), restore.compared()));
+      changes.put(new FinishedRestore(restore.at(), restore.compared(), restore.highestVersion()));
     } else {
       changes.put(restore);
     }

@@ -3,6 +3,7 @@ package io.sealift.coordinator.rules;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.FamilyVersions;
+import io.sealift.coordinator.state.FinishedRestore;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.RegionStore;
@@ -37,7 +38,11 @@ public final class Numbering {
     return Restore.of(state)
         .filter(restore -> !hasReadAll(state, restore))
         .map(restore -> restore.highestVersion() + UNKNOWN_VERSIONS)
-        .orElse(state.byPrefix(UnknownStore.KIND).isEmpty() ? 0 : UNKNOWN_VERSIONS);
+        .orElse(
+            state.byPrefix(UnknownStore.KIND).isEmpty()
+                    && state.byPrefix(UnreadSnapshots.KIND).isEmpty()
+                ? 0
+                : FinishedRestore.highestVersion(state) + UNKNOWN_VERSIONS);
   }
 
   /** A confirmed restore keeps its record only while a region is not compared. */

@@ -8,8 +8,10 @@ import java.util.List;
  * The last restore that is compared and confirmed. It leads to the reports of its comparisons.
  *
  * @param at the time of the restore
+ * @param highestVersion as in {@link Restore}
  */
-public record FinishedRestore(Instant at, List<RegionId> regions) implements Entity {
+public record FinishedRestore(Instant at, List<RegionId> regions, int highestVersion)
+    implements Entity {
   public static final String KEY = "engine/finished-restore";
 
   public FinishedRestore {
@@ -22,6 +24,15 @@ public record FinishedRestore(Instant at, List<RegionId> regions) implements Ent
   }
 
   public Restore restore() {
-    return new Restore(at, regions, true, 0);
+    return new Restore(at, regions, true, highestVersion);
+  }
+
+  /** Returns the highest version number in the last restored backup; 0 without a restore. */
+  public static int highestVersion(ClusterState state) {
+    return state
+        .find(FinishedRestore.class, KEY)
+        .map(FinishedRestore::restore)
+        .map(Restore::highestVersion)
+        .orElse(0);
   }
 }

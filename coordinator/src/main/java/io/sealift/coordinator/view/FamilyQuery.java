@@ -19,8 +19,8 @@ import java.util.Set;
  * @param name the exact name
  * @param search a part of the name, of a label, or of an image's id or tag
  * @param owner the account's own families (default), or those with an image that is shared with it
- * @param versions 1 to 100000; how many of the newest versions each family shows, besides its
- *     latest. By default, all
+ * @param versions 1 to 100000; how many of the newest versions each family shows, besides the
+ *     latest of each region. By default, all
  */
 public record FamilyQuery(
     Optional<String> name,

@@ -23,7 +23,9 @@ import io.sealift.protocol.CommittedSnapshot;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -54,7 +56,7 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
   /**
    * Returns a family under a rule, which need not be its current one.
    *
-   * @param newest how many of the newest versions are shown, besides the latest
+   * @param newest how many of the newest versions are shown, besides the latest of each region
    */
   public FamilyJson json(
       FamilyVersions family, Optional<ReplicationRule> rule, int newest, Instant now) {
@@ -77,10 +79,26 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
         latest.map(Version::number),
         all.size(),
         rule.map(found -> json(family.state(), found)),
-        Stream.concat(all.stream().limit(newest), latest.stream())
+        Stream.of(all.stream().limit(newest), latest.stream(), newestOfRegions(family, all))
+            .flatMap(versions -> versions)
             .distinct()
+            .sorted(Comparator.comparing(Version::number).reversed())
             .map(version -> json(family, ruled, version, latest.equals(Optional.of(version)), now))
             .toList());
+  }
+
+  /** Returns the versions that the bare name gives in regions that are behind. */
+  private static Stream<Version> newestOfRegions(FamilyVersions family, List<Version> newestFirst) {
+    Map<RegionId, Version> found = new HashMap<>();
+    newestFirst.stream()
+        .filter(family::isReleased)
+        .forEach(
+            version ->
+                family
+                    .images(version.id())
+                    .filter(Image::isFinished)
+                    .forEach(image -> found.putIfAbsent(image.region(), version)));
+    return found.values().stream();
   }
 
   private FamilyJson.Rule json(ClusterState state, ReplicationRule rule) {

@@ -94,7 +94,7 @@ final class FamilyRoutesTest extends WithApi {
     assertThat(web().findValuesAsText("version")).containsExactly("3", "2", "1");
     assertThat(web().at("/versions/1").findValuesAsText("region")).containsExactly("east", "west");
     assertThat(page.path("total").asInt()).isEqualTo(2);
-    assertThat(page.findValuesAsText("version")).containsExactly("3");
+    assertThat(page.findValuesAsText("version")).as("west is behind").containsExactly("3", "2");
     assertThat(page.at("/families/0/versionCount").asInt()).isEqualTo(3);
     assertThat(ok(api.get("/v1/families?search=m-alicedb")).findValuesAsText("name"))
         .containsExactly("db");

@@ -97,7 +97,8 @@ final class TestRecovery {
     all.put(
         "unread-snapshots",
         new UnreadSnapshots(TestEntities.SOUTH, List.of(new KeyId("key-1")), false));
-    all.put("finished-restore", new FinishedRestore(TestEntities.AT, List.of(TestEntities.SOUTH)));
+    all.put(
+        "finished-restore", new FinishedRestore(TestEntities.AT, List.of(TestEntities.SOUTH), 7));
     return all;
   }
 }

@@ -12,7 +12,9 @@ import io.sealift.coordinator.command.FamilyCommand.VersionAction;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.UnreadSnapshots;
 import io.sealift.copy.AccountId;
+import io.sealift.copy.KeyId;
 import io.sealift.copy.RegionId;
 import java.time.Duration;
 import java.util.List;
@@ -123,6 +125,16 @@ class VersionRestoreTest {
 
     assertThat(web.imported().version()).hasToString("web:1002");
     assertThat(web.imported().version()).hasToString("web:1003");
+  }
+
+  @Test
+  void numbersAreLeftOutAfterTheConfirmationWhileSnapshotsCannotBeRead() {
+    restore();
+    confirm();
+    UnreadSnapshots unread = UnreadSnapshots.of(cluster.state, SOUTH).with(new KeyId("key-1"));
+    cluster.state.apply(unread.key(), unread);
+
+    assertThat(web.imported().version()).hasToString("web:1002");
   }
 
   @Test

@@ -161,21 +161,31 @@ public record FamiliesResource(
               state ->
                   plan(
                       state,
-                      new ReplicationRules(state, families.policy(), call.account())
-                          .check(request)));
+                      new ReplicationRules(state, families.policy(), call.account()).check(request),
+                      List.of()));
       return CompletableFuture.completedFuture(Response.ok(planned));
     }
+    List<Integer> before =
+        view.read(
+            state ->
+                ImageReference.find(state, call.account(), request.name()).stream()
+                    .flatMap(found -> found.family().newestFirst())
+                    .map(Version::number)
+                    .toList());
     return commands.send(
         call,
         request,
         name -> {
           ReplicationPlan planned =
-              view.read(state -> plan(state, Family.of(state, new FamilyId(call.account(), name))));
+              view.read(
+                  state ->
+                      plan(state, Family.of(state, new FamilyId(call.account(), name)), before));
           return Response.ok(planned);
         });
   }
 
-  private ReplicationPlan plan(ClusterState state, Family wanted) {
+  /** Without a grace period, the rule has already deleted some of the versions from before it. */
+  private ReplicationPlan plan(ClusterState state, Family wanted, List<Integer> before) {
     FamilyVersions family = new FamilyVersions(state, wanted.id());
     List<PlannedCopy> copies = new ArrayList<>();
     List<Integer> deletions = new ArrayList<>();
@@ -197,6 +207,7 @@ public record FamiliesResource(
               }
               kept.expired().forEach(version -> deletions.add(version.number()));
             });
+    before.stream().filter(number -> family.find(number).isEmpty()).forEach(deletions::add);
     return new ReplicationPlan(
         families.json(family, wanted.rule(), Integer.MAX_VALUE, clock.instant()),
         copies,

@@ -32,7 +32,7 @@ public final class StatusCommand extends ClientCommand {
   private void printRestore(JsonNode restore, Printout printout) {
     if (!restore.path("confirmed").asBoolean(true)) {
       printout.line(
-          "Restore   old access keys and shares are suspended, and releases wait; see: %s confirm-restore"
+          "Restore   releases, and access keys and shares from a backup, wait for: %s confirm-restore"
               .formatted(spec().root().name()));
     }
     List<String> waiting =

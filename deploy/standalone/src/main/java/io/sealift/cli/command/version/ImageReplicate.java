@@ -216,5 +216,11 @@ public final class ImageReplicate extends ClientCommand {
                     stays));
       }
     }
+    List<String> left = plan.at("/family/versions").findValuesAsText("version");
+    plan.path("deletions")
+        .valueStream()
+        .map(JsonNode::asText)
+        .filter(number -> !left.contains(number))
+        .forEach(number -> printout.line("deleted %s:%s".formatted(family, number)));
   }
 }
