@@ -114,14 +114,17 @@
     const further = location.hash.includes('thirty') ? Array.from({ length: 24 }, (each, i) => `site-${i + 10}`) : [];
     const complete = [OSAKA, SINGAPORE, DUBLIN, FRANKFURT, VIRGINIA, ...further];
     const everywhere = (names) => names.map((name) => held({ ...web, region: name, origin: 'COPY' }));
+    // The state of the older versions in Osaka.
+    const osaka = /osaka=(\w+)/.exec(location.hash)?.[1] || 'AVAILABLE';
+    const older = (names) => everywhere(names).map((each) => (each.region === OSAKA ? { ...each, state: osaka } : each));
     const ruled = [...complete, ZURICH].sort().map((name) => ({ region: name, keyName: 'default', optional: name === ZURICH, ...(name === DUBLIN && under(keys[1])) }));
     return { name: web.name, owner: 'platform', latest: 11, versionCount: 6, rule: { allRegions: false, regions: ruled, keep: 2, graceSeconds: DAY, manual: false, held: false }, versions: [
       version(12, 2 * HOUR, [...[web, ...running].map(held), ...everywhere(further), missing(ZURICH)], { state: 'CANDIDATE', label: web.label, needsUser: location.hash.includes('stuck'), waitsFor: running.map((each) => each.region) }),
       version(11, 7 * DAY, [...everywhere(complete), missing(ZURICH)], { latest: true, label: 'build 4630' }),
       version(10, 14 * DAY, everywhere(complete), { state: 'WITHDRAWN', label: 'build 4588', deleteAt: ago(-5 * HOUR) }),
-      version(9, 21 * DAY, everywhere([...complete, ZURICH]), { label: 'build 4502' }),
+      version(9, 21 * DAY, older([...complete, ZURICH]), { label: 'build 4502' }),
       version(8, 28 * DAY, everywhere([FRANKFURT]), { state: 'SKIPPED', deleteAt: ago(60) }),
-      version(3, 200 * DAY, everywhere([...complete, ZURICH]), { pinned: true, label: 'the last one with the old kernel' }),
+      version(3, 200 * DAY, older([...complete, ZURICH]), { pinned: true, label: 'the last one with the old kernel' }),
     ] };
   }
   const families = (query) => (query.get('owner') === 'others' ? [single(shared)] : [replicated(), ...images.filter((each) => each.origin === 'IMPORT' && each !== web).map(single)])

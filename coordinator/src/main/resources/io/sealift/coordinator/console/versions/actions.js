@@ -6,7 +6,7 @@ import { t } from '../i18n.js';
 import { Alert, failureText, Said } from '../parts/basics.js';
 import { Asking } from '../parts/dialog.js';
 import { Menu } from '../parts/menu.js';
-import { isComplete, referenceOf, someOf } from './facts.js';
+import { obstacles, referenceOf, someOf } from './facts.js';
 import { RuleDialog } from './rule.js';
 
 const UNFINISHED = ['CREATING', 'FAILED'];
@@ -39,6 +39,10 @@ export function useActions(accountId, onChanged) {
       } else if (action === 'copy') {
         const { image } = await api.get('/v1/lookup', { image: `${family.owner}/${name}` });
         setOpen({ action, sources: [{ ...image, isShared: family.owner !== accountId }] });
+      } else if (action === 'rollback' || action === 'withdraw') {
+        // The page may not have loaded the version that becomes the latest.
+        const { families } = await api.get('/v1/families', { name: family.name });
+        setOpen({ action, family: families.find((each) => each.name === family.name) || family, version, name });
       } else {
         setOpen({ action, family, version, name });
       }
@@ -75,16 +79,20 @@ const Change = ({ action, name, path = '/v1/versions/' + action, body = { image:
     onDone({ text: `version.${action}.done`, name });
   }}>${children}<//>`;
 
-function Rollback(asked) {
-  const { family, version, name } = asked;
-  const earlier = family.versions.find((each) => each.version < version.version && each.state === 'RELEASED' && isComplete(family, each));
-  // The page may not have loaded the version that becomes the latest.
-  const isPossible = Boolean(earlier) || family.versions.length < family.versionCount;
-  return html`<${Change} ...${asked} ready=${isPossible} danger=${isPossible && t('version.withdraw.what', { name })}>
-    <p>${earlier ? t('version.rollback.to', { name: referenceOf(family, earlier) }) : t(isPossible ? 'version.rollback.older' : 'version.rollback.none')}</p><//>`;
+/** Withdraws a version. If no complete one can take the place of the latest, the user must agree to an incomplete one. */
+function Withdraw(asked) {
+  const { action, family, version, name } = asked;
+  const [force, setForce] = useState(false);
+  const earlier = version.latest ? family.versions.filter((each) => each.version < version.version && each.state === 'RELEASED') : [];
+  const isChecked = action === 'rollback' || family.rule;
+  const next = (isChecked && earlier.find((each) => obstacles(family, each).length === 0)) || earlier[0];
+  const regions = isChecked && next ? obstacles(family, next) : [];
+  const isPossible = Boolean(next) || action === 'withdraw';
+  const places = next && { name: referenceOf(family, next), regions: someOf(regions) };
+  return html`<${Change} ...${asked} body=${{ image: name, force }} ready=${isPossible && (regions.length === 0 || force)} danger=${isPossible && t('version.withdraw.what', { name })}>
+    ${version.latest && html`<p>${next ? t(regions.length > 0 ? 'version.rollback.incomplete' : 'version.rollback.to', places) : t('version.rollback.none')}</p>`}
+    ${regions.length > 0 && html`<p><label class="row"><input type="checkbox" checked=${force} onChange=${() => setForce(!force)} /> ${t('version.rollback.force', places)}</label></p>`}<//>`;
 }
-
-const Withdraw = (asked) => html`<${Change} ...${asked} danger=${t('version.withdraw.what', asked)}>${asked.version.latest && html`<p>${t('version.latest.leaves')}</p>`}<//>`;
 
 const Release = (asked) => html`<${Change} ...${asked}><p>${t(asked.version.version > (asked.family.latest || 0) ? 'version.release.what' : 'version.release.older', asked)}</p><//>`;
 
@@ -96,4 +104,4 @@ const DeleteAll = (asked) => html`<${Change} ...${asked} path="/v1/versions/dele
 
 const Stop = (asked) => html`<${Change} ...${asked} path="/v1/families/stop" body=${{ name: asked.name }} danger=${t('version.stop.what')} />`;
 
-const DIALOGS = { copy: CopyDialog, rule: RuleDialog, stop: Stop, rollback: Rollback, withdraw: Withdraw, release: Release, delete: Delete, deleteAll: DeleteAll };
+const DIALOGS = { copy: CopyDialog, rule: RuleDialog, stop: Stop, rollback: Withdraw, withdraw: Withdraw, release: Release, delete: Delete, deleteAll: DeleteAll };

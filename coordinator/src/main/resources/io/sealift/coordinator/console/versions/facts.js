@@ -20,10 +20,12 @@ const MOVING = ['CREATING', 'WAITING'];
 /** Whether a copy of the family runs, so that a page should load it more often. */
 export const isMoving = ({ versions }) => versions.some(({ regions }) => regions.some(({ state }) => MOVING.includes(state)));
 
-/** Whether a version can be used in every region that a release waits for. */
-export function isComplete({ rule }, { regions }) {
-  const usable = regions.filter(({ state }) => state === 'AVAILABLE').map(({ region }) => region);
-  return usable.length > 0 && (!rule || rule.regions.every(({ region, optional }) => optional || usable.includes(region)));
+/** The regions that keep a rollback from going to this version. A region whose storage is missing does not. */
+export function obstacles({ rule }, { regions }) {
+  const having = (...states) => regions.filter(({ state }) => states.includes(state)).map(({ region }) => region);
+  if (having('AVAILABLE').length === 0) return regions.map(({ region }) => region);
+  const fine = having('AVAILABLE', 'UNREACHABLE');
+  return (rule?.regions || []).filter(({ region, optional }) => !optional && !fine.includes(region)).map(({ region }) => region);
 }
 
 const MOST_NAMED = 4;
@@ -34,9 +36,10 @@ export const someOf = (names) => (names.length > MOST_NAMED + 1 ? `${names.slice
 /** Where a version stands. A released version needs no word, unless it is the latest of several. */
 export function Standing({ family, version }) {
   const { state, latest, pinned, deleteAt, needsUser } = version;
+  const shown = state === 'CANDIDATE' && !isMoving({ versions: [version] }) ? 'state.WAITING' : 'version.' + state;
   const isStuck = needsUser && state === 'CANDIDATE';
   return html`<span class="row">${latest && family.versionCount > 1 && html`<span class="badge" data-tone="accent">${t('version.latest')}</span>`}
-    ${state !== 'RELEASED' && html`<${State} state=${isStuck ? 'FAILED' : state} text=${t(isStuck ? 'overview.attention' : 'version.' + state)} />`}
+    ${state !== 'RELEASED' && html`<${State} state=${isStuck ? 'FAILED' : state} text=${t(isStuck ? 'overview.attention' : shown)} />`}
     ${pinned && html`<span class="badge">${t('version.pinned')}</span>`}
     ${deleteAt && html`<span class="badge" data-tone="warn" title=${time(deleteAt)}>${new Date(deleteAt) > Date.now() ? t('version.expires', { when: ago(deleteAt) }) : t('version.expired')}</span>`}</span>`;
 }

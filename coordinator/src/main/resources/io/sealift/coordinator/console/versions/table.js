@@ -14,12 +14,21 @@ import { isMoving, versionsAddress } from './facts.js';
 
 const SIZE = 50;
 const VERSIONS = 2;
+// How many of the newest versions are searched for the one that a chosen region has.
+const SEARCHED = 20;
+const UNFINISHED = ['MISSING', 'WAITING', 'CREATING', 'CREATE_FAILED'];
+
+/** Keeps the newest versions, the latest, and the one that the name means in the region. */
+function shortened(family, region) {
+  const there = family.versions.find(({ state, regions }) => state === 'RELEASED' && regions.some((copy) => copy.region === region && !UNFINISHED.includes(copy.state)));
+  return { ...family, versions: family.versions.filter((version, i) => i < VERSIONS || version.latest || version === there) };
+}
 
 export function Images({ view, session, mayChange, narrow }) {
   const { region = '', search = '', owner = 'self' } = view.query;
   const isOwn = owner === 'self';
   const offset = Number(view.query.offset) || 0;
-  const asked = { owner, search, versions: VERSIONS, offset, limit: SIZE };
+  const asked = { owner, search, versions: region ? SEARCHED : VERSIONS, offset, limit: SIZE };
   const found = usePolled(() => api.get('/v1/families', asked), JSON.stringify(asked), ({ families }) => (families.some(isMoving) ? 1000 : 5000));
   const [act, acting] = useActions(session.accountId, found.again);
   const { value } = found;
@@ -36,11 +45,11 @@ export function Images({ view, session, mayChange, narrow }) {
     ${session.role === 'ADMINISTRATOR' && html`<${Restore} />`}
     ${acting}
     ${found.failure && html`<${Alert}>${failureText(found.failure)}<//>`}
-    <div class="filters"><${Search} label=${t('images.search')} value=${search} onSearch=${(text) => narrow({ search: text, offset: '' })} />
+    <div class="filters"><${Search} label=${t('versions.search')} value=${search} onSearch=${(text) => narrow({ search: text, offset: '' })} />
       <${RegionChoice} view=${view} narrow=${narrow} /></div>
     ${!value && !found.failure && html`<${Loading} />`}
     ${value && value.families.length === 0 && html`<${NoImages} isOwn=${isOwn} isFiltered=${search} region=${region} mayChange=${mayChange} />`}
-    ${value && value.families.length > 0 && html`<div class="versions"><${Table} caption=${t('nav.images')} columns=${columns} rows=${value.families} busy=${found.busy}
+    ${value && value.families.length > 0 && html`<div class="versions"><${Table} caption=${t('nav.images')} columns=${columns} rows=${region ? value.families.map((family) => shortened(family, region)) : value.families} busy=${found.busy}
       rowKey=${(family) => (family.owner === session.accountId ? family.name : `${family.owner}/${family.name}`)}
       linesOf=${(family) => family.versions.map((version, i) => ({ key: version.version, family, version, isFirst: i === 0 }))} /></div>`}
     ${value && value.total > 0 && html`<${Pages} offset=${offset} size=${SIZE} total=${value.total} onOffset=${(next) => narrow({ offset: next || '' })} />`}`;

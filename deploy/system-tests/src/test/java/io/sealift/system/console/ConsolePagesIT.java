@@ -274,6 +274,39 @@ class ConsolePagesIT {
   }
 
   @Test
+  void aRegionWithoutItsStorageDoesNotHoldUpARollback() throws Exception {
+    ConsoleUser user = at("#/images?osaka=UNREACHABLE");
+
+    user.act(user.row("web-frontend").locator("tr").last(), "Roll back");
+
+    assertThat(user.page().locator("dialog")).containsText("web-frontend:9 becomes the latest");
+    assertThat(user.page().locator("dialog button.primary")).isEnabled();
+  }
+
+  @Test
+  void aRollbackToAnIncompleteVersionNeedsConsent() throws Exception {
+    ConsoleUser user = at("#/versions/web-frontend?osaka=KEY_DISABLED");
+    user.button("Roll back").click();
+    assertThat(user.page().locator("dialog")).containsText("cannot be used in ap-osaka");
+    assertThat(user.page().locator("dialog button.primary")).isDisabled();
+
+    user.page().getByLabel("Make web-frontend:9 the latest version anyway").check();
+    user.examine("rollback-anyway");
+    user.confirm();
+
+    assertThat(user.page().locator(".said")).containsText("rolled back");
+    assertThat(user.page().evaluate("sent[0].force")).isEqualTo(true);
+  }
+
+  @Test
+  void aRegionThatIsBehindShowsTheVersionThatItHas() throws Exception {
+    ConsoleUser user = at("#/images?region=eu-zurich");
+
+    assertThat(user.row("web-frontend").locator("a.number"))
+        .hasText(new String[] {"12", "11", "9"});
+  }
+
+  @Test
   void aRestoreIsConfirmedWithoutTheRightsThatWereWithdrawn() throws Exception {
     ConsoleUser user = at("#/overview?restored");
     assertThat(user.page().locator(".restore tbody")).hasCount(2);
