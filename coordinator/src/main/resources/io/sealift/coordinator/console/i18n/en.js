@@ -33,6 +33,7 @@ export default {
   'import.first': 'This name is new. The disk becomes its first version.',
   'import.next': 'The disk becomes the next version after {name}:{n}.',
   'import.next.rule': 'The disk becomes the next version after {name}:{n}. The rule copies it to its regions.',
+  'import.lacking': '{name} is not available in {region}, so the file cannot be compared with it. The file becomes a new version even if its content is the same.',
   'import.done': '{name} is imported: {sent}.',
   'import.copy': 'Copy it to other regions',
   'import.follow': 'Follow its copies',

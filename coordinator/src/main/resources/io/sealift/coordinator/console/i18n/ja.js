@@ -33,6 +33,7 @@ export default {
   'import.first': '新しい名前です。ディスクは最初のバージョンになります。',
   'import.next': 'ディスクは {name}:{n} の次のバージョンになります。',
   'import.next.rule': 'ディスクは {name}:{n} の次のバージョンになり、ルールによって各リージョンにコピーされます。',
+  'import.lacking': '{name} は {region} で利用できないため、ファイルと比較できません。内容が同じでも新しいバージョンになります。',
   'import.done': '{name} をインポートしました：{sent}。',
   'import.copy': 'ほかのリージョンにコピー',
   'import.follow': 'コピーの状況を表示',

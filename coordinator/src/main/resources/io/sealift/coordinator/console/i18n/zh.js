@@ -33,6 +33,7 @@ export default {
   'import.first': '这是新名称。该磁盘将成为其第一个版本。',
   'import.next': '该磁盘将成为 {name}:{n} 之后的下一个版本。',
   'import.next.rule': '该磁盘将成为 {name}:{n} 之后的下一个版本，规则会将其复制到各地域。',
+  'import.lacking': '{name} 在 {region} 中不可用，因此无法与文件比较。即使内容相同，文件也会成为新版本。',
   'import.done': '{name} 已导入：{sent}。',
   'import.copy': '复制到其他地域',
   'import.follow': '查看复制进度',

@@ -2,17 +2,20 @@
 import { html, useEffect, useRef, useState } from '../html.js';
 import { api } from '../api.js';
 import { OlderVersion } from '../copy/options.js';
-import { keyFields } from '../copy/request.js';
+import { keyFields, SERVICE } from '../copy/request.js';
 import { bytes } from '../format.js';
 import { knows, t } from '../i18n.js';
 import { KeyOptions, ownKeys } from '../keys/names.js';
 import { Alert, Commands, Field, Loading } from '../parts/basics.js';
 import { Asking, Dialog } from '../parts/dialog.js';
+import { referenceOf } from '../versions/facts.js';
 import { openDisk } from './disk.js';
 import { start } from './running.js';
 
 // Larger disks have larger segments than a page should keep in memory.
 const MOST_BYTES = 2 ** 41;
+// How many versions are searched for a finished one.
+const NEAR = 10;
 
 /** A name that the API accepts, made from the name of the file. */
 const nameOf = (file) => file.name.replace(/\.[^.]*$/, '').replace(/[^\p{L}\p{N}.:_-]+/gu, '-').replace(/^[^\p{L}]+/u, '').slice(0, 128) || 'image';
@@ -29,6 +32,10 @@ export function ImportDialog({ dropped, region, name, onClose }) {
   const [places, setPlaces] = useState(null);
   const [target, setTarget] = useState(region);
   const [bases, setBases] = useState({});
+  const [chosenKeys, setChosenKeys] = useState({});
+  const [typed, setTyped] = useState(name);
+  const imageName = typed ?? (chosen ? nameOf(chosen.file) : '');
+  const history = useHistory(imageName);
   const choose = async (file) => {
     setProblem('');
     try {
@@ -46,7 +53,7 @@ export function ImportDialog({ dropped, region, name, onClose }) {
     }, () => setProblem('error.UNREACHABLE'));
   }, []);
   if (!places) return html`<${Dialog} title=${t('import')} onClose=${onClose}><div>${problem ? html`<${Alert}>${t(problem)}<//>` : html`<${Loading} />`}</div><//>`;
-  const to = target || places.regions[0];
+  const to = target || history.home || places.regions[0];
   if (!chosen || !crypto.subtle) {
     return html`<${Dialog} title=${t('import')} onClose=${onClose}><div>
       ${problem && html`<${Alert}>${t(problem)}<//>`}
@@ -54,36 +61,60 @@ export function ImportDialog({ dropped, region, name, onClose }) {
       <p class="soft">${t('import.how')}</p><${Commands} lines=${[`sealift image import disk.qcow2 --region ${to}`]} /></div><//>`;
   }
   const { file, disk } = chosen;
-  return html`<${Asking} title=${t('import')} go=${t('import.to', { region: to })} ready onClose=${onClose} onDo=${async (form) => {
+  const keys = places.keys.filter((key) => key.region === to);
+  const usual = usualKey(history, to, keys);
+  const isLacking = history.newest && !history.newest.regions.some((copy) => copy.region === to && copy.state === 'AVAILABLE');
+  return html`<${Asking} title=${t('import')} go=${t('import.to', { region: to })} ready=${history.name === imageName} onClose=${onClose} onDo=${async (form) => {
     start(file, disk, { ...wishOf(form), ...(bases[to] && { baseId: bases[to] }) });
     onClose();
   }}>
     <p><strong>${file.name}</strong> <span class="soft">${disk.format}, ${bytes(disk.sizeBytes)}</span></p>
-    <${Name} first=${name || nameOf(file)} />
+    <${Name} name=${imageName} history=${history} onName=${setTyped} />
     <${Field} id="import-label" label=${t('import.label')} hint=${t('import.label.hint')}><input id="import-label" name="label" maxlength="128" aria-describedby="import-label-hint" /><//>
     <${Field} id="import-region" label=${t('region')}><select id="import-region" name="region" value=${to} onChange=${(e) => setTarget(e.target.value)}>
       ${places.regions.map((each) => html`<option key=${each} value=${each}>${each}</option>`)}</select><//>
-    <${Field} id="import-key" label=${t('key')} hint=${t('import.sealed')}><select id="import-key" name="key" aria-describedby="import-key-hint">
+    ${isLacking && html`<${Alert} kind="warn">${t('import.lacking', { region: to, name: referenceOf(history.family, history.newest) })}<//>`}
+    <${Field} id="import-key" label=${t('key')} hint=${t('import.sealed')}><select id="import-key" name="key" aria-describedby="import-key-hint"
+      value=${chosenKeys[to] ?? usual} onChange=${(e) => setChosenKeys({ ...chosenKeys, [to]: e.target.value })}>
       <option value="">${t('key.default')}</option>
-      <${KeyOptions} keys=${places.keys.filter((key) => key.region === to)} /></select><//>
+      ${[usual, chosenKeys[to]].includes(SERVICE) && html`<option value=${SERVICE}>${t('key.service')}</option>`}
+      <${KeyOptions} keys=${keys} /></select><//>
     <${OlderVersion} key=${to} region=${to} kind="image" chosen=${bases[to] || ''} onChoose=${(id) => setBases({ ...bases, [to]: id })} />
   <//>`;
 }
 
-/** The name of the image, and whether the disk becomes a new version of it. */
-function Name({ first }) {
-  const [name, setName] = useState(first);
-  const [found, setFound] = useState(null);
+/** The family of a name, its newest finished version, and the region where that one began. */
+async function historyOf(name) {
+  const [family] = (await api.get('/v1/families', { name, versions: NEAR })).families;
+  const newest = family?.versions.find(({ state }) => !['CREATING', 'FAILED'].includes(state));
+  const home = newest && (await api.get('/v1/lookup', { image: referenceOf(family, newest) })).image.region;
+  return { family, newest, home };
+}
+
+/** The history of the name that was loaded last, with that `name`. */
+function useHistory(name) {
+  const [history, setHistory] = useState({});
   useEffect(() => {
     let over = false;
-    if (name) api.get('/v1/families', { name, versions: 1 }).then(({ families }) => over || setFound({ name, family: families[0] }), () => {});
+    if (name) historyOf(name).catch(() => ({ isUnknown: true })).then((found) => over || setHistory({ ...found, name }));
     return () => {
       over = true;
     };
   }, [name]);
+  return history;
+}
+
+/** The key that the rule or the newest version has in a region. */
+function usualKey({ family, newest }, region, keys) {
+  const { keyName } = [...(family?.rule?.regions || []), ...(newest?.regions || [])].find((each) => each.region === region) || {};
+  return keyName === 'service' ? SERVICE : keys.find(({ name }) => name === keyName)?.keyId || '';
+}
+
+/** The name of the image, and whether the disk becomes a new version of it. */
+function Name({ name, history, onName }) {
   const hint = ({ family }) => (family ? t(family.rule ? 'import.next.rule' : 'import.next', { name, n: family.versions[0].version }) : t('import.first'));
-  return html`<${Field} id="import-name" label=${t('import.name')} hint=${found?.name === name ? hint(found) : t('copy.name.hint')}>
-    <input id="import-name" name="name" required minlength="2" maxlength="128" value=${name} aria-describedby="import-name-hint" onInput=${(e) => setName(e.target.value)} /><//>`;
+  return html`<${Field} id="import-name" label=${t('import.name')} hint=${history.name === name && !history.isUnknown ? hint(history) : t('copy.name.hint')}>
+    <input id="import-name" name="name" required minlength="2" maxlength="128" value=${name} aria-describedby="import-name-hint" onInput=${(e) => onName(e.target.value)} /><//>`;
 }
 
 function DropZone({ onFile }) {

@@ -91,7 +91,7 @@ function Withdraw(asked) {
   const places = next && { name: referenceOf(family, next), regions: someOf(regions) };
   return html`<${Change} ...${asked} body=${{ image: name, force }} ready=${isPossible && (regions.length === 0 || force)} danger=${isPossible && t('version.withdraw.what', { name })}>
     ${version.latest && html`<p>${next ? t(regions.length > 0 ? 'version.rollback.incomplete' : 'version.rollback.to', places) : t('version.rollback.none')}</p>`}
-    ${regions.length > 0 && html`<p><label class="row"><input type="checkbox" checked=${force} onChange=${() => setForce(!force)} /> ${t('version.rollback.force', places)}</label></p>`}<//>`;
+    ${regions.length > 0 && html`<p><label><input type="checkbox" checked=${force} onChange=${() => setForce(!force)} /> ${t('version.rollback.force', places)}</label></p>`}<//>`;
 }
 
 const Release = (asked) => html`<${Change} ...${asked}><p>${t(asked.version.version > (asked.family.latest || 0) ? 'version.release.what' : 'version.release.older', asked)}</p><//>`;

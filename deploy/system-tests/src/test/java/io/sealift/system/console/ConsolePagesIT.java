@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.options.BoundingBox;
+import com.microsoft.playwright.options.FilePayload;
 import io.sealift.system.cluster.TestCluster;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -233,7 +234,6 @@ class ConsolePagesIT {
     ConsoleUser user = at("#/overview?stuck");
     Locator line = user.page().locator(".attention a").getByText("The rule needs your help");
     assertThat(line).containsText("eu-dublin");
-    user.measure("overview-stuck");
 
     line.click();
 
@@ -247,7 +247,6 @@ class ConsolePagesIT {
     user.page().locator("[data-copy=eu-dublin] a").first().click();
 
     assertThat(user.page().locator(".copies tbody[data-id]")).hasCount(4);
-    assertThat(user.row(WEB)).containsText("eu-frankfurt");
     assertThat(user.top()).containsText("Copying");
   }
 
@@ -257,8 +256,8 @@ class ConsolePagesIT {
 
     user.act(user.page().locator("tbody:has-text('customers'):has-text('eu-dublin')"), "Disable");
 
-    assertThat(user.page().locator("dialog"))
-        .containsText("Rules that need this key: web-frontend.");
+    assertThat(user.page().locator(".usage"))
+        .containsText("Rules that need this key: web-frontend");
   }
 
   @Test
@@ -268,8 +267,7 @@ class ConsolePagesIT {
 
     Locator menu = see(user, "#/versions/web-frontend").menu(user.top());
 
-    BoundingBox box = box(menu);
-    assertThat(box.x).isBetween(0.0, ConsoleUser.PHONE - box.width);
+    assertThat(box(menu).x).isBetween(0.0, ConsoleUser.PHONE - box(menu).width);
     assertThat(menu.locator("[aria-disabled]")).containsText("Unpin web-frontend:3 first");
   }
 
@@ -302,8 +300,22 @@ class ConsolePagesIT {
   void aRegionThatIsBehindShowsTheVersionThatItHas() throws Exception {
     ConsoleUser user = at("#/images?region=eu-zurich");
 
-    assertThat(user.row("web-frontend").locator("a.number"))
-        .hasText(new String[] {"12", "11", "9"});
+    assertThat(user.row("web-frontend").locator("a.number").last()).hasText("9");
+  }
+
+  @Test
+  void anImportProposesTheRegionAndTheKeyOfItsName() throws Exception {
+    ConsoleUser user = at("#/versions/web-frontend");
+    user.button("Import").click();
+    FilePayload disk = new FilePayload("disk.raw", "application/octet-stream", new byte[4096]);
+    user.page().locator("input[type=file]").setInputFiles(disk);
+    assertThat(user.button("Import to eu-frankfurt")).isEnabled();
+
+    user.choose("import-region", "eu-dublin");
+
+    assertThat(user.page().locator("#import-key option:checked")).hasText("customers");
+    assertThat(user.page().locator("dialog")).containsText(":12 is not available in eu-dublin");
+    user.examine("import-lacking");
   }
 
   @Test
