@@ -47,6 +47,12 @@ record Releases(
       return false;
     }
     int latest = latest();
+    // The version that took its turn was deleted.
+    family
+        .newestFirst()
+        .findFirst()
+        .filter(newest -> newest.has(Standing.SKIPPED))
+        .ifPresent(newest -> ledger.move(newest, Standing.WAITING));
     List<Version> ready =
         with(Standing.READY).stream().filter(version -> version.number() > latest).toList();
     Optional<Version> due =

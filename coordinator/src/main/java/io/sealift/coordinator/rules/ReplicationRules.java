@@ -57,10 +57,21 @@ public record ReplicationRules(ClusterState state, CatalogPolicy policy, Account
     optional.stream()
         .filter(isCovered.negate())
         .toList()
-        .forEach(region -> targets.add(new Target(region, KeyReference.STORAGE)));
+        .forEach(region -> targets.add(new Target(region, old.keyIn(region))));
+    if (all) {
+      // A region keeps its key until a request names another one.
+      old.targets().stream()
+          .filter(kept -> !kept.keyReference().equals(KeyReference.STORAGE))
+          .filter(kept -> targets.stream().map(Target::region).noneMatch(kept.region()::equals))
+          .toList()
+          .forEach(targets::add);
+    }
     if (targets.isEmpty() && !all) {
       throw RefusedException.invalid(
-          "targets", "name the regions that must have %s".formatted(family.id().name()));
+          "targets",
+          "name the regions that must have %s%s"
+              .formatted(
+                  family.id().name(), family.rule().isEmpty() ? "; it has no rule yet" : ""));
     }
     targets.sort(Comparator.comparing(Target::region));
     return family.with(
@@ -92,7 +103,7 @@ public record ReplicationRules(ClusterState state, CatalogPolicy policy, Account
                           ? before
                           : new AccountResources(state, account)
                               .requireKey(field + ".keyId", region, named))
-              .orElse(KeyReference.STORAGE);
+              .orElse(before);
       if (targets.put(region, new Target(region, key)) != null) {
         throw RefusedException.invalid(field + ".region", region + " is named twice");
       }

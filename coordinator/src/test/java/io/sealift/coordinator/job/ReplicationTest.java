@@ -379,7 +379,7 @@ class ReplicationTest {
     assertThat(web.refusal(TestRule.to(SOUTH).keep(0).command()))
         .isEqualTo("INVALID keep: must be 1 to 10000, not 0");
     assertThat(web.refusal(TestRule.to().command()))
-        .endsWith("name the regions that must have web");
+        .endsWith("name the regions that must have web; it has no rule yet");
     assertThat(web.refusal(TestRule.to(SOUTH, SOUTH).command())).endsWith("south-1 is named twice");
     assertThat(web.refusal(TestRule.to(new RegionId("moon")).command())).contains("moon");
     assertThat(web.refusal(TestRule.to().key(SOUTH, "prod").command())).contains("prod");

@@ -21,6 +21,7 @@ import io.sealift.copy.KeyReference;
 import io.sealift.copy.StoreId;
 import io.sealift.protocol.TaskMessage;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -127,6 +128,36 @@ class VersionSafetyTest {
     web.recover(SOUTH);
 
     assertThat(web.latest()).isEqualTo(3);
+  }
+
+  @Test
+  void aSkippedVersionGetsItsTurnBackWhenTheNewerOneIsDeleted() {
+    web.imported();
+    web.set(TestRule.to(SOUTH));
+    web.stop(SOUTH);
+    web.imports(3);
+    web.run(TestFamily.delete("web:2", empty(), false));
+    assertThat(web.version(3).standing()).isEqualTo(Version.Standing.SKIPPED);
+
+    web.run(TestFamily.delete("web:4", empty(), false));
+    web.recover(SOUTH);
+
+    assertThat(web.latest()).isEqualTo(3);
+  }
+
+  @Test
+  void aRegionKeepsItsKeyUntilARequestNamesAnother() {
+    web.imported();
+    KeyReference prod = KeyReference.of(web.key(SOUTH, "prod"));
+    web.set(TestRule.to().key(SOUTH, "prod"));
+
+    for (TestRule change :
+        List.of(TestRule.to(SOUTH, WEST), TestRule.to(WEST).optional(SOUTH), TestRule.to().all())) {
+      web.set(change);
+      assertThat(web.versions.rule().orElseThrow().keyIn(SOUTH)).isEqualTo(prod);
+    }
+    web.set(TestRule.to().key(SOUTH, "default"));
+    assertThat(web.versions.rule().orElseThrow().keyIn(SOUTH)).isEqualTo(KeyReference.STORAGE);
   }
 
   @Test

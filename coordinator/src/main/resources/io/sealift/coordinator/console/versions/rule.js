@@ -32,7 +32,7 @@ const chosenOf = (wish, regions) => regions.filter((region) => wish.all || wish.
 
 const placesOf = (wish, regions) => ({
   allRegions: wish.all,
-  targets: chosenOf(wish, regions).filter((region) => !wish.all || wish.keys[region]).map((region) => ({ region, keyId: wish.keys[region] || undefined })),
+  targets: chosenOf(wish, regions).filter((region) => !wish.all || region in wish.keys).map((region) => ({ region, keyId: wish.keys[region] || 'default' })),
 });
 
 function requestFor(family, wish, regions, keys) {

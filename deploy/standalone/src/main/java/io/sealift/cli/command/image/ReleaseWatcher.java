@@ -49,7 +49,28 @@ record ReleaseWatcher(
         notes.accept(end(family, version));
         return version;
       }
+      if (version.path("state").asText().equals("WAITING")) {
+        showTurn(family, reasons);
+      }
       TimeUnit.MILLISECONDS.sleep(INTERVAL_MILLIS);
+    }
+  }
+
+  /** Names the candidate that this version waits for, and what holds that one up. */
+  private void showTurn(JsonNode family, Map<String, String> reasons) {
+    StringBuilder line = new StringBuilder("%s:%d waits for its turn".formatted(name, number));
+    for (JsonNode other : family.path("versions")) {
+      if (other.path("state").asText().equals("CANDIDATE")) {
+        line.append(" after %s:%s".formatted(name, other.path("version").asText()));
+        other
+            .path("regions")
+            .valueStream()
+            .filter(copy -> copy.has("reason"))
+            .forEach(copy -> line.append("; ").append(reason(copy)));
+      }
+    }
+    if (!line.toString().equals(reasons.put("", line.toString()))) {
+      notes.accept(line.toString());
     }
   }
 
@@ -105,9 +126,6 @@ record ReleaseWatcher(
             .mapToLong(copy -> copy.path("bytesTotal").asLong())
             .max()
             .orElse(0);
-    if (version.path("state").asText().equals("WAITING") && reasons.put("", "") == null) {
-      notes.accept("%s:%d waits for its turn".formatted(name, number));
-    }
     for (JsonNode copy : version.path("regions")) {
       String region = copy.path("region").asText();
       if (awaited.contains(copy) || reasons.containsKey(region)) {

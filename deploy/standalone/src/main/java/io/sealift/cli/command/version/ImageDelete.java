@@ -26,6 +26,7 @@ import picocli.CommandLine.Option;
           + " --all-versions."
     })
 public final class ImageDelete extends ClientCommand {
+  private static final int SHORTEST_ID = 10;
 
   @Mixin private ObjectArgument image = new ObjectArgument();
 
@@ -45,7 +46,10 @@ public final class ImageDelete extends ClientCommand {
   @Override
   protected ExitCode run(RestClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    if (!allVersions && ObjectFinder.Kind.IMAGE.hasIdForm(image.name())) {
+    // A short text may be the name of an image that is already deleted.
+    if (!allVersions
+        && image.name().length() >= SHORTEST_ID
+        && ObjectFinder.Kind.IMAGE.hasIdForm(image.name())) {
       String id = image.id(client, ObjectFinder.Kind.IMAGE);
       if (id.startsWith(image.name())) {
         printout.result(

@@ -150,10 +150,10 @@ public final class ImageReplicate extends ClientCommand {
       ArrayNode named = body.put("allRegions", targets.contains(ALL)).putArray("targets");
       for (String text : targets.stream().filter(target -> !target.equals(ALL)).toList()) {
         RegionAndKey to = RegionAndKey.parse(text);
-        named
-            .addObject()
-            .put("region", to.region())
-            .put("keyId", KeyChoice.id(client, to.region(), to.key()));
+        ObjectNode target = named.addObject().put("region", to.region());
+        if (text.contains("=")) {
+          target.put("keyId", KeyChoice.id(client, to.region(), to.key()));
+        }
       }
     }
     if (optional != null && noOptional) {
