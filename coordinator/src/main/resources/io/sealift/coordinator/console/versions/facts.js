@@ -17,8 +17,10 @@ export const ruledFamilies = async (versions) => (await api.get('/v1/families', 
 
 const MOVING = ['CREATING', 'WAITING'];
 
+const isPaused = ({ reason }) => reason === 'paused';
+
 /** Whether a copy of the family runs, so that a page should load it more often. */
-export const isMoving = ({ versions }) => versions.some(({ regions }) => regions.some(({ state }) => MOVING.includes(state)));
+export const isMoving = ({ versions }) => versions.some(({ regions }) => regions.some((copy) => MOVING.includes(copy.state) && !isPaused(copy)));
 
 /** The regions that keep a rollback from going to this version. A region whose storage is missing does not. */
 export function obstacles({ rule }, { regions }) {
@@ -45,5 +47,9 @@ export function Standing({ family, version }) {
 }
 
 /** The state of a version in one region. */
-export const CopyState = ({ copy: { state, progress, reason } }) => html`<${State} state=${state === 'MISSING' && reason ? 'HELD' : state}
-  text=${state === 'CREATING' ? html`<span class="unseen">${t('state.CREATING')}</span> <span class="number">${progress} %</span>` : t('state.' + (state === 'MISSING' ? 'WAITING' : state))} />`;
+export function CopyState({ copy }) {
+  if (isPaused(copy)) return html`<${State} state="PAUSED" />`;
+  const { state, progress, reason } = copy;
+  return html`<${State} state=${state === 'MISSING' && reason ? 'HELD' : state}
+    text=${state === 'CREATING' ? html`<span class="unseen">${t('state.CREATING')}</span> <span class="number">${progress} %</span>` : t('state.' + (state === 'MISSING' ? 'WAITING' : state))} />`;
+}

@@ -31,7 +31,7 @@ export function Family({ view, session, mayChange, narrow }) {
   const isOwner = mayChange && isOwn;
   const latest = family.versions.find((version) => version.latest);
   const pinned = family.versions.find((version) => version.pinned);
-  const opened = Number(view.query.version ?? family.versions[0].version);
+  const opened = Number(view.query.version ?? (family.versions.find(({ state }) => state === 'CANDIDATE') || family.versions[0]).version);
   return html`<${Heading} title=${isOwn ? family.name : `${account}/${family.name}`} back=${back}
       facts=${html`<span>${latest ? t('versions.latest', { name: referenceOf(family, latest) }) : t('versions.unreleased')}</span>`}>
       <div class="row controls">
