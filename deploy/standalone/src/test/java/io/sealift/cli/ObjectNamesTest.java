@@ -117,7 +117,7 @@ class ObjectNamesTest {
         .isEqualTo(
             "{\"requestToken\":\"t\",\"region\":\"north\",\"imageId\":\"m-11111111111111111111\","
                 + "\"targets\":[{\"region\":\"south\"},{\"region\":\"west\",\"encrypt\":true,"
-                + "\"keyId\":\"key-1\"},{\"region\":\"east\"}]}");
+                + "\"keyId\":\"key-1\"},{\"region\":\"east\",\"encrypt\":false}]}");
   }
 
   @Test

@@ -122,6 +122,10 @@ public final class CopyOptions {
     String region = to.region();
     ObjectNode target = StrictJson.mapper().createObjectNode().put("region", region);
     KeyChoice.addTo(target, client, region, to.key());
+    if (text.endsWith("=" + KeyChoice.DEFAULT)) {
+      // The coordinator must refuse it, and not choose another key.
+      target.put("encrypt", false);
+    }
     if (name != null) {
       target.put("name", name);
     }

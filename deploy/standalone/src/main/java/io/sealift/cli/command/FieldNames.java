@@ -67,7 +67,15 @@ final class FieldNames {
       if (field.equals(ENCRYPT)) {
         // All data is encrypted. The API means a key other than the default one.
         return "%1$s %2$s: %3$s needs a key: %1$s %2$s=KEY"
-            .formatted(TARGETS, target, reason.replace("must be true for ", ""));
+            .formatted(
+                TARGETS,
+                target,
+                reason
+                    .replace("must be true for ", "")
+                    .replace(
+                        "must not be false: the source is encrypted with a key of its owner's"
+                            + " choice",
+                        "the source has a key of its own, so the copy"));
       }
       if (OF_TARGET.contains(field)) {
         return target.isEmpty() ? reason : named(TARGETS, target, reason);

@@ -54,8 +54,8 @@ final class ImportOptions {
       names = "--key",
       paramLabel = "KEY",
       description =
-          "The name or id of your key in that region, or service; the region's default key by"
-              + " default.")
+          "The name or id of your key in that region, or service; by default the key of the"
+              + " replication rule, or the region's default key.")
   private String key = KeyChoice.DEFAULT;
 
   @Option(

@@ -11,6 +11,8 @@ import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.Wording;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -71,6 +73,24 @@ public final class VersionAction extends ClientCommand {
                 .formatted(family.path("name").asText(), number));
       }
     }
+    if (outcome.equals("withdrawn") && !family.has("rule") && family.has("latest")) {
+      List<String> lacking = new ArrayList<>(regions(family, image.path("version")));
+      lacking.removeAll(regions(family, family.path("latest")));
+      if (!lacking.isEmpty()) {
+        note(
+            "the latest is not in %1$s; to copy it: sealift image copy %2$s --to %1$s"
+                .formatted(String.join(",", lacking), family.path("name").asText()));
+      }
+    }
     return ExitCode.DONE;
+  }
+
+  private static List<String> regions(JsonNode family, JsonNode number) {
+    return family
+        .path("versions")
+        .valueStream()
+        .filter(version -> version.path("version").equals(number))
+        .flatMap(version -> version.findValuesAsText("region").stream())
+        .toList();
   }
 }
