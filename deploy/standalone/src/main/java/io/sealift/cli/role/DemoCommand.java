@@ -36,7 +36,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "demo",
     description = {
-      "Try versions, replication and a rollback on a temporary cluster.",
+      "Try replication and a rollback on a temporary cluster.",
       "Replicates two versions of a test image to three regions, and compares the exports."
     })
 public final class DemoCommand implements Callable<Integer> {
