@@ -30,16 +30,20 @@ function wishOf({ rule, versions }, keys) {
 
 const chosenOf = (wish, regions) => regions.filter((region) => wish.all || wish.regions.includes(region));
 
-const placesOf = (wish, regions) => ({
-  allRegions: wish.all,
-  targets: chosenOf(wish, regions).filter((region) => !wish.all || region in wish.keys).map((region) => ({ region, keyId: wish.keys[region] || 'default' })),
-});
+/** A region keeps the key of the present rule unless the request names one. */
+function placesOf(wish, regions, rule) {
+  const keyOf = (region) => wish.keys[region] || (rule?.regions.some((each) => each.region === region && each.keyId) ? 'default' : undefined);
+  return {
+    allRegions: wish.all,
+    targets: chosenOf(wish, regions).filter((region) => !wish.all || keyOf(region)).map((region) => ({ region, keyId: keyOf(region) })),
+  };
+}
 
 function requestFor(family, wish, regions, keys) {
   const chosen = chosenOf(wish, regions);
-  const places = placesOf(wish, regions);
-  // The server refuses a disabled key in a request. That must not prevent other changes of the rule.
-  const isSame = family.rule && JSON.stringify(places) === JSON.stringify(placesOf(wishOf(family, keys), regions));
+  const places = placesOf(wish, regions, family.rule);
+  // Fields that a request leaves out keep their values.
+  const isSame = family.rule && JSON.stringify(places) === JSON.stringify(placesOf(wishOf(family, keys), regions, family.rule));
   return chosen.length > 0 && {
     name: family.name,
     ...(!isSame && places),
