@@ -136,8 +136,9 @@ class AccessRulesIT {
   void rightsThatAreTakenAwayAreMissedAloudAndCopiesGoOnWhenTheyAreBack(Set<ResourceType> rights)
       throws Exception {
     ClusterClient client = cluster.client();
-    Path disk = new TestDisk(4, 3, 4).write(work.resolve("slow.raw"));
-    String image = client.importImage(NORTH, "slow", disk);
+    // A disk and a name for each run: a copy that the target already has would end at once.
+    Path disk = new TestDisk(4 + rights.size(), 3, 4).write(work.resolve("slow.raw"));
+    String image = client.importImage(NORTH, "slow-" + rights.size(), disk);
     String job =
         client.submit(ClusterClient.copy(image, NORTH, SOUTH).put("maxBytesPerSecond", 3 << 20));
     client.awaitState(job, SOUTH, "CREATING");

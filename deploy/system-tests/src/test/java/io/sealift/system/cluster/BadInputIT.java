@@ -109,10 +109,10 @@ class BadInputIT {
         copy("wrong type", r -> r.put("priority", "high"), "priority", 400),
         target("unknown target region", t -> t.put("region", "mars"), "targets[0].region", 404),
         target(
-            "own region without encrypt",
-            t -> t.put("region", NORTH).put("name", "other"),
-            "targets[0].encrypt",
-            400),
+            "own region under the same name and another key",
+            t -> t.put("region", NORTH).put("encrypt", true),
+            "targets[0].keyId",
+            409),
         target("key without encrypt", t -> t.put("keyId", westKey), "targets[0].keyId", 400),
         target(
             "unknown key",

@@ -6,6 +6,7 @@ import com.deque.html.axecore.playwright.AxeBuilder;
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.TimeoutError;
 import com.microsoft.playwright.assertions.LocatorAssertions;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
@@ -31,6 +32,7 @@ final class ConsoleUser {
   private final Page page;
   private final URI console;
   private final List<String> complaints = new ArrayList<>();
+  private boolean networkChanged;
 
   ConsoleUser(BrowserContext profile, URI endpoint) {
     this.page = profile.newPage();
@@ -42,6 +44,12 @@ final class ConsoleUser {
           }
         });
     page.onPageError(complaints::add);
+    page.onRequestFailed(
+        request -> {
+          if (request.failure().contains("ERR_NETWORK_CHANGED")) {
+            networkChanged = true;
+          }
+        });
   }
 
   Page page() {
@@ -50,7 +58,16 @@ final class ConsoleUser {
 
   ConsoleUser open(String view) {
     page.navigate(console + view);
-    page.locator("main:not([aria-busy])").waitFor();
+    try {
+      page.locator("main:not([aria-busy])").waitFor();
+    } catch (TimeoutError e) {
+      throw networkChanged
+          ? new IllegalStateException(
+              "Chromium aborted requests because the machine's network changed."
+                  + " Stop the containers that start or restart on this machine.",
+              e)
+          : e;
+    }
     return this;
   }
 

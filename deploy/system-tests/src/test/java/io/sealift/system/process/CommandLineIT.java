@@ -79,7 +79,7 @@ class CommandLineIT {
 
   @Test
   void whatIsNotAllowedEndsWithFour() {
-    assertRefused(REFUSED, "image", "copy", imageId, "--region", "a", "--to", "a", "--name", "two");
+    assertRefused(REFUSED, "image", "copy", imageId, "--region", "a", "--to", "a=service");
     assertRefused(REFUSED, "image", "import", "--region", "a", "--name", "acs:x", disk.toString());
   }
 
