@@ -106,7 +106,8 @@
 
   const held = ({ region: name, status, imageId, jobId, progress, keyName, statusReason, origin }) => ({ region: name, state: status, imageId, jobId, progress, keyName, reason: statusReason,
     ...(status === 'AVAILABLE' && { bytesTotal: 12.4 * GIB, bytesTransferred: (origin === 'COPY' ? 0.52 : 0.61) * GIB }) });
-  const version = (n, age, copies, more) => ({ version: n, state: 'RELEASED', latest: false, pinned: false, createdAt: ago(age), sizeBytes: 40 * GIB, waitsFor: [], needsUser: false, regions: copies, ...more });
+  const version = (n, age, copies, more) => ({ version: n, state: 'RELEASED', latest: false, pinned: false, createdAt: ago(age), sizeBytes: 40 * GIB, waitsFor: [], needsUser: false, regions: copies,
+    rollbackObstacles: copies.filter(({ state }) => state === 'KEY_DISABLED').map((each) => each.region), ...more });
   const single = (first) => ({ name: first.name, owner: first.owner, latest: 1, versionCount: 1,
     versions: [version(1, 0, [...images, shared].filter(({ name }) => name === first.name).map(held), { latest: true, createdAt: first.createdAt, sizeBytes: first.disks.reduce((sum, each) => sum + each.sizeBytes, 0) })] });
   const missing = (name) => ({ region: name, state: 'MISSING', progress: 0, reason: 'the region has no running agent' });

@@ -140,7 +140,7 @@ record JobEvents(IdSource ids) {
     return event("version." + change, family.id().toString(), now, data);
   }
 
-  /** Announces each key ring whose condition has changed since the mark. */
+  /** Announces each key ring that has changed its condition since the mark. */
   void keyRings(Changes changes, Changes.Mark since, Instant now) {
     changes
         .before(since, KeyRingRecord.class)

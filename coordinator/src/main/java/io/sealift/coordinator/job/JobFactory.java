@@ -101,7 +101,7 @@ final class JobFactory {
     return new TargetLifecycle(changes, ids, now);
   }
 
-  /** Adds a target that is available at once, because its region has the image. */
+  /** Adds a target that is available at once, because the image is in its region. */
   private void addPresent(CopyJob job, CopyPlan plan, CopyPlan.Target wanted) {
     Image image = wanted.existing().orElseThrow();
     TargetCopy target =

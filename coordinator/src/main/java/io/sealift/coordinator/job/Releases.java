@@ -4,9 +4,7 @@ import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.RuleCopies;
 import io.sealift.coordinator.state.FamilyVersions;
-import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
-import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Version.Standing;
@@ -187,19 +185,9 @@ record Releases(
         .toList();
   }
 
-  /** A region that had the version when its storage went missing does not hold up a rollback. */
   private boolean canFollowRollback(Version version) {
-    return family.isComplete(
-        version.id(),
-        required().stream()
-            .filter(
-                region ->
-                    !RegionStore.isMissing(changes.state(), region)
-                        || family
-                            .in(version.id(), region)
-                            .filter(image -> image.status() == Image.Status.AVAILABLE)
-                            .isEmpty())
-            .toList());
+    return family.images(version.id()).findAny().isPresent()
+        && family.rollbackObstacles(version.id(), required()).isEmpty();
   }
 
   /** Skips the released versions between the latest and the next complete one. */

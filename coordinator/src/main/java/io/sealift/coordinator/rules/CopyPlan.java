@@ -64,7 +64,7 @@ public record CopyPlan(
       Optional<VersionId> version,
       Optional<Image> existing) {
 
-    /** Whether the region has the version already, so that nothing is copied. */
+    /** Whether the version is in the region already, so that nothing is copied. */
     public boolean isPresent() {
       return existing.filter(image -> !FamilyVersions.isVacant(image)).isPresent();
     }

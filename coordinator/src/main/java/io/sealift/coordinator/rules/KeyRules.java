@@ -57,8 +57,8 @@ public final class KeyRules {
         || KeyAlias.OF_REGIONS.containsKey(name)) {
       throw RefusedException.invalid(
           "name",
-          "must be a letter and up to 63 letters, digits, '_' or '-'; not default or service, and"
-              + " not start with key- or acs");
+          "a name must be a letter and up to 63 letters, digits, '_' or '-'; not default or"
+              + " service, and not start with key- or acs");
     }
     KeyAlias alias = new KeyAlias(region, account, KeyAlias.PREFIX + name, key);
     if (state.find(alias.key()).isPresent()) {

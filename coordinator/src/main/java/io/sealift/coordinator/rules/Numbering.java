@@ -56,8 +56,8 @@ public final class Numbering {
   }
 
   /**
-   * Returns the version of an existing image under another name: the newest one if it has the same
-   * bytes, or else the next.
+   * Returns the version of an existing image under another name: the newest one if its bytes are
+   * equal, or else the next.
    */
   static VersionId under(ClusterState state, FamilyId id, Image content) {
     FamilyVersions family = new FamilyVersions(state, id);

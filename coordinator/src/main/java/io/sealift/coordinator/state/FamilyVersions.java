@@ -102,6 +102,25 @@ public record FamilyVersions(ClusterState state, FamilyId id, AccountId viewer) 
     return lacking(version, required).isEmpty() && images(version).anyMatch(this::isUsable);
   }
 
+  /**
+   * Returns the regions that keep a rollback from going to a version: the required ones that lack
+   * it, or all of its regions if none can use it. A region that had the version when its storage
+   * went missing does not lack it.
+   */
+  public List<RegionId> rollbackObstacles(VersionId version, List<RegionId> required) {
+    if (images(version).noneMatch(this::isUsable)) {
+      return images(version).map(Image::region).distinct().sorted().toList();
+    }
+    return lacking(version, required).stream()
+        .filter(
+            region ->
+                !RegionStore.isMissing(state, region)
+                    || in(version, region)
+                        .filter(image -> image.status() == Image.Status.AVAILABLE)
+                        .isEmpty())
+        .toList();
+  }
+
   public boolean isUsable(Image image) {
     return image.status() == Image.Status.AVAILABLE
         && Unusable.of(state, image).isEmpty()
@@ -116,7 +135,7 @@ public record FamilyVersions(ClusterState state, FamilyId id, AccountId viewer) 
         .toList();
   }
 
-  /** Whether the version has the plain bytes of these imports. */
+  /** Whether the version holds the plain bytes of these imports. */
   public boolean descendsFrom(VersionId version, List<SnapshotId> origins) {
     return images(version).map(this::origins).anyMatch(origins::equals);
   }

@@ -106,7 +106,7 @@ public final class ImageIndex {
   private final LargeMap<SnapshotId, Set<ImageId>> users = new LargeMap<>();
   private final Map<KeyReference, Set<ImageId>> underKey = new HashMap<>();
 
-  /** The shelves of the images that their key makes unusable, or whose version is withdrawn. */
+  /** The shelves of the images with an unusable key or a withdrawn version. */
   private final Map<ImageId, Stage> otherStages = new HashMap<>();
 
   ImageIndex(ClusterState state) {

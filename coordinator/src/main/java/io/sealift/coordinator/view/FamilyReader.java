@@ -184,20 +184,24 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
         isLatest,
         version.pinned() && family.viewer().equals(family.id().account()),
         images.stream().map(Image::createdAt).min(Comparator.naturalOrder()).orElseThrow(),
-        images.stream()
-            .mapToLong(
-                image ->
-                    disks(family.state(), image)
-                        .mapToLong(disk -> disk.geometry().sizeBytes())
-                        .sum())
-            .max()
-            .orElse(0),
+        sizeBytes(family.state(), images),
         deleteAt,
         wanted
             .map(copies -> family.lacking(version.id(), copies.rule().required(policy.regions())))
             .orElse(List.of()),
         wanted.filter(copies -> copies.needsUser(version.id())).isPresent(),
+        family.rollbackObstacles(
+            version.id(),
+            ruled.map(rule -> rule.copies().rule().required(policy.regions())).orElse(List.of())),
         shown);
+  }
+
+  private static long sizeBytes(ClusterState state, List<Image> images) {
+    return images.stream()
+        .mapToLong(
+            image -> disks(state, image).mapToLong(disk -> disk.geometry().sizeBytes()).sum())
+        .max()
+        .orElse(0);
   }
 
   private static VersionState state(Version version, List<Image> images) {

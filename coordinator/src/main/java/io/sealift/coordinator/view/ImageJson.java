@@ -20,6 +20,7 @@ import java.util.Optional;
  * @param family the name of its versions. It is the name, unless an ECS client gave a family
  * @param keyName {@code default}, {@code service}, the name of a key, or its id
  * @param statusReason why a finished image cannot be used
+ * @param withdrawn true if its version is withdrawn, and absent otherwise
  * @param progress 0 to 100 percent
  * @param jobId the job that created the image, or the first of its snapshots
  */
@@ -36,6 +37,7 @@ public record ImageJson(
     Optional<String> description,
     Status status,
     Optional<String> statusReason,
+    Optional<Boolean> withdrawn,
     int progress,
     Optional<String> keyName,
     Optional<KeyReference> keyId,

@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param deleteAt when retention deletes it, unless it is pinned before
  * @param waitsFor the required regions that do not have it yet
  * @param needsUser whether it will not reach all of them by itself
+ * @param rollbackObstacles the regions that keep a rollback from going to it
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record VersionJson(
@@ -28,6 +29,7 @@ public record VersionJson(
     Optional<Instant> deleteAt,
     List<RegionId> waitsFor,
     boolean needsUser,
+    List<RegionId> rollbackObstacles,
     List<VersionCopy> regions) {
 
   /** How far a version has come. */

@@ -114,7 +114,7 @@ class DefaultEncryptionTest {
                 ACME,
                 new SubmitCopy(
                     TestCluster.copy("t-1", source, to(SOUTH, PLAIN, Optional.empty())))))
-        .isEqualTo("INVALID targets[0].encrypt: must be true for region %s", SOUTH);
+        .isEqualTo("INVALID targets[0].encrypt: region %s needs a key", SOUTH);
     assertThat(cluster.state.work().openTargets()).isEmpty();
   }
 

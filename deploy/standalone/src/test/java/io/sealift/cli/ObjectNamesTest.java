@@ -147,7 +147,7 @@ class ObjectNamesTest {
         "targets[1].region: unknown region \"west\"; there are: a|--to: unknown region \"west\";"
             + " there are: a",
         "targets[0].keyId: is not enabled|--to south: is not enabled",
-        "targets[0].encrypt: must be true for a copy within region south|--to south: a copy within"
+        "targets[0].encrypt: a copy within region south needs a key|--to south: a copy within"
             + " region south needs a key: --to south=KEY",
         "targets[0].name: must have 2 to 128 characters|--name x: must have 2 to 128 characters",
         "maxBytesPerSecond: must be 65536 or more, not 1|--max-rate: must be 65536 or more, not 1",

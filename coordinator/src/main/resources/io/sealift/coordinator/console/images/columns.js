@@ -3,14 +3,15 @@ import { html } from '../html.js';
 import { address } from '../address.js';
 import { nameOf } from '../format.js';
 import { t } from '../i18n.js';
-import { Id, When } from '../parts/basics.js';
+import { Id, State, When } from '../parts/basics.js';
 import { Key, Size, Status } from './facts.js';
 
 export const imageColumns = () => [
   { id: 'name', label: t('images.name'), sort: { ascending: 'name', descending: 'nameDescending' },
     cell: (image) => html`<a class="name cut" title=${nameOf(image)} href=${address('images', image.imageId)}>${nameOf(image)}</a>` },
   { id: 'region', label: t('region'), cell: (image) => image.region },
-  { id: 'status', label: t('images.state'), sort: { ascending: 'status' }, cell: (image) => html`<${Status} image=${image} />` },
+  { id: 'status', label: t('images.state'), sort: { ascending: 'status' }, cell: (image) => (image.withdrawn && image.status === 'AVAILABLE'
+    ? html`<${State} state="WITHDRAWN" text=${t('version.WITHDRAWN')} />` : html`<${Status} image=${image} />`) },
   { id: 'size', label: t('images.size'), align: 'end', cell: (image) => html`<${Size} disks=${image.disks} />` },
   { id: 'created', label: t('images.created'), sort: { ascending: 'oldest', descending: 'newest' }, cell: (image) => html`<${When} at=${image.createdAt} />` },
   { id: 'key', isRare: true, isLabelled: true, label: t('key'), cell: (image) => html`<${Key} ...${image} />` },

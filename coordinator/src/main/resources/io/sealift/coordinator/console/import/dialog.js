@@ -33,6 +33,7 @@ export function ImportDialog({ dropped, region, name, onClose }) {
   const [target, setTarget] = useState(region);
   const [bases, setBases] = useState({});
   const [chosenKeys, setChosenKeys] = useState({});
+  const [agreed, setAgreed] = useState('');
   const [typed, setTyped] = useState(name);
   const imageName = typed ?? (chosen ? nameOf(chosen.file) : '');
   const history = useHistory(imageName);
@@ -64,7 +65,9 @@ export function ImportDialog({ dropped, region, name, onClose }) {
   const keys = places.keys.filter((key) => key.region === to);
   const usual = usualKey(history, to, keys);
   const isLacking = history.newest && !history.newest.regions.some((copy) => copy.region === to && copy.state === 'AVAILABLE');
-  return html`<${Asking} title=${t('import')} go=${t('import.to', { region: to })} ready=${history.name === imageName} onClose=${onClose} onDo=${async (form) => {
+  // An agreement holds for one name in one region.
+  const place = `${to}/${imageName}`;
+  return html`<${Asking} title=${t('import')} go=${t('import.to', { region: to })} ready=${history.name === imageName && (!isLacking || agreed === place)} onClose=${onClose} onDo=${async (form) => {
     start(file, disk, { ...wishOf(form), ...(bases[to] && { baseId: bases[to] }) });
     onClose();
   }}>
@@ -73,7 +76,8 @@ export function ImportDialog({ dropped, region, name, onClose }) {
     <${Field} id="import-label" label=${t('import.label')} hint=${t('import.label.hint')}><input id="import-label" name="label" maxlength="128" aria-describedby="import-label-hint" /><//>
     <${Field} id="import-region" label=${t('region')}><select id="import-region" name="region" value=${to} onChange=${(e) => setTarget(e.target.value)}>
       ${places.regions.map((each) => html`<option key=${each} value=${each}>${each}</option>`)}</select><//>
-    ${isLacking && html`<${Alert} kind="warn">${t('import.lacking', { region: to, name: referenceOf(history.family, history.newest) })}<//>`}
+    ${isLacking && html`<${Alert} kind="warn">${t('import.lacking', { region: to, name: referenceOf(history.family, history.newest) })}<//>
+      <p><label><input type="checkbox" checked=${agreed === place} onChange=${(e) => setAgreed(e.target.checked ? place : '')} /> ${t('import.lacking.agree')}</label></p>`}
     <${Field} id="import-key" label=${t('key')} hint=${t('import.sealed')}><select id="import-key" name="key" aria-describedby="import-key-hint"
       value=${chosenKeys[to] ?? usual} onChange=${(e) => setChosenKeys({ ...chosenKeys, [to]: e.target.value })}>
       <option value="">${t('key.default')}</option>

@@ -6,7 +6,7 @@ import { t } from '../i18n.js';
 import { Alert, failureText, Said } from '../parts/basics.js';
 import { Asking } from '../parts/dialog.js';
 import { Menu } from '../parts/menu.js';
-import { obstacles, referenceOf, someOf } from './facts.js';
+import { referenceOf, someOf } from './facts.js';
 import { RuleDialog } from './rule.js';
 
 const UNFINISHED = ['CREATING', 'FAILED'];
@@ -85,8 +85,8 @@ function Withdraw(asked) {
   const [force, setForce] = useState(false);
   const earlier = version.latest ? family.versions.filter((each) => each.version < version.version && each.state === 'RELEASED') : [];
   const isChecked = action === 'rollback' || family.rule;
-  const next = (isChecked && earlier.find((each) => obstacles(family, each).length === 0)) || earlier[0];
-  const regions = isChecked && next ? obstacles(family, next) : [];
+  const next = (isChecked && earlier.find((each) => each.rollbackObstacles.length === 0)) || earlier[0];
+  const regions = isChecked && next ? next.rollbackObstacles : [];
   const isPossible = Boolean(next) || action === 'withdraw';
   const places = next && { name: referenceOf(family, next), regions: someOf(regions) };
   return html`<${Change} ...${asked} body=${{ image: name, force }} ready=${isPossible && (regions.length === 0 || force)} danger=${isPossible && t('version.withdraw.what', { name })}>

@@ -22,14 +22,6 @@ const isPaused = ({ reason }) => reason === 'paused';
 /** Whether a copy of the family runs, so that a page should load it more often. */
 export const isMoving = ({ versions }) => versions.some(({ regions }) => regions.some((copy) => MOVING.includes(copy.state) && !isPaused(copy)));
 
-/** The regions that keep a rollback from going to this version. A region whose storage is missing does not. */
-export function obstacles({ rule }, { regions }) {
-  const having = (...states) => regions.filter(({ state }) => states.includes(state)).map(({ region }) => region);
-  if (having('AVAILABLE').length === 0) return regions.map(({ region }) => region);
-  const fine = having('AVAILABLE', 'UNREACHABLE');
-  return (rule?.regions || []).filter(({ region, optional }) => !optional && !fine.includes(region)).map(({ region }) => region);
-}
-
 const MOST_NAMED = 4;
 
 /** A few names, and how many more there are. */

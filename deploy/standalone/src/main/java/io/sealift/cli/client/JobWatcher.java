@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.ProgressDisplay;
+import io.sealift.cli.terminal.Waits;
 import io.sealift.cli.terminal.Wording;
 import java.io.IOException;
 import java.time.Duration;
@@ -31,12 +32,15 @@ public final class JobWatcher {
   private static final long FIRST_PAUSE_MILLIS = 20;
   private static final long LAST_PAUSE_MILLIS = 300;
   private static final String RUNNING = "RUNNING";
+  private static final Set<String> ENDS = Set.of("AVAILABLE", "CREATE_FAILED", "CANCELLED");
 
   private final RestClient client;
   private final String jobId;
+  private final Waits waits;
 
-  /** Follows the job through this client. */
-  public JobWatcher(RestClient client, String jobId) {
+  /** Follows the job through this client, and tells {@code waits} what the job waits for. */
+  public JobWatcher(RestClient client, String jobId, Waits waits) {
+    this.waits = waits;
     this.client = client.withPatience(PATIENCE);
     this.jobId = jobId;
   }
@@ -52,6 +56,7 @@ public final class JobWatcher {
     while (true) {
       JsonNode job = part(client.get("/v1/jobs/" + jobId, UNTIL_END), regions);
       show(job, display);
+      waits.set(unfinished(job));
       if (hasEnded(job)) {
         return job;
       }
@@ -64,13 +69,37 @@ public final class JobWatcher {
     while (true) {
       JsonNode job = current();
       String target = job.path("targets").path(0).path("state").asText();
-      boolean waits =
+      boolean isWaiting =
           target.equals("WAITING") || target.equals("PREFLIGHT") || target.equals("PAUSED");
-      if (!waits || hasEnded(job)) {
+      if (!isWaiting || hasEnded(job)) {
+        waits.set("");
         return job;
+      }
+      if (target.equals("PAUSED") || job.at("/targets/0/waitingReason").isObject()) {
+        waits.print(unfinished(job));
+      } else {
+        waits.set(unfinished(job));
       }
       pauses.sleep();
     }
+  }
+
+  /** Names the unfinished targets with their reasons. Empty for an ended job. */
+  private String unfinished(JsonNode job) {
+    return hasEnded(job)
+        ? ""
+        : job.path("targets")
+            .valueStream()
+            .filter(target -> !ENDS.contains(target.path("state").asText()))
+            .map(target -> target.path("region").asText() + ": " + reason(target))
+            .collect(Collectors.joining("; ", "waiting for ", ""));
+  }
+
+  private String reason(JsonNode target) {
+    String state = target.path("state").asText();
+    return state.equals("PAUSED")
+        ? Wording.paused(jobId)
+        : target.at("/waitingReason/message").asText(Wording.constant(state) + waitsFor(target));
   }
 
   private static JsonNode part(JsonNode job, Predicate<String> regions) {
@@ -86,7 +115,7 @@ public final class JobWatcher {
         targets.stream().map(target -> target.path("state").asText()).collect(Collectors.toSet());
     ObjectNode part = job.deepCopy();
     part.putArray("targets").addAll(targets);
-    if (!Set.of("AVAILABLE", "CREATE_FAILED", "CANCELLED").containsAll(states)) {
+    if (!ENDS.containsAll(states)) {
       return part;
     }
     return part.put(
@@ -134,11 +163,13 @@ public final class JobWatcher {
 
   /** The reason why a target waits, in brackets after a space; empty if it does not wait. */
   public static String waitsFor(JsonNode target) {
-    if (target.hasNonNull("queuePlace")) {
-      return " (place " + target.get("queuePlace").asText() + ")";
-    }
     String waitingReason = target.path("waitingReason").path("code").asText();
-    return waitingReason.isEmpty() ? "" : " (waits: " + Wording.constant(waitingReason) + ")";
+    if (!waitingReason.isEmpty()) {
+      return " (waits: " + Wording.constant(waitingReason) + ")";
+    }
+    return target.hasNonNull("queuePlace")
+        ? " (place " + target.get("queuePlace").asText() + ")"
+        : "";
   }
 
   private static void show(JsonNode job, ProgressDisplay display) {

@@ -11,12 +11,15 @@ import io.sealift.cli.terminal.ProgressBars;
 import io.sealift.cli.terminal.ProgressDisplay;
 import io.sealift.cli.terminal.ProgressLines;
 import io.sealift.cli.terminal.ShellWord;
+import io.sealift.cli.terminal.TimeLimit;
+import io.sealift.cli.terminal.Waits;
 import io.sealift.protocol.ForeignText;
 import io.sealift.ticket.SteadyClock;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -32,6 +35,7 @@ public abstract class ClientCommand implements Callable<Integer> {
   private static final String TERMINAL = "SEALIFT_TERMINAL";
 
   private final Map<String, String> environment;
+  private final Waits waits = new Waits(this::note);
   private String advice = "";
   private ProgressDisplay display = ProgressDisplay.SILENT;
   private String clusterSource = "";
@@ -51,15 +55,19 @@ public abstract class ClientCommand implements Callable<Integer> {
 
   @Override
   public final Integer call() throws IOException, InterruptedException, CommandFailure {
+    TimeLimit limit = new TimeLimit(timeout());
     try (GracefulStop stop = GracefulStop.ofThisThread()) {
-      try {
+      try (limit) {
         ClusterFinder.Cluster cluster = options.cluster(environment);
         clusterSource = cluster.source();
         RestClient client = new RestClient(cluster.settings(), PATIENCE, this::note);
         return run(client, printout).value();
       } catch (IOException | InterruptedException | CommandFailure e) {
         // Reported here, because after a signal the process ends as soon as the stop is closed.
-        Exception problem = stop.isRequested() ? new InterruptedException() : e;
+        Exception problem =
+            stop.isRequested()
+                ? new InterruptedException()
+                : limit.isOver() ? waits.timedOut(timeout().orElseThrow()) : e;
         int exitCode = CommandFailures.report(problem, spec.commandLine());
         if (!advice.isEmpty()) {
           CommandFailures.print(err(), advice);
@@ -87,6 +95,16 @@ public abstract class ClientCommand implements Callable<Integer> {
   /** Notes what to tell the user if the command ends early, for example by Ctrl-C. */
   protected final void onEarlyEnd(String line) {
     advice = line;
+  }
+
+  /** How long the command may take; without a limit by default. */
+  protected Optional<Duration> timeout() {
+    return Optional.empty();
+  }
+
+  /** What the command waits for. */
+  protected final Waits waits() {
+    return waits;
   }
 
   /** Notes that the command cannot continue later. */

@@ -66,16 +66,7 @@ final class FieldNames {
       String target = target(Integer.parseInt(matcher.group(1)));
       if (field.equals(ENCRYPT)) {
         // All data is encrypted. The API means a key other than the default one.
-        return "%1$s %2$s: %3$s needs a key: %1$s %2$s=KEY"
-            .formatted(
-                TARGETS,
-                target,
-                reason
-                    .replace("must be true for ", "")
-                    .replace(
-                        "must not be false: the source is encrypted with a key of its owner's"
-                            + " choice",
-                        "the source has a key of its own, so the copy"));
+        return "%1$s %2$s: %3$s: %1$s %2$s=KEY".formatted(TARGETS, target, reason);
       }
       if (OF_TARGET.contains(field)) {
         return target.isEmpty() ? reason : named(TARGETS, target, reason);
@@ -85,7 +76,7 @@ final class FieldNames {
       return TARGETS + ": " + reason;
     }
     if (DROPPED.contains(field)) {
-      return reason;
+      return reason.startsWith("is ") ? "the %s %s".formatted(field, reason) : reason;
     }
     String name =
         OPTIONS.getOrDefault(
@@ -108,7 +99,9 @@ final class FieldNames {
     List<String> targets = parsed.matchedOptionValue(TARGETS, List.of());
     // A rule's word for all regions is no target of the request.
     return targets.stream()
-        .filter(target -> !target.equals("all") || !parsed.commandSpec().name().equals("replicate"))
+        .filter(
+            target ->
+                !target.matches("all(=.*)?") || !parsed.commandSpec().name().equals("replicate"))
         .skip(number)
         .findFirst()
         .orElse("");

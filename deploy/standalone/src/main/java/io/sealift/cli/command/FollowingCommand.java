@@ -8,19 +8,52 @@ import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.ProgressDisplay;
 import io.sealift.cli.terminal.Wording;
+import io.sealift.config.ConfigType;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
 
 /** A command that can follow a job to its end. */
 public abstract class FollowingCommand extends ClientCommand {
 
+  @Option(
+      names = "--timeout",
+      paramLabel = "TIME",
+      converter = Timeout.class,
+      description = "End with 1 after this time, as 90s or 2h. Nothing is cancelled.")
+  private @Nullable Duration timeout;
+
+  /** Reads a time with its unit. */
+  static final class Timeout implements ITypeConverter<Duration> {
+    @Override
+    public Duration convert(String text) {
+      try {
+        return ConfigType.duration(Duration.ofSeconds(1), Duration.ofDays(366))
+            .parser()
+            .apply(text);
+      } catch (IllegalArgumentException e) {
+        throw new TypeConversionException("must be 1s to 366d with a unit s, m, h or d");
+      }
+    }
+  }
+
   /** Creates a command that finds its cluster in this environment. */
   protected FollowingCommand(Map<String, String> environment) {
     super(environment);
+  }
+
+  @Override
+  protected final Optional<Duration> timeout() {
+    return Optional.ofNullable(timeout);
   }
 
   /** Shows the job's progress, and returns the job when it has ended. */
@@ -48,7 +81,7 @@ public abstract class FollowingCommand extends ClientCommand {
         "still running: %1$s job watch %2$s, or %1$s job cancel %2$s"
             .formatted(spec().root().name(), jobId));
     try (ProgressDisplay display = progress()) {
-      return new JobWatcher(client, jobId).untilEnd(display, regions);
+      return new JobWatcher(client, jobId, waits()).untilEnd(display, regions);
     }
   }
 

@@ -90,7 +90,7 @@ public record StartedCopy(ObjectNode accepted, Map<String, Set<String>> jobs) {
   }
 
   /** Whether all regions had the image. */
-  boolean changesNothing() {
+  public boolean changesNothing() {
     return !accepted.path("targets").isEmpty()
         && accepted
             .path("targets")

@@ -127,7 +127,7 @@ final class DemoStory {
         .toList();
   }
 
-  /** Exports the latest version, and fails unless it has the bytes of this source. */
+  /** Exports the latest version, and fails unless it equals this source. */
   private void export(String region, Path output, int version, Path source)
       throws IOException, CommandFailure {
     Files.deleteIfExists(output);

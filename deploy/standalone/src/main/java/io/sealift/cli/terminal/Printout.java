@@ -16,6 +16,9 @@ import picocli.CommandLine.Spec;
  * a mixin, it gives the command the option that chooses.
  */
 public final class Printout {
+  /** A longer name widens only its own row of a table. */
+  private static final int WIDEST_NAME = 40;
+
   @Option(names = "--json", description = "Print one JSON object and nothing else.")
   private boolean asJson;
 
@@ -55,14 +58,17 @@ public final class Printout {
     int[] widths = new int[head.size()];
     for (List<String> row : all) {
       for (int column = 0; column < widths.length; column++) {
-        widths[column] = Math.max(widths[column], ForeignText.printable(row.get(column)).length());
+        int width = ForeignText.printable(row.get(column)).length();
+        if (width <= WIDEST_NAME || !head.get(column).equals("NAME")) {
+          widths[column] = Math.max(widths[column], width);
+        }
       }
     }
     for (List<String> row : all) {
       StringBuilder line = new StringBuilder();
       for (int column = 0; column < widths.length; column++) {
         String cell = ForeignText.printable(row.get(column));
-        line.append(cell).append(" ".repeat(widths[column] - cell.length() + 2));
+        line.append(cell).append(" ".repeat(Math.max(0, widths[column] - cell.length()) + 2));
       }
       line(line.toString().stripTrailing());
     }

@@ -59,4 +59,17 @@ public final class Wording {
         ? field
         : words.substring(0, 1).toUpperCase(Locale.ROOT) + words.substring(1);
   }
+
+  /** Says how a paused job continues. */
+  public static String paused(String jobId) {
+    return "paused; to continue: sealift job resume " + jobId;
+  }
+
+  /** What a version waits for in one region, or why it cannot be used there. */
+  public static String reason(JsonNode copy) {
+    String reason = copy.path("reason").asText();
+    return reason.equals("paused") && copy.has("jobId")
+        ? paused(copy.path("jobId").asText())
+        : reason;
+  }
 }

@@ -96,6 +96,7 @@ class RepeatedCommandsIT {
 
     assertThat(again.exitCode()).isZero();
     assertThat(again.err()).contains("same:2 is up to date, but it is withdrawn");
+    assertThat(json("image show same:2").path("withdrawn").asBoolean()).isTrue();
     assertThat(
             Files.mismatch(
                 second,

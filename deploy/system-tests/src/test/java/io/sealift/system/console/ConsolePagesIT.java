@@ -310,12 +310,12 @@ class ConsolePagesIT {
     FilePayload disk = new FilePayload("disk.raw", "application/octet-stream", new byte[4096]);
     user.page().locator("input[type=file]").setInputFiles(disk);
     assertThat(user.button("Import to eu-frankfurt")).isEnabled();
-
     user.choose("import-region", "eu-dublin");
 
     assertThat(user.page().locator("#import-key option:checked")).hasText("customers");
     assertThat(user.page().locator("dialog")).containsText(":12 is not available in eu-dublin");
     user.examine("import-lacking");
+    assertThat(user.button("Import to eu-dublin")).isDisabled();
   }
 
   @Test

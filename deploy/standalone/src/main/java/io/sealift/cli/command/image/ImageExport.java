@@ -7,6 +7,7 @@ import io.sealift.agent.image.InspectedImage;
 import io.sealift.agent.image.QemuImg;
 import io.sealift.cli.client.JobWatcher;
 import io.sealift.cli.client.RestClient;
+import io.sealift.cli.client.RestFailure;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.ObjectArgument;
 import io.sealift.cli.command.ObjectFinder;
@@ -96,7 +97,20 @@ public final class ImageExport extends ClientCommand {
     ObjectNode empty = StrictJson.mapper().createObjectNode();
     String path = "/v1/images/%s/download".formatted(id);
     TransferOffer.Source offers = () -> TransferOffer.read(patient.postRepeatable(path, empty));
-    JsonNode answer = patient.postRepeatable(path, empty);
+    JsonNode answer;
+    try {
+      answer = patient.postRepeatable(path, empty);
+    } catch (RestFailure e) {
+      // Only the owner sees the key of an image.
+      if (e.code().equals("NOT_FOUND") && found.has("owner") && !found.has("keyName")) {
+        throw new CommandFailure(
+            ExitCode.NOT_FOUND,
+            "%s belongs to %s; copy it first, and export your copy"
+                .formatted(Wording.version(found), found.path("owner").asText()),
+            e);
+      }
+      throw e;
+    }
     TransferOffer first = TransferOffer.read(answer);
     long started = System.nanoTime();
     long receivedBytes;

@@ -49,6 +49,9 @@ public final class ImageImport extends FollowingCommand {
   /** How long a comparison with the newest version tries one region. */
   private static final Duration COMPARE_PATIENCE = Duration.ofSeconds(20);
 
+  /** A restore makes the coordinator leave out at least this many version numbers. */
+  private static final int RESTORE_GAP = 1_000;
+
   private static final String ANOTHER_TOKEN = "a new import needs another --request-token";
 
   @Parameters(
@@ -235,6 +238,11 @@ public final class ImageImport extends FollowingCommand {
                 .formatted(Wording.version(image), image.path("region").asText()));
       }
       result.set("imageId", started.accepted().at("/targets/0/imageId"));
+      if (!started.changesNothing()) {
+        note(
+            "copied %s from region %s"
+                .formatted(Wording.version(image), image.path("region").asText()));
+      }
     }
     List<String> ignored =
         Stream.of("label", "description", "tags")
@@ -269,7 +277,8 @@ public final class ImageImport extends FollowingCommand {
     JsonNode version;
     try (ProgressDisplay display = progress()) {
       version =
-          new ReleaseWatcher(client, name, result.path("version").asInt(), display, this::note)
+          new ReleaseWatcher(
+                  client, name, result.path("version").asInt(), display, this::note, waits())
               .await();
     }
     result.setAll(version.<ObjectNode>deepCopy().retain("state", "regions"));
@@ -330,6 +339,11 @@ public final class ImageImport extends FollowingCommand {
     try {
       JsonNode accepted =
           client.withPatience(JobWatcher.START_PATIENCE).postRepeatable("/v1/imports", body);
+      if (after.isPresent() && accepted.path("version").asInt() - after.get() > RESTORE_GAP) {
+        note(
+            "%s skips numbers, so that no number from before a restore is used twice"
+                .formatted(Wording.version(accepted)));
+      }
       boolean found = state.write(request, Optional.of(accepted.path("jobId").asText()));
       if (found || requestToken != null) {
         resumable();
@@ -349,7 +363,8 @@ public final class ImageImport extends FollowingCommand {
   private JsonNode upload(ImportJob job, ImageUpload upload, ImportState state)
       throws IOException, InterruptedException, CommandFailure {
     try (ProgressDisplay display = progress()) {
-      return job.run(upload, new ShownTransfer(display, "import", () -> "sending", this::note));
+      return job.run(
+          upload, new ShownTransfer(display, "import", () -> "sending", this::note), waits());
     } catch (IOException e) {
       boolean passing =
           !(e instanceof LocalFileException

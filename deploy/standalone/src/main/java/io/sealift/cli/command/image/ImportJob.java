@@ -12,6 +12,7 @@ import io.sealift.cli.disk.TransferOffer;
 import io.sealift.cli.disk.TransferProgress;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.ProgressDisplay;
+import io.sealift.cli.terminal.Waits;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.util.BitSet;
@@ -34,9 +35,9 @@ final class ImportJob {
   }
 
   /** Uploads the disks. Returns the job when it has ended. */
-  JsonNode run(ImageUpload upload, TransferProgress progress)
+  JsonNode run(ImageUpload upload, TransferProgress progress, Waits waits)
       throws IOException, InterruptedException {
-    JobWatcher watcher = new JobWatcher(client, jobId);
+    JobWatcher watcher = new JobWatcher(client, jobId, waits);
     for (int conflicts = 1; ; conflicts++) {
       JsonNode job = watcher.untilStarted();
       if (!job.path("targets").path(0).path("state").asText().equals("CREATING")) {

@@ -49,10 +49,10 @@ record NewestVersion(
   /** The disks are new. The newest number was {@code after}, or 0. */
   record IsNew(int after) implements Verdict {}
 
-  /** This image has the same bytes. */
+  /** This image holds the same bytes. */
   record IsSame(JsonNode version, JsonNode image) implements Verdict {}
 
-  /** This unfinished import has the same bytes so far. */
+  /** This unfinished import holds the same bytes so far. */
   record Continues(JsonNode image) implements Verdict {}
 
   /** Compares. An import of the name that still runs is awaited, unless {@code joins} is false. */
@@ -174,7 +174,7 @@ record NewestVersion(
     }
   }
 
-  /** Whether an image has the key that a request with {@code encrypt} asks for. */
+  /** Whether an image uses the key that a request with {@code encrypt} asks for. */
   static boolean hasKey(JsonNode image, JsonNode request) {
     return request.has("keyId")
         ? request.path("keyId").equals(image.path("keyId"))

@@ -8,6 +8,8 @@ import io.sealift.cli.terminal.Amounts;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.ProgressDisplay;
+import io.sealift.cli.terminal.Waits;
+import io.sealift.cli.terminal.Wording;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -22,7 +24,12 @@ import java.util.stream.Collectors;
  * @param notes takes a line whenever a region waits for another reason
  */
 record ReleaseWatcher(
-    RestClient client, String name, int number, ProgressDisplay display, Consumer<String> notes) {
+    RestClient client,
+    String name,
+    int number,
+    ProgressDisplay display,
+    Consumer<String> notes,
+    Waits waits) {
 
   private static final long INTERVAL_MILLIS = 300;
 
@@ -50,14 +57,16 @@ record ReleaseWatcher(
         return version;
       }
       if (version.path("state").asText().equals("WAITING")) {
-        showTurn(family, reasons);
+        showTurn(family);
+      } else {
+        waits.set(unfinished(version));
       }
       TimeUnit.MILLISECONDS.sleep(INTERVAL_MILLIS);
     }
   }
 
   /** Names the candidate that this version waits for, and what holds that one up. */
-  private void showTurn(JsonNode family, Map<String, String> reasons) {
+  private void showTurn(JsonNode family) {
     StringBuilder line = new StringBuilder("%s:%d waits for its turn".formatted(name, number));
     for (JsonNode other : family.path("versions")) {
       if (other.path("state").asText().equals("CANDIDATE")) {
@@ -69,9 +78,30 @@ record ReleaseWatcher(
             .forEach(copy -> line.append("; ").append(reason(copy)));
       }
     }
-    if (!line.toString().equals(reasons.put("", line.toString()))) {
-      notes.accept(line.toString());
-    }
+    waits.print(line.toString());
+  }
+
+  private String unfinished(JsonNode version) {
+    List<String> regions =
+        awaited(version).stream()
+            .map(
+                copy ->
+                    copy.has("reason")
+                        ? reason(copy)
+                        : "%s: %d %%"
+                            .formatted(copy.path("region").asText(), copy.path("progress").asInt()))
+            .toList();
+    return "%s:%d waits for %s"
+        .formatted(name, number, regions.isEmpty() ? "its release" : String.join("; ", regions));
+  }
+
+  private static List<JsonNode> awaited(JsonNode version) {
+    return version
+        .path("regions")
+        .valueStream()
+        .filter(
+            copy -> version.path("waitsFor").valueStream().anyMatch(copy.path("region")::equals))
+        .toList();
   }
 
   private String end(JsonNode family, JsonNode version) {
@@ -94,14 +124,7 @@ record ReleaseWatcher(
     if (state.equals("WITHDRAWN")) {
       throw failure("was withdrawn");
     }
-    List<JsonNode> awaited =
-        version
-            .path("regions")
-            .valueStream()
-            .filter(
-                copy ->
-                    version.path("waitsFor").valueStream().anyMatch(copy.path("region")::equals))
-            .toList();
+    List<JsonNode> awaited = awaited(version);
     if (version.path("needsUser").asBoolean()) {
       throw failure(
           "needs you: "
@@ -146,7 +169,8 @@ record ReleaseWatcher(
               "%s: %s of %s sent"
                   .formatted(
                       region,
-                      Amounts.bytes(copy.path("bytesTransferred").asLong()),
+                      // Encryption adds a few bytes to each block.
+                      Amounts.bytes(Math.min(total, copy.path("bytesTransferred").asLong())),
                       Amounts.bytes(total)));
         }
       }
@@ -154,7 +178,7 @@ record ReleaseWatcher(
   }
 
   private static String reason(JsonNode copy) {
-    return copy.path("region").asText() + ": " + copy.path("reason").asText();
+    return copy.path("region").asText() + ": " + Wording.reason(copy);
   }
 
   private CommandFailure failure(String text) {

@@ -99,6 +99,8 @@ final class FamilyTable {
       marks.add("latest");
     } else if (Set.of("READY", "SKIPPED", "WITHDRAWN").contains(state)) {
       marks.add(Wording.constant(state));
+    } else if (state.equals("WAITING")) {
+      marks.add("queued");
     }
     if (version.path("pinned").asBoolean()) {
       marks.add("pinned");
@@ -146,7 +148,7 @@ final class FamilyTable {
             (region, copy) -> {
               if (copy.has("reason")) {
                 regions
-                    .computeIfAbsent(copy.path("reason").asText(), reason -> new ArrayList<>())
+                    .computeIfAbsent(Wording.reason(copy), reason -> new ArrayList<>())
                     .add(region);
               }
             });

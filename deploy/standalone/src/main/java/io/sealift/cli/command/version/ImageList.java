@@ -77,6 +77,11 @@ public final class ImageList extends ClientCommand {
     } else {
       new FamilyTable(families.valueStream().toList(), Optional.ofNullable(region), shared)
           .print(printout, Instant.now());
+      if (families.isEmpty() && name != null) {
+        note(
+            "no image is named \"%s\"%s"
+                .formatted(name, name.contains(":") ? "; leave out the version" : ""));
+      }
     }
     return ExitCode.DONE;
   }

@@ -49,7 +49,8 @@ public final class ImageReplicate extends ClientCommand {
       paramLabel = "REGION[=KEY]",
       description =
           "The regions, as south,west=KEY. all includes later regions too, as in all,west=KEY."
-              + " Without KEY, a region gets its default key.")
+              + " all=KEY takes the key of that name in each present region."
+              + " Without KEY, a region keeps its key, at first the default key.")
   private @Nullable List<String> targets;
 
   @Option(
@@ -147,14 +148,7 @@ public final class ImageReplicate extends ClientCommand {
       throws IOException, InterruptedException, CommandFailure {
     ObjectNode body = StrictJson.mapper().createObjectNode();
     if (targets != null) {
-      ArrayNode named = body.put("allRegions", targets.contains(ALL)).putArray("targets");
-      for (String text : targets.stream().filter(target -> !target.equals(ALL)).toList()) {
-        RegionAndKey to = RegionAndKey.parse(text);
-        ObjectNode target = named.addObject().put("region", to.region());
-        if (text.contains("=")) {
-          target.put("keyId", KeyChoice.id(client, to.region(), to.key()));
-        }
-      }
+      addTargets(client, targets, body);
     }
     if (optional != null && noOptional) {
       throw new CommandFailure(
@@ -174,6 +168,38 @@ public final class ImageReplicate extends ClientCommand {
     Optional.ofNullable(graceSeconds).ifPresent(seconds -> body.put("graceSeconds", seconds));
     Optional.ofNullable(manual).ifPresent(value -> body.put("manual", value));
     return body;
+  }
+
+  private void addTargets(RestClient client, List<String> typed, ObjectNode body)
+      throws IOException, InterruptedException, CommandFailure {
+    List<String> all =
+        typed.stream().filter(text -> text.equals(ALL) || text.startsWith(ALL + "=")).toList();
+    if (all.stream().distinct().count() > 1) {
+      throw new CommandFailure(ExitCode.USAGE, "--to: name all only once");
+    }
+    List<String> single = new ArrayList<>(typed);
+    single.removeAll(all);
+    if (!all.isEmpty() && !all.get(0).equals(ALL)) {
+      String key = RegionAndKey.parse(all.get(0)).key();
+      for (JsonNode each : client.get("/v1/regions", Map.of()).path("regions")) {
+        String region = each.path("region").asText();
+        if (single.stream().noneMatch(text -> text.startsWith(region + "="))) {
+          single.remove(region);
+          single.add(region + "=" + key);
+        }
+      }
+      if (!key.equals(KeyChoice.DEFAULT)) {
+        note("a region that is added later gets its default key, until you repeat this command");
+      }
+    }
+    ArrayNode named = body.put("allRegions", !all.isEmpty()).putArray("targets");
+    for (String text : single) {
+      RegionAndKey to = RegionAndKey.parse(text);
+      ObjectNode target = named.addObject().put("region", to.region());
+      if (text.contains("=")) {
+        target.put("keyId", KeyChoice.id(client, to.region(), to.key()));
+      }
+    }
   }
 
   private void print(JsonNode plan, Printout printout) {

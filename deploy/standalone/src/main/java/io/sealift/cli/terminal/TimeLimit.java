@@ -1,0 +1,41 @@
+package io.sealift.cli.terminal;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Interrupts the thread that creates it, unless that thread closes it in time. */
+public final class TimeLimit implements AutoCloseable {
+  private final Thread command = Thread.currentThread();
+  private boolean closed;
+  private boolean over;
+
+  /** Starts the time. Without a limit, nothing happens. */
+  public TimeLimit(Optional<Duration> limit) {
+    limit.ifPresent(
+        time ->
+            CompletableFuture.delayedExecutor(time.toMillis(), TimeUnit.MILLISECONDS)
+                .execute(this::expire));
+  }
+
+  private synchronized void expire() {
+    if (!closed) {
+      over = true;
+      command.interrupt();
+    }
+  }
+
+  /** Whether the time is over. A failure after that may be a consequence of the interrupt. */
+  public synchronized boolean isOver() {
+    return over;
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    if (over) {
+      Thread.interrupted();
+    }
+  }
+}

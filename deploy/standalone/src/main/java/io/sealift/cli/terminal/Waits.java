@@ -1,0 +1,39 @@
+package io.sealift.cli.terminal;
+
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/** Knows what a command waits for, so that a timeout can name it. For one thread. */
+public final class Waits {
+  private final Consumer<String> notes;
+  private String current = "";
+  private String printed = "";
+
+  /** Sends its lines for people to {@code notes}. */
+  public Waits(Consumer<String> notes) {
+    this.notes = notes;
+  }
+
+  /** Remembers the line. An empty one means that the command does not wait. */
+  public void set(String line) {
+    current = line;
+  }
+
+  /** Remembers the line, and prints it unless it was the last printed one. */
+  public void print(String line) {
+    current = line;
+    if (!line.equals(printed)) {
+      printed = line;
+      notes.accept(line);
+    }
+  }
+
+  /** The failure of a command that has used up this time. */
+  public CommandFailure timedOut(Duration limit) {
+    return new CommandFailure(
+        ExitCode.FAILED,
+        "timed out after "
+            + Amounts.duration(limit.toSeconds())
+            + (current.isEmpty() ? "" : "; " + current));
+  }
+}

@@ -1,0 +1,141 @@
+package io.sealift.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.sealift.cli.client.ClientSettings;
+import io.sealift.cli.client.JobWatcher;
+import io.sealift.cli.client.RestClient;
+import io.sealift.cli.terminal.Waits;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class VersionCommandsTest {
+  private static final String PLAN =
+      "{'family':{'name':'web','rule':{'regions':[]},'versions':[]}}";
+
+  private final FakeCoordinator coordinator = new FakeCoordinator();
+
+  @AfterEach
+  void stop() {
+    coordinator.close();
+  }
+
+  private void reply(String request, String json) {
+    coordinator.replies.put(request, new FakeCoordinator.Reply(200, json.replace('\'', '"')));
+  }
+
+  private CliRun run(String line) {
+    return CliRun.of(coordinator.environment(), line.split(" ", -1));
+  }
+
+  private String lastBody() {
+    return coordinator.seen.get(coordinator.seen.size() - 1).body().replace('"', '\'');
+  }
+
+  @Test
+  void aCommandEndsAtItsTimeout() {
+    reply(
+        "GET /v1/jobs/j-1",
+        "{'jobId':'j-1','state':'RUNNING','targets':[{'region':'west','state':'PAUSED'}]}");
+
+    CliRun run = run("job watch j-1 --timeout 1s");
+
+    assertThat(run.exitCode()).isEqualTo(1);
+    assertThat(run.err()).contains("sealift: timed out after 1 s");
+    assertThat(Thread.interrupted()).isFalse();
+  }
+
+  @Test
+  void aTimeoutNeedsAUnit() {
+    assertThat(run("job watch j-1 --timeout 30").exitCode()).isEqualTo(2);
+  }
+
+  @Test
+  void aJobThatCannotStartSaysWhyAndATimeoutRepeatsIt() throws Exception {
+    reply(
+        "GET /v1/jobs/j-1",
+        "{'state':'RUNNING','targets':[{'region':'west','state':'WAITING','queuePlace':2,'waitingReason':{'code':'NO_AGENT','message':'no"
+            + " agent'}}]}");
+    List<String> notes = new ArrayList<>();
+    Waits waits =
+        new Waits(
+            line -> {
+              notes.add(line);
+              Thread.currentThread().interrupt();
+            });
+    RestClient client =
+        new RestClient(
+            new ClientSettings(URI.create(coordinator.endpoint()), FakeCoordinator.KEY),
+            Duration.ofSeconds(30),
+            line -> {});
+
+    assertThatThrownBy(new JobWatcher(client, "j-1", waits)::untilStarted)
+        .isInstanceOf(InterruptedException.class);
+
+    assertThat(notes).containsExactly("waiting for west: no agent");
+    assertThat(waits.timedOut(Duration.ofSeconds(5)))
+        .hasMessage("timed out after 5 s; waiting for west: no agent");
+  }
+
+  @Test
+  void aKeyForAllRegionsGoesToThoseThatNameNoOther() {
+    reply("GET /v1/regions", "{'regions':[{'region':'north'},{'region':'west'}]}");
+    reply("GET /v1/keys?region=north", "{'keys':[{'keyId':'key-1','name':'prod'}]}");
+    reply("POST /v1/families/replicate", PLAN);
+
+    CliRun run = run("image replicate web --to all=prod,west=default");
+
+    assertThat(run.err()).contains("a region that is added later gets its default key");
+    assertThat(lastBody())
+        .contains(
+            "'allRegions':true,'targets':[{'region':'west','keyId':'default'},{'region':'north','keyId':'key-1'}]");
+  }
+
+  @Test
+  void aRuleWithoutGraceNamesWhatItDeleted() {
+    reply("POST /v1/families/replicate", PLAN.replace("}}", "},'deletions':[1]}"));
+
+    CliRun run = run("image replicate web --keep 1 --grace 0s");
+
+    assertThat(lastBody()).contains("'graceSeconds':0");
+    assertThat(run.out()).contains("deleted web:1");
+  }
+
+  @Test
+  void statusWarnsOfAVersionThatNeedsItsUser() {
+    reply("GET /v1/sessions/current", "{'accountId':'ci','role':'OPERATOR'}");
+    reply("GET /v1/jobs", "{'jobs':[],'total':0}");
+    reply(
+        "GET /v1/families",
+        "{'families':[{'name':'web','versions':[{'version':4,'needsUser':true}]}]}");
+
+    assertThat(run("status").out()).contains("Warning: the replication of web:4 needs you.");
+  }
+
+  @Test
+  void aShortBeginningOfAnIdDeletesNoImage() {
+    reply("GET /v1/images", "{'images':[{'imageId':'m-e1111111111111111111'}]}");
+
+    assertThat(run("image delete m-e").exitCode()).isEqualTo(3);
+    assertThat(coordinator.seen).noneMatch(request -> request.method().equals("DELETE"));
+  }
+
+  @Test
+  void aLongNameWidensOnlyItsOwnRow() {
+    String family =
+        "{'name':'%s','versions':[{'version':1,'createdAt':'2020-01-01T00:00:00Z','regions':[{'region':'a','state':'AVAILABLE'}]}]}";
+    reply(
+        "GET /v1/families",
+        "{'families':[%s,%s]}"
+            .formatted(family.replace("%s", "web"), family.replace("%s", "x".repeat(90))));
+
+    assertThat(run("image list").out())
+        .startsWith("NAME  VERSION")
+        .contains("\nweb   1", "x".repeat(90) + "  1");
+  }
+}
