@@ -64,6 +64,7 @@ record RebuildReports(
     if (rebuild.effect() == Operation.Effect.TELL) {
       changes.undo(before);
     } else if (comparison.tally().added() > rebuild.tally().added()
+        && !rebuild.automatic()
         && Restore.of(changes.state()).isEmpty()) {
       // Manifests do not know which versions were pinned or withdrawn.
       changes.put(

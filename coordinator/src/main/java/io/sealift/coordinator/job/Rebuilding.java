@@ -48,7 +48,7 @@ final class Rebuilding {
   }
 
   static Operation.Rebuild begun(Operation.Effect effect) {
-    return new Operation.Rebuild(effect, RebuildTally.NONE, List.of());
+    return new Operation.Rebuild(effect, RebuildTally.NONE, List.of(), false);
   }
 
   /** Starts a rebuild if a key can be used again that an earlier one needed. */
@@ -60,9 +60,9 @@ final class Rebuilding {
         && mayDelete(state, region)) {
       changes.remove(unread.key());
       CopyJobId id = new CopyJobId(CopyJobId.PREFIX + ids.next());
-      lifecycle.operate(
-          Operation.begun(
-              id, Account.FIRST_ADMINISTRATOR, region, begun(Operation.Effect.ADD), now));
+      Operation.Rebuild again =
+          new Operation.Rebuild(Operation.Effect.ADD, RebuildTally.NONE, List.of(), true);
+      lifecycle.operate(Operation.begun(id, Account.FIRST_ADMINISTRATOR, region, again, now));
     }
   }
 

@@ -4,6 +4,7 @@ import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.RuleCopies;
 import io.sealift.coordinator.state.FamilyVersions;
+import io.sealift.coordinator.state.HeldFamily;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Version;
@@ -55,7 +56,9 @@ record Releases(
         with(Standing.READY).stream().filter(version -> version.number() > latest).toList();
     Optional<Version> due =
         ready.stream().filter(this::isComplete).min(Comparator.comparing(Version::number));
-    if (due.isPresent() && !copies.rule().manual() && !Restore.isUnconfirmed(changes.state())) {
+    if (due.isPresent()
+        && !copies.rule().manual()
+        && !HeldFamily.isHeld(changes.state(), family.id())) {
       ledger.move(due.get(), Standing.RELEASED);
       return true;
     }
@@ -138,7 +141,7 @@ record Releases(
   }
 
   void requireConfirmed() {
-    if (Restore.isUnconfirmed(changes.state())) {
+    if (HeldFamily.isHeld(changes.state(), family.id())) {
       throw RefusedException.conflict(
           FIELD, "releases wait until an administrator runs: sealift confirm-restore");
     }

@@ -13,6 +13,7 @@ import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.FamilyVersions;
+import io.sealift.coordinator.state.HeldFamily;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Restore;
@@ -85,7 +86,7 @@ record Replicator(
             .flatMap(version -> family.images(version.id()))
             .filter(image -> image.isBeingMade() && image.source().isPresent())
             .toList();
-    boolean waits = Restore.isUnconfirmed(state());
+    boolean waits = HeldFamily.isHeld(state(), family.id());
     for (RegionId region : rule.regions(policy.regions())) {
       waits |=
           fill(
@@ -202,7 +203,7 @@ record Replicator(
   /** After a restore, pins may be lost. So each grace period starts again with the confirmation. */
   private Optional<Duration> retain(
       FamilyVersions family, ReplicationRule rule, Set<VersionId> expired) {
-    boolean isHeld = Restore.isUnconfirmed(state());
+    boolean isHeld = HeldFamily.isHeld(state(), family.id());
     List<Duration> pauses = new ArrayList<>();
     List<Image> due = new ArrayList<>();
     for (Version version : family.newestFirst().toList()) {

@@ -7,6 +7,7 @@ import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.FinishedRestore;
+import io.sealift.coordinator.state.HeldFamily;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionKey;
@@ -84,9 +85,8 @@ record Restoring(
   /** Gives back all suspended rights, except the named ones. Returns the time of the restore. */
   String confirm(AccountId caller, Command.ConfirmRestore command) {
     new AccountResources(state(), caller).requireAdministrator();
-    Restore restore =
-        Restore.of(state())
-            .filter(found -> !found.confirmed())
+    Instant since =
+        HeldFamily.waitingSince(state())
             .orElseThrow(
                 () -> RefusedException.conflict("restore", "no restore waits for a confirmation"));
     List<Suspended> rights = Suspended.all(state());
@@ -109,10 +109,16 @@ record Restoring(
       }
     }
     rights().endLost(lifecycle, weakened);
-    keepOrEnd(restore.withConfirmation());
-    restore.compared().forEach(this::postponeDeletions);
+    List.copyOf(state().byPrefix(HeldFamily.KIND).keySet()).forEach(changes::remove);
+    Restore.of(state())
+        .filter(restore -> !restore.confirmed())
+        .ifPresent(
+            restore -> {
+              keepOrEnd(restore.withConfirmation());
+              restore.compared().forEach(this::postponeDeletions);
+            });
     changes.tell(new JobEvents(ids).confirmed(caller, now));
-    return restore.at().toString();
+    return since.toString();
   }
 
   private void giveBack(Suspended right) {

@@ -2,6 +2,7 @@ package io.sealift.coordinator.job;
 
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.HeldFamily;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RebuildTally;
@@ -155,6 +156,9 @@ final class StoreComparison {
     if (known.isEmpty() || (known.get().isLost() && known.get().committed().isEmpty())) {
       Optional<String> refusal = additions.add(found);
       tally = refusal.isPresent() ? tally.withLeftAlone(id, refusal.get()) : tally.withAdded();
+      if (refusal.isEmpty() && ((Operation.Rebuild) operation.kind()).automatic()) {
+        holdFamiliesOf(id);
+      }
     } else if (isInterrupted(known.get())) {
       finish(known.get(), found);
     } else {
@@ -179,6 +183,15 @@ final class StoreComparison {
     found
         .damage()
         .ifPresent(reason -> state().snapshot(id).ifPresent(disk -> damage(disk, reason)));
+  }
+
+  private void holdFamiliesOf(SnapshotId id) {
+    state().images().madeOf(id).stream()
+        .flatMap(image -> state().image(image).stream())
+        .map(image -> new HeldFamily(image.version().family(), operation.createdAt()))
+        .filter(held -> state().find(held.key()).isEmpty())
+        .toList()
+        .forEach(changes::put);
   }
 
   /** Takes the manifest that the snapshot's target wrote after the backup. */

@@ -45,6 +45,7 @@ public sealed interface Entity
         UnreadSnapshots,
         UnknownStore,
         Family,
+        HeldFamily,
         Version,
         Suspended {
   /** The record's key: {@code <kind>/<name>}. */

@@ -132,8 +132,11 @@ public record Operation(
    * Compare the catalogue of a region with its store and key ring, and correct it.
    *
    * @param newer the snapshots that were finished while it runs. The agent's list may lack them
+   * @param automatic whether it began because a key became usable that an earlier one needed
    */
-  public record Rebuild(Effect effect, RebuildTally tally, List<SnapshotId> newer) implements Kind {
+  public record Rebuild(
+      Effect effect, RebuildTally tally, List<SnapshotId> newer, boolean automatic)
+      implements Kind {
     public Rebuild {
       newer = List.copyOf(newer);
     }
@@ -142,11 +145,12 @@ public record Operation(
       return new Rebuild(
           effect,
           tally,
-          Stream.concat(newer.stream(), more.stream()).filter(tally::isNew).toList());
+          Stream.concat(newer.stream(), more.stream()).filter(tally::isNew).toList(),
+          automatic);
     }
 
     public Rebuild with(RebuildTally other) {
-      return new Rebuild(effect, other, newer);
+      return new Rebuild(effect, other, newer, automatic);
     }
   }
 

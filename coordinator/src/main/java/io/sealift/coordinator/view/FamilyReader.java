@@ -5,10 +5,10 @@ import io.sealift.coordinator.rules.KeptVersions;
 import io.sealift.coordinator.rules.RuleCopies;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.FamilyVersions;
+import io.sealift.coordinator.state.HeldFamily;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.ReplicationRule;
-import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.Version;
@@ -78,7 +78,7 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
         family.id().account(),
         latest.map(Version::number),
         all.size(),
-        rule.map(found -> json(family.state(), found)),
+        rule.map(found -> json(family, found)),
         Stream.of(all.stream().limit(newest), latest.stream(), newestOfRegions(family, all))
             .flatMap(versions -> versions)
             .distinct()
@@ -101,7 +101,8 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
     return found.values().stream();
   }
 
-  private FamilyJson.Rule json(ClusterState state, ReplicationRule rule) {
+  private FamilyJson.Rule json(FamilyVersions family, ReplicationRule rule) {
+    ClusterState state = family.state();
     List<FamilyJson.RuleRegion> regions = new ArrayList<>();
     for (RegionId region : rule.regions(policy.regions())) {
       KeyReference named = rule.keyIn(region);
@@ -122,7 +123,7 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
         rule.keep(),
         rule.graceSeconds(),
         rule.manual(),
-        Restore.isUnconfirmed(state));
+        HeldFamily.isHeld(state, family.id()));
   }
 
   private VersionJson json(
@@ -139,7 +140,7 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
             .filter(
                 rule ->
                     rule.kept().expired().contains(version.id())
-                        && !Restore.isUnconfirmed(family.state()))
+                        && !HeldFamily.isHeld(family.state(), family.id()))
             .map(
                 rule ->
                     version

@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.MultiGauge.Row;
 import io.micrometer.core.instrument.Tags;
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.HeldFamily;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Scrub;
 import io.sealift.copy.RegionId;
@@ -42,7 +43,8 @@ final class HealthGauges {
     long held = regions.stream().filter(region -> Restore.holds(state, region)).count();
     return List.of(
         Row.of(Tags.of("step", "comparison"), held),
-        Row.of(Tags.of("step", "confirmation"), Restore.isUnconfirmed(state) ? 1 : 0));
+        Row.of(
+            Tags.of("step", "confirmation"), HeldFamily.waitingSince(state).isPresent() ? 1 : 0));
   }
 
   private List<Row<?>> rows(ToLongFunction<RegionId> value) {

@@ -6,6 +6,7 @@ import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.FinishedRestore;
+import io.sealift.coordinator.state.HeldFamily;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Suspended;
@@ -112,6 +113,7 @@ public record RestoreJson(
 
   public static RestoreJson of(ClusterState state, Set<RegionId> regions) {
     Optional<Restore> restore = Restore.of(state);
+    Optional<Instant> waitingSince = HeldFamily.waitingSince(state);
     List<SuspendedAccessKey> accessKeys = new ArrayList<>();
     List<SuspendedShare> shares = new ArrayList<>();
     for (Suspended right : Suspended.all(state)) {
@@ -139,8 +141,8 @@ public record RestoreJson(
     }
     accessKeys.sort(Comparator.comparing(SuspendedAccessKey::accountId));
     return new RestoreJson(
-        restore.map(Restore::at),
-        !Restore.isUnconfirmed(state),
+        waitingSince.or(() -> restore.map(Restore::at)),
+        waitingSince.isEmpty(),
         restore
             .map(
                 found ->
@@ -151,8 +153,9 @@ public record RestoreJson(
             .orElseGet(() -> finished(state)),
         accessKeys,
         shares,
-        Restore.isUnconfirmed(state)
+        waitingSince.isPresent()
             ? state.families().withRules().stream()
+                .filter(id -> HeldFamily.isHeld(state, id))
                 .map(id -> held(new FamilyVersions(state, id)))
                 .toList()
             : List.of());

@@ -1,7 +1,9 @@
 package io.sealift.coordinator.engine;
 
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.FinishedRestore;
+import io.sealift.coordinator.state.HeldFamily;
 import io.sealift.coordinator.state.KeyRingBackup;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.Operation;
@@ -45,7 +47,8 @@ final class TestRecovery {
               1,
               List.of("what is left alone"),
               4),
-          SOME);
+          SOME,
+          false);
 
   private TestRecovery() {}
 
@@ -93,6 +96,7 @@ final class TestRecovery {
     all.put(
         "repair",
         new Repair(new SnapshotId("s-1"), new CopyJobId("j-1"), List.of(new SnapshotId("s-2")), 1));
+    all.put("held-family", new HeldFamily(new FamilyId(account, "web"), TestEntities.AT));
     all.put("unknown-store", new UnknownStore(TestEntities.SOUTH));
     all.put(
         "unread-snapshots",

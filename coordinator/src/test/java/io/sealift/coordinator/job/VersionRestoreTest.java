@@ -12,10 +12,16 @@ import io.sealift.coordinator.command.FamilyCommand.VersionAction;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.UnreadSnapshots;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.view.RestoreJson;
 import io.sealift.copy.AccountId;
+import io.sealift.copy.FailureCode;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.RegionId;
+import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.ManifestProblem;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -157,5 +163,41 @@ class VersionRestoreTest {
     assertThat(web.latest()).isEqualTo(2);
     confirm();
     assertThat(web.availableIn(SOUTH)).containsExactly(3);
+  }
+
+  @Test
+  void aVersionThatComesBackAfterTheConfirmationHoldsOnlyItsOwnName() {
+    web.imported();
+    for (RegionId region : List.of(NORTH, SOUTH)) {
+      SnapshotId id = web.image(2, region).snapshots().get(0);
+      web.stores.problems.put(
+          id, new ManifestProblem(id, FailureCode.KEY_NOT_FOUND, "no key", empty()));
+    }
+    restore();
+    confirm();
+
+    web.stores.problems.clear();
+    UnreadSnapshots unread = new UnreadSnapshots(NORTH, List.of(), true);
+    cluster.state.apply(unread.key(), unread);
+    web.work();
+    web.imported(ACME, web.request("db", empty(), empty(), empty()));
+    web.run(
+        new Replicate(
+            "db", Optional.of(true), empty(), empty(), empty(), empty(), empty(), empty()));
+    Image other = web.imported(ACME, web.request("db", empty(), empty(), empty()));
+
+    assertThat(Version.of(cluster.state, other.version()).standing())
+        .isEqualTo(Version.Standing.RELEASED);
+    assertThat(Restore.isUnconfirmed(cluster.state)).as("keys are destroyed on time").isFalse();
+    assertThat(web.availableIn(SOUTH)).containsExactly(1, 2);
+    assertThat(web.latest()).isEqualTo(1);
+    RestoreJson shown = RestoreJson.of(cluster.state, cluster.policy.regions());
+    assertThat(shown.confirmed()).isFalse();
+    assertThat(shown.restoredAt()).isPresent();
+    assertThat(shown.rules()).extracting(RestoreJson.HeldRule::name).containsExactly("web");
+
+    confirm();
+    assertThat(web.latest()).isEqualTo(2);
+    assertThat(RestoreJson.of(cluster.state, cluster.policy.regions()).confirmed()).isTrue();
   }
 }

@@ -15,6 +15,7 @@ import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Garbage;
+import io.sealift.coordinator.state.HeldFamily;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.RegionKey;
@@ -178,7 +179,7 @@ final class Disaster {
   }
 
   private void confirm() {
-    if (Restore.isUnconfirmed(view)) {
+    if (HeldFamily.waitingSince(view).isPresent()) {
       cluster.command(ADMIN, new Command.ConfirmRestore(List.of()));
     }
   }
@@ -242,6 +243,7 @@ final class Disaster {
   List<String> unfinished() {
     return Stream.of(
             Restore.of(view).stream(),
+            view.byPrefix(HeldFamily.KIND).values().stream(),
             view.work().openTargets().stream(),
             view.byPrefix(CopyTask.KIND).values().stream(),
             view.byPrefix(Garbage.KIND).values().stream(),

@@ -8,8 +8,8 @@ import io.sealift.coordinator.state.CatalogEntry;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.FamilyId;
+import io.sealift.coordinator.state.HeldFamily;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
@@ -131,7 +131,11 @@ final class VersionModel {
     }
     boolean isByHand = command.orElse(null) instanceof FamilyCommand.ChangeVersion;
     if (latest > before.latest()) {
-      require(!Restore.isUnconfirmed(state), "a release before the confirmation", before, after);
+      require(
+          !HeldFamily.isHeld(state, after.id()),
+          "a release before the confirmation",
+          before,
+          after);
       require(
           isByHand || !after.rule().get().manual(), "a manual rule has released", before, after);
       seen.add(isByHand ? Seen.MANUAL_RELEASE : Seen.RELEASE);
@@ -198,7 +202,7 @@ final class VersionModel {
         gone,
         before,
         after);
-    require(!Restore.isUnconfirmed(state), "retention before the confirmation", gone);
+    require(!HeldFamily.isHeld(state, after.id()), "retention before the confirmation", gone);
     Instant expired = before.record(number).flatMap(Version::expiredAt).orElse(now);
     require(
         !expired.plusSeconds(after.rule().orElseThrow().graceSeconds()).isAfter(now),
