@@ -126,6 +126,7 @@ public final class CopyRules {
           Reason.IMAGE_TOO_LARGE, "imageId", source.diskBytes(), policy.maxImageBytes());
     }
     Optional<Transfer> transfer = request.transfer().map(FieldRules::transfer);
+    CopyVersions versions = new CopyVersions(state, own.account(), options, regions);
     List<CopyPlan.Target> targets = new ArrayList<>();
     for (int i = 0; i < regions.size(); i++) {
       try {
@@ -136,7 +137,7 @@ public final class CopyRules {
                 request.targets().get(i),
                 to,
                 source,
-                options,
+                versions,
                 transfer.orElseGet(() -> policy.transfer(own.account(), region, to))));
       } catch (RefusedException e) {
         refusals.add(regions.get(i), e);
@@ -225,11 +226,12 @@ public final class CopyRules {
       CopyTargetRequest wanted,
       RegionId region,
       Source source,
-      Set<CopyOption> options,
+      CopyVersions versions,
       Transfer transfer) {
+    Set<CopyOption> options = versions.options();
     requireEncryption(field, wanted, region, source);
     Image.Attributes attributes = attributes(field, wanted, source, options);
-    CopyVersions versions = new CopyVersions(state, own.account(), options);
+
     Optional<VersionId> version =
         source.image().flatMap(image -> versions.of(field, image.image(), wanted.name(), region));
     KeyReference key =

@@ -18,8 +18,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** The rules for the version of a copy. A region has one image for each version. */
-record CopyVersions(ClusterState state, AccountId account, Set<CopyOption> options) {
+/**
+ * The rules for the version of a copy. A region has one image for each version.
+ *
+ * @param targets all target regions of the request, which get the same number
+ */
+record CopyVersions(
+    ClusterState state, AccountId account, Set<CopyOption> options, List<RegionId> targets) {
 
   /** Returns the version that a copy gets. Empty if it has no name. */
   Optional<VersionId> of(String field, Image source, Optional<String> name, RegionId region) {
@@ -53,7 +58,7 @@ record CopyVersions(ClusterState state, AccountId account, Set<CopyOption> optio
   }
 
   private VersionId under(String name, Image source) {
-    return Numbering.under(state, new FamilyId(account, name), source);
+    return Numbering.under(state, new FamilyId(account, name), source, targets);
   }
 
   /** A new number would make an old version the latest. */

@@ -14,7 +14,10 @@ import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
+import io.sealift.copy.SnapshotId;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Gives images their versions. */
 public final class Numbering {
@@ -57,15 +60,27 @@ public final class Numbering {
 
   /**
    * Returns the version of an existing image under another name: the newest one if its bytes are
-   * equal, or else the next.
+   * equal, or else the next. Users also copy several images to one region, and then to another. So
+   * an older version with equal bytes counts too, if the target regions have only older ones.
    */
-  static VersionId under(ClusterState state, FamilyId id, Image content) {
+  static VersionId under(ClusterState state, FamilyId id, Image content, List<RegionId> targets) {
     FamilyVersions family = new FamilyVersions(state, id);
-    return family
-        .newestFirst()
-        .findFirst()
+    List<SnapshotId> origins = family.origins(content);
+    Stream<Version> unreached =
+        family
+            .newestFirst()
+            .takeWhile(
+                version ->
+                    family.rule().isEmpty()
+                        && family
+                            .images(version.id())
+                            .map(Image::region)
+                            .noneMatch(targets::contains))
+            .filter(version -> version.has(Version.Standing.RELEASED));
+    return Stream.concat(family.newestFirst().limit(1), unreached)
         .map(Version::id)
-        .filter(newest -> family.descendsFrom(newest, family.origins(content)))
+        .filter(version -> family.descendsFrom(version, origins))
+        .findFirst()
         .orElseGet(() -> next(state, id));
   }
 

@@ -14,7 +14,6 @@ import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.Unusable;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
-import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.CopyRequest;
 import io.sealift.protocol.CopyTargetRequest;
@@ -155,15 +154,12 @@ public record RuleCopies(
           !mayReturn);
     }
     Image source = sources.get(tries % sources.size());
-    Optional<String> key =
-        Optional.of(rule.keyIn(region))
-            .filter(named -> !named.equals(KeyReference.STORAGE))
-            .map(KeyReference::value);
+    // A request without a key gets that of the rule.
     CopyTargetRequest target =
         new CopyTargetRequest(
             region.value(),
-            key.map(named -> true),
-            key,
+            Optional.empty(),
+            Optional.empty(),
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),

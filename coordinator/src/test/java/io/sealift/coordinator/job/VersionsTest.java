@@ -24,6 +24,7 @@ import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyReference;
+import io.sealift.copy.RegionId;
 import io.sealift.protocol.CopyTargetRequest;
 import java.util.List;
 import java.util.Optional;
@@ -146,6 +147,29 @@ class VersionsTest {
     assertThat(web.copied("web", other).imageId()).isEqualTo(web.copied("web", other).imageId());
     web.imported();
     assertThat(cluster.image(web.copied("web", other)).version()).hasToString("shop:2");
+  }
+
+  private VersionId copiedAsShop(String image, RegionId region) {
+    return cluster.image(web.copied(image, TestImages.named(region, "shop", empty()))).version();
+  }
+
+  @Test
+  void imagesThatAreCopiedUnderOneNameRegionByRegionHaveTheSameNumbersEverywhere() {
+    web.imports(2);
+
+    for (RegionId region : List.of(SOUTH, TestCluster.WEST)) {
+      assertThat(copiedAsShop("web:1", region)).hasToString("shop:1");
+      assertThat(copiedAsShop("web:2", region)).hasToString("shop:2");
+    }
+  }
+
+  @Test
+  void olderContentIsTheNextVersionInARegionThatHasANewerOne() {
+    web.imports(2);
+    copiedAsShop("web:1", SOUTH);
+    copiedAsShop("web:2", TestCluster.WEST);
+
+    assertThat(copiedAsShop("web:1", TestCluster.WEST)).hasToString("shop:3");
   }
 
   @Test
