@@ -206,6 +206,16 @@ class ImportAndExportTest extends WithTransfers {
 
   /** The coordinator checks it together with the older version. */
   @Test
+  void anImportThatNamesTheDefaultKeyDoesNotLeaveTheChoiceToARule() throws IOException {
+    importing(disk("named.raw", 1 << 20, 0), "--key", "default");
+    importing(disk("open.raw", 1 << 20, 0));
+
+    assertThat(coordinator.imports.values())
+        .extracting(request -> request.path("encrypt").asText("absent"))
+        .containsExactlyInAnyOrder("false", "absent");
+  }
+
+  @Test
   void anImportRequestContainsTheChosenTransfer() throws IOException {
     importing(disk("system.raw", 1 << 20, 0), "--transfer", "full");
 

@@ -121,10 +121,8 @@ public final class CopyOptions {
     RegionAndKey to = RegionAndKey.parse(text);
     String region = to.region();
     ObjectNode target = StrictJson.mapper().createObjectNode().put("region", region);
-    KeyChoice.addTo(target, client, region, to.key());
-    if (text.endsWith("=" + KeyChoice.DEFAULT)) {
-      // The coordinator must refuse it, and not choose another key.
-      target.put("encrypt", false);
+    if (text.contains("=")) {
+      KeyChoice.addTo(target, client, region, to.key());
     }
     if (name != null) {
       target.put("name", name);

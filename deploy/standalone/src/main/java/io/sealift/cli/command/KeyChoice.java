@@ -20,12 +20,10 @@ public final class KeyChoice {
 
   private KeyChoice() {}
 
-  /** Adds the key to the request for an image in a region. */
+  /** Adds the key that a user has named. The coordinator then chooses no other one. */
   public static void addTo(ObjectNode image, RestClient client, String region, String key)
       throws IOException, InterruptedException, CommandFailure {
-    if (!key.equals(DEFAULT)) {
-      image.put("encrypt", true);
-    }
+    image.put("encrypt", !key.equals(DEFAULT));
     if (!key.equals(DEFAULT) && !SERVICE.contains(key)) {
       image.put("keyId", id(client, region, key));
     }

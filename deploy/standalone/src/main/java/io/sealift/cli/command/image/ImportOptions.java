@@ -54,9 +54,9 @@ final class ImportOptions {
       names = "--key",
       paramLabel = "KEY",
       description =
-          "The name or id of your key in that region, or service; by default the key of the"
-              + " replication rule, or the region's default key.")
-  private String key = KeyChoice.DEFAULT;
+          "The name or id of your key in that region, service or default; without it, the key of"
+              + " the replication rule, or the region's default key.")
+  private @Nullable String key;
 
   @Option(
       names = "--base",
@@ -99,7 +99,9 @@ final class ImportOptions {
       throws IOException, InterruptedException, CommandFailure {
     String chosen = typed.path("region").asText();
     ObjectNode request = typed.deepCopy().remove(List.of(KEY, BASE));
-    KeyChoice.addTo(request, client, chosen, key);
+    if (key != null) {
+      KeyChoice.addTo(request, client, chosen, key);
+    }
     transfer.addTo(request);
     if (base != null) {
       Optional<String> found =

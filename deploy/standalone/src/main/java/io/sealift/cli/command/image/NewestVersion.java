@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.cli.client.JobWatcher;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.client.RestFailure;
+import io.sealift.cli.command.KeyChoice;
 import io.sealift.cli.command.version.Families;
 import io.sealift.cli.disk.ImageUpload;
 import io.sealift.cli.disk.LocalFileException;
@@ -178,7 +179,10 @@ record NewestVersion(
   static boolean hasKey(JsonNode image, JsonNode request) {
     return request.has("keyId")
         ? request.path("keyId").equals(image.path("keyId"))
-        : image.path("keyName").asText().equals("service");
+        : image
+            .path("keyName")
+            .asText()
+            .equals(request.path("encrypt").asBoolean() ? "service" : KeyChoice.DEFAULT);
   }
 
   private TransferOffer.Source offers(String path) {
