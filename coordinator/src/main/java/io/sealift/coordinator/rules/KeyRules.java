@@ -11,10 +11,12 @@ import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.KeyProfile;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.KeyId;
+import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.KeyState;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -66,6 +68,27 @@ public final class KeyRules {
           Reason.ALIAS_EXISTS, "name", "key %s in region %s".formatted(name, region));
     }
     return alias;
+  }
+
+  /**
+   * Returns the command that names an existing key, for example one that a rebuild has found. Empty
+   * if the key has this name already.
+   */
+  public static Optional<PutAlias> naming(
+      ClusterState state, AccountId account, KeyId id, String name) {
+    KeyDescription key =
+        new AccountResources(state, account)
+            .key(id.value())
+            .orElseThrow(() -> RefusedException.notFound("keyId", "there is no key " + id));
+    if (state.references().aliasesOf(id).isEmpty()) {
+      String alias = named(state, account, key.region(), name, id).name();
+      return Optional.of(new PutAlias(key.region().value(), alias, id.value(), Existing.REFUSED));
+    }
+    String old = KeyAlias.nameOf(state, KeyReference.of(id));
+    if (!old.equals(name)) {
+      throw RefusedException.conflict("name", "the key has the name %s already".formatted(old));
+    }
+    return Optional.empty();
   }
 
   public static CatalogChange delete(

@@ -11,6 +11,7 @@ import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.Version;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
@@ -195,6 +196,29 @@ final class FamilyRoutesTest extends WithApi {
   }
 
   @Test
+  void aDryRunNamesTheReleasesOfARuleThatIsNoLongerManualAndTheirDeletions() throws Exception {
+    ok(post("families/replicate", "{'name':'web','targets':[{'region':'east'}],'manual':true}"));
+    image(ALICE, "web", 4, EAST);
+    api.cluster.put(
+        new Version(
+            new FamilyId(ALICE, "web").version(4),
+            Version.Standing.READY,
+            Optional.empty(),
+            false,
+            Optional.empty(),
+            List.of()));
+
+    String rule = "{'name':'web','keep':2,'manual':%s,'dryRun':true}";
+    JsonNode manual = ok(post("families/replicate", rule.formatted(true)));
+    JsonNode automatic = ok(post("families/replicate", rule.formatted(false)));
+
+    assertThat(manual.path("deletions")).hasToString("[1]");
+    assertThat(automatic.path("deletions")).hasToString("[2,1]");
+    assertThat(manual.path("releases")).hasToString("[]");
+    assertThat(automatic.path("releases")).hasToString("[4]");
+  }
+
+  @Test
   void aRuleKeepsTheValuesThatAChangeLeavesOutUntilItStops() throws Exception {
     ok(post("families/replicate", "{'name':'web','allRegions':true,'keep':2}"));
     ok(post("families/replicate", "{'name':'web','manual':true}"));
@@ -203,6 +227,22 @@ final class FamilyRoutesTest extends WithApi {
     assertThat(web().at("/rule/manual").asBoolean()).isTrue();
     assertThat(web().at("/versions/0/waitsFor").toString()).isEqualTo("[\"west\"]");
     assertThat(ok(post("families/stop", "{'name':'web'}")).has("rule")).isFalse();
+  }
+
+  @Test
+  void onlyItsOwnerNamesAKeyAndOnlyOnce() throws Exception {
+    api.cluster.key("key-one", Optional.of(ALICE));
+    api.cluster.key("key-two", Optional.of(ALICE));
+    api.cluster.key("key-bobs", Optional.of(BOB));
+
+    for (int i = 0; i < 2; i++) {
+      assertThat(ok(post("keys/key-one/name", "{'name':'prod'}")).path("name").asText())
+          .isEqualTo("prod");
+    }
+    assertThat(post("keys/key-one/name", "{'name':'test'}").status()).isEqualTo(409);
+    assertThat(post("keys/key-two/name", "{'name':'prod'}").message()).contains("key prod");
+    assertThat(post("keys/key-two/name", "{'name':'default'}").status()).isEqualTo(400);
+    assertThat(post("keys/key-bobs/name", "{'name':'mine'}").status()).isEqualTo(404);
   }
 
   @Test

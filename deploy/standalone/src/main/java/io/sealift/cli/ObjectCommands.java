@@ -8,6 +8,7 @@ import io.sealift.cli.command.JobShow;
 import io.sealift.cli.command.JobWatch;
 import io.sealift.cli.command.KeyAction;
 import io.sealift.cli.command.KeyCreate;
+import io.sealift.cli.command.KeyName;
 import io.sealift.cli.command.ListCommand;
 import io.sealift.cli.command.Listing;
 import io.sealift.cli.command.ObjectFinder.Kind;
@@ -104,6 +105,7 @@ final class ObjectCommands {
     key.add("create", () -> new KeyCreate(environment));
     key.add("list", () -> list(Listing.KEYS, "List keys."));
     key.add("show", () -> show(Kind.KEY, "Show a key."));
+    key.add("name", () -> new KeyName(environment));
     key.add("enable", () -> keyAction("enable", "Enable a key."));
     key.add(
         "disable",

@@ -54,10 +54,14 @@ public record FamiliesResource(
    * The family under its new rule.
    *
    * @param copies the copies that the rule still has to make, in each region's order
-   * @param deletions the versions that it deletes after their grace period
+   * @param releases the complete versions that it releases at once
+   * @param deletions the versions that it deletes after these releases and their grace period
    */
   private record ReplicationPlan(
-      FamilyJson family, List<PlannedCopy> copies, List<Integer> deletions) {}
+      FamilyJson family,
+      List<PlannedCopy> copies,
+      List<Integer> releases,
+      List<Integer> deletions) {}
 
   /**
    * The rule of a name. Absent fields keep their values.
@@ -165,12 +169,11 @@ public record FamiliesResource(
                       List.of()));
       return CompletableFuture.completedFuture(Response.ok(planned));
     }
-    List<Integer> before =
+    List<Version> before =
         view.read(
             state ->
                 ImageReference.find(state, call.account(), request.name()).stream()
                     .flatMap(found -> found.family().newestFirst())
-                    .map(Version::number)
                     .toList());
     return commands.send(
         call,
@@ -184,16 +187,21 @@ public record FamiliesResource(
         });
   }
 
-  /** Without a grace period, the rule has already deleted some of the versions from before it. */
-  private ReplicationPlan plan(ClusterState state, Family wanted, List<Integer> before) {
+  /** A stored rule may already have released or deleted some of the versions from before it. */
+  private ReplicationPlan plan(ClusterState state, Family wanted, List<Version> before) {
     FamilyVersions family = new FamilyVersions(state, wanted.id());
     List<PlannedCopy> copies = new ArrayList<>();
+    List<Integer> releases = new ArrayList<>();
     List<Integer> deletions = new ArrayList<>();
     wanted
         .rule()
         .ifPresent(
             rule -> {
-              KeptVersions kept = KeptVersions.of(family, rule);
+              List<Version> due = KeptVersions.dueForRelease(family, rule, families.policy());
+              due.forEach(version -> releases.add(version.number()));
+              KeptVersions kept =
+                  KeptVersions.of(
+                      family, rule, version -> family.isReleased(version) || due.contains(version));
               for (VersionId version : kept.wanted()) {
                 rule.regions(families.policy().regions()).stream()
                     .filter(
@@ -207,10 +215,18 @@ public record FamiliesResource(
               }
               kept.expired().forEach(version -> deletions.add(version.number()));
             });
-    before.stream().filter(number -> family.find(number).isEmpty()).forEach(deletions::add);
+    for (Version old : before) {
+      Optional<Version> now = family.find(old.number());
+      if (now.isEmpty()) {
+        deletions.add(old.number());
+      } else if (!old.has(Version.Standing.RELEASED) && family.isReleased(now.get())) {
+        releases.add(old.number());
+      }
+    }
     return new ReplicationPlan(
         families.json(family, wanted.rule(), Integer.MAX_VALUE, clock.instant()),
         copies,
+        releases,
         deletions);
   }
 

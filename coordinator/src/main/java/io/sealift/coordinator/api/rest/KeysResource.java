@@ -5,12 +5,14 @@ import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.Endpoint;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
+import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.Command.ChangeKey;
 import io.sealift.coordinator.command.Command.CreateKey;
 import io.sealift.coordinator.command.Command.DescribeKey;
 import io.sealift.coordinator.command.Command.SetKeyRotation;
 import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.rules.KeyRules;
 import io.sealift.coordinator.view.CatalogReader;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.coordinator.view.KeyJson;
@@ -22,6 +24,7 @@ import io.sealift.copy.RegionId;
 import io.sealift.protocol.TaskMessage.KeyAction;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** {@code /v1/keys}. */
@@ -40,6 +43,8 @@ public final class KeysResource {
       Optional<String> name,
       Optional<String> description,
       Optional<Long> rotationSeconds) {}
+
+  private record KeyName(String name) {}
 
   private record KeyDescription(String description) {}
 
@@ -74,6 +79,7 @@ public final class KeysResource {
         .post("/v1/keys/:keyId/cancel-deletion", changeKey(KeyAction.CANCEL_DELETION))
         .post("/v1/keys/:keyId/rotate", changeKey(KeyAction.ROTATE))
         .post("/v1/keys/:keyId/rotation", this::setKeyRotation)
+        .post("/v1/keys/:keyId/name", this::nameKey)
         .post("/v1/keys/:keyId/describe", this::describeKey);
   }
 
@@ -85,7 +91,10 @@ public final class KeysResource {
   }
 
   private Response getKey(Call call) {
-    KeyId id = call.id(ID, KeyId::new);
+    return key(call, call.id(ID, KeyId::new));
+  }
+
+  private Response key(Call call, KeyId id) {
     return view.read(state -> catalog.key(state, call.account(), id))
         .map(Response::ok)
         .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id));
@@ -96,6 +105,18 @@ public final class KeysResource {
     return send(
         call,
         new CreateKey(body.region(), body.description(), body.rotationSeconds(), body.name()));
+  }
+
+  /** Gives a name to a key that has none, as after a rebuild. */
+  private CompletionStage<Response> nameKey(Call call) {
+    String name = call.body(KeyName.class).name();
+    KeyId id = call.id(ID, KeyId::new);
+    Optional<CatalogCommand.PutAlias> command =
+        view.read(state -> KeyRules.naming(state, call.account(), id, name));
+    if (command.isEmpty()) {
+      return CompletableFuture.completedFuture(key(call, id));
+    }
+    return commands.send(call, command.get(), alias -> key(call, id));
   }
 
   private CompletionStage<Response> describeKey(Call call) {

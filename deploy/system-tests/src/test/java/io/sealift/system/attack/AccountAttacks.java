@@ -33,6 +33,7 @@ record AccountAttacks(Scene scene) {
       POST /v1/keys/{key}/rotate
       POST /v1/keys/{key}/rotation {"rotationSeconds":700000}
       POST /v1/keys/{key}/describe {"description":"taken"}
+      POST /v1/keys/{key}/name {"name":"taken"}
       POST /v1/keys/{key}/disable
       POST /v1/keys/{key}/enable
       POST /v1/keys/{key}/schedule-deletion {"days":7}

@@ -86,7 +86,7 @@ public final class ImageReplicate extends ClientCommand {
 
   @Option(
       names = "--dry-run",
-      description = "Show what would be copied and deleted, and change nothing.")
+      description = "Show what would be copied, released and deleted, and change nothing.")
   private boolean dryRun;
 
   @Option(names = "--stop", description = "Remove the rule. All images stay.")
@@ -221,6 +221,10 @@ public final class ImageReplicate extends ClientCommand {
                         family,
                         version,
                         String.join(", ", to))));
+    for (JsonNode number : plan.path("releases")) {
+      printout.line(
+          "%s %s:%s".formatted(dryRun ? "would release" : "released", family, number.asText()));
+    }
     for (JsonNode version : plan.at("/family/versions")) {
       if (plan.path("deletions").valueStream().anyMatch(version.path("version")::equals)) {
         String stays =
