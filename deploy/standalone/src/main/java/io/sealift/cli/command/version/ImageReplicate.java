@@ -136,6 +136,12 @@ public final class ImageReplicate extends ClientCommand {
         client.postRepeatable("/v1/families/replicate", changes.put("dryRun", changesNothing));
     printout.result(plan);
     print(plan, printout);
+    if (targets != null
+        && targets.stream()
+            .anyMatch(
+                text -> text.startsWith(ALL + "=") && !text.endsWith("=" + KeyChoice.DEFAULT))) {
+      note("a region that is added later gets its default key, until you repeat this command");
+    }
     if (dryRun) {
       printout.line("Dry run: nothing was changed.");
     } else if (!plan.path("copies").isEmpty()) {
@@ -187,9 +193,6 @@ public final class ImageReplicate extends ClientCommand {
           single.remove(region);
           single.add(region + "=" + key);
         }
-      }
-      if (!key.equals(KeyChoice.DEFAULT)) {
-        note("a region that is added later gets its default key, until you repeat this command");
       }
     }
     ArrayNode named = body.put("allRegions", !all.isEmpty()).putArray("targets");
