@@ -4,7 +4,6 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.agent.attempt.AttemptContext;
 import io.sealift.agent.attempt.AttemptMetrics;
-import io.sealift.agent.attempt.AttemptRunner;
 import io.sealift.agent.attempt.AttemptTools;
 import io.sealift.agent.attempt.BlockBuffers;
 import io.sealift.agent.attempt.CopySlots;
@@ -32,13 +31,14 @@ import io.sealift.agent.server.OwnAddress;
 import io.sealift.agent.server.UserTransfers;
 import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.snapshot.PackedBlocks;
-import io.sealift.agent.store.RegionStore;
+import io.sealift.agent.store.SegmentStore;
 import io.sealift.agent.store.StoreAdmission;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoreLock;
 import io.sealift.agent.store.StoreMarker;
 import io.sealift.agent.store.StoreSpace;
 import io.sealift.agent.store.Sweeper;
+import io.sealift.agent.task.AttemptRunner;
 import io.sealift.agent.transfer.AgentAuthenticator;
 import io.sealift.agent.transfer.AgentSigner;
 import io.sealift.agent.transfer.BlockClient;
@@ -85,7 +85,7 @@ final class AgentServices implements AutoCloseable {
   private final SteadyClock steady = new SteadyClock();
   private final AtomicBoolean stopping = new AtomicBoolean();
   private final StoreLock storeLock;
-  private final RegionStore store;
+  private final SegmentStore store;
   private final StoreMarker marker;
   private final StoreAdmission admission;
   private final Vertx vertx = Vertx.vertx(new VertxOptions().setPreferNativeTransport(true));
@@ -127,7 +127,7 @@ final class AgentServices implements AutoCloseable {
     this.storeLock = StoreLock.acquire(settings.storeDirectory(), settings.agentId());
     this.marker = marker;
     this.admission = new StoreAdmission(settings.region(), marker.identity());
-    this.store = new RegionStore(settings.storeDirectory(), settings.limits().storeReserve());
+    this.store = new SegmentStore(settings.storeDirectory(), settings.limits().storeReserve());
     this.directives = new TargetDirectives(settings.region());
     this.signer = new AgentSigner(settings.agentId(), tickets);
     this.certificate = ServerCertificate.create(settings.agentId(), clock);
@@ -305,7 +305,7 @@ final class AgentServices implements AutoCloseable {
     return directives;
   }
 
-  RegionStore store() {
+  SegmentStore store() {
     return store;
   }
 

@@ -1,6 +1,6 @@
 package io.sealift.agent;
 
-import io.sealift.agent.store.RegionStore;
+import io.sealift.agent.store.SegmentStore;
 import io.sealift.agent.store.StoreAdmission;
 import io.sealift.agent.store.StoreException;
 import io.sealift.schedule.Schedule;
@@ -31,7 +31,7 @@ final class Housekeeping implements AutoCloseable {
   }
 
   /** Calls {@code lost} when the directory no longer holds the accepted store. */
-  void watch(RegionStore store, StoreAdmission admission, Runnable lost) {
+  void watch(SegmentStore store, StoreAdmission admission, Runnable lost) {
     timer.repeat(
         STORE_WATCH,
         STORE_WATCH,

@@ -1,6 +1,5 @@
 package io.sealift.agent;
 
-import io.sealift.agent.image.QemuImg;
 import io.sealift.audit.AuditSettings;
 import io.sealift.config.ByteSize;
 import io.sealift.config.ConfigCheck;
@@ -12,6 +11,7 @@ import io.sealift.config.ConfigValues;
 import io.sealift.config.ExposedPort;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.RegionId;
+import io.sealift.disk.image.QemuImg;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.telemetry.LogFormat;
 import io.sealift.tls.CertificateSettings;

@@ -1,9 +1,9 @@
 package io.sealift.agent;
 
-import io.sealift.agent.image.QemuImg;
 import io.sealift.audit.AuditSettings;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.RegionId;
+import io.sealift.disk.image.QemuImg;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.tls.CertificateFiles;
 import java.nio.file.Path;

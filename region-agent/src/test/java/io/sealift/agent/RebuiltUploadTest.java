@@ -2,12 +2,12 @@ package io.sealift.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.agent.envelope.TransferCipher;
 import io.sealift.agent.snapshot.PackedBlock;
-import io.sealift.agent.snapshot.Pages;
+import io.sealift.cipher.TransferCipher;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
+import io.sealift.delta.Pages;
 import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.PreparedSnapshot;
 import io.sealift.protocol.SegmentReceipt;

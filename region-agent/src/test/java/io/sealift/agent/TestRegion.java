@@ -2,7 +2,6 @@ package io.sealift.agent;
 
 import io.micrometer.core.instrument.Counter;
 import io.sealift.agent.attempt.ReportFailedException;
-import io.sealift.agent.image.QemuImg;
 import io.sealift.agent.kms.Kms;
 import io.sealift.agent.kms.MonitoredKms;
 import io.sealift.agent.kms.local.LocalKms;
@@ -14,6 +13,7 @@ import io.sealift.copy.AgentId;
 import io.sealift.copy.RandomIdSource;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.TraceParent;
+import io.sealift.disk.image.QemuImg;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.ReportMessage;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.sealift.agent.image.QemuImg;
+import io.sealift.disk.image.QemuImg;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

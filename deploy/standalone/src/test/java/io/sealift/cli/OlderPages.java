@@ -1,8 +1,8 @@
 package io.sealift.cli;
 
 import io.sealift.agent.snapshot.PackedBlock;
-import io.sealift.agent.snapshot.Pages;
 import io.sealift.copy.SnapshotId;
+import io.sealift.delta.Pages;
 import io.sealift.protocol.SegmentTransfer;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;

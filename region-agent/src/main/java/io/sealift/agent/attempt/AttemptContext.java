@@ -1,11 +1,11 @@
 package io.sealift.agent.attempt;
 
 import io.sealift.agent.transfer.RateLimiter;
-import io.sealift.agent.transfer.StopSignal;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.AttemptId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
+import io.sealift.copy.StopSignal;
 import io.sealift.copy.TraceParent;
 import io.sealift.protocol.ReportMessage.AttemptFailed;
 import io.sealift.protocol.ReportMessage.AttemptReport;
@@ -82,7 +82,7 @@ public final class AttemptContext implements StopSignal {
   }
 
   /** Returns a ticket of the task, if agents accept it. */
-  String usable(String ticket) throws FailureException {
+  public String usable(String ticket) throws FailureException {
     if (!dependencies.tickets().knowsSignerOf(ticket)) {
       throw new FailureException(
           FailureCode.NO_TICKET, "the coordinator that signed the task's tickets has stopped");
@@ -94,13 +94,13 @@ public final class AttemptContext implements StopSignal {
     return dependencies.directives().rateLimiter(head.jobId());
   }
 
-  void done(long plainBytes) {
+  public void done(long plainBytes) {
     bytesDone = plainBytes;
     alive();
   }
 
   /** Shows that the attempt does not hang, for work that must not be stopped in the middle. */
-  void alive() {
+  public void alive() {
     isAlive = true;
   }
 

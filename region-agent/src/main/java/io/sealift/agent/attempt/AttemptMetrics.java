@@ -26,11 +26,11 @@ public final class AttemptMetrics {
                     .register(meters));
   }
 
-  StageTimer startTimer() {
+  public StageTimer startTimer() {
     return StageTimer.start(stages);
   }
 
-  Timer durations(String kind, String outcome) {
+  public Timer durations(String kind, String outcome) {
     return meters.timer(MetricNames.ATTEMPT_DURATION, "kind", kind, "outcome", outcome);
   }
 

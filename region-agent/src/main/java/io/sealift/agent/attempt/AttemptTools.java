@@ -6,7 +6,7 @@ import io.sealift.agent.importexport.ImportExportDirectory;
 import io.sealift.agent.kms.KeyWork;
 import io.sealift.agent.kms.Kms;
 import io.sealift.agent.snapshot.CommittedSnapshots;
-import io.sealift.agent.store.RegionStore;
+import io.sealift.agent.store.SegmentStore;
 import io.sealift.agent.transfer.BlockClient;
 import io.sealift.agent.transfer.SourceAgents;
 import io.sealift.copy.FailureCode;
@@ -27,7 +27,7 @@ import java.util.Optional;
  */
 public record AttemptTools(
     RegionId region,
-    RegionStore store,
+    SegmentStore store,
     Kms kms,
     CommittedSnapshots snapshots,
     GrantedKeys grants,
@@ -70,7 +70,7 @@ public record AttemptTools(
     return salt;
   }
 
-  ImportExportDirectory requireExchange() throws FailureException {
+  public ImportExportDirectory requireExchange() throws FailureException {
     return exchange.orElseThrow(
         () ->
             new FailureException(FailureCode.FILE_REFUSED, "the agent has no exchange directory"));

@@ -4,13 +4,14 @@ import io.sealift.agent.envelope.Manifest;
 import io.sealift.agent.envelope.SegmentOpener;
 import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.snapshot.OpenedSnapshot;
-import io.sealift.agent.snapshot.Pages;
 import io.sealift.agent.snapshot.StoredSegment;
 import io.sealift.agent.store.StoreException;
-import io.sealift.agent.transfer.StopSignal;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
+import io.sealift.copy.StopSignal;
+import io.sealift.delta.PageIndex;
+import io.sealift.delta.Pages;
 import io.sealift.protocol.SegmentReceipt;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -91,12 +92,12 @@ public final class BaseDisk implements AutoCloseable {
   }
 
   /** The open base's id. */
-  SnapshotId id() {
+  public SnapshotId id() {
     return Objects.requireNonNull(disk()).manifest().snapshotId();
   }
 
   /** Whether anything may be found here. */
-  boolean isOpen() {
+  public boolean isOpen() {
     return disk() != null;
   }
 
@@ -104,7 +105,7 @@ public final class BaseDisk implements AutoCloseable {
    * Whether the base contains the same plain bytes as the source's block, at the same place. If so,
    * the loan's buffers receive the plain bytes, and the ciphertext as the source has it.
    */
-  boolean holds(SegmentOpener source, int number, int block, BlockBuffers.Loan buffers) {
+  public boolean holds(SegmentOpener source, int number, int block, BlockBuffers.Loan buffers) {
     int length = read(number, block);
     if (length == 0 || !source.holds(block, plain, length, buffers.cipher())) {
       return false;

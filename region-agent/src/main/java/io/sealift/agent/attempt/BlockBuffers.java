@@ -1,6 +1,6 @@
 package io.sealift.agent.attempt;
 
-import io.sealift.agent.envelope.TransferCipher;
+import io.sealift.cipher.TransferCipher;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Arrays;

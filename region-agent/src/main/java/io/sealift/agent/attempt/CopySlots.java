@@ -1,9 +1,9 @@
 package io.sealift.agent.attempt;
 
-import io.sealift.agent.transfer.StopSignal;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
+import io.sealift.copy.StopSignal;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -81,7 +81,7 @@ public final class CopySlots {
    * @throws FailureException if the attempt must stop before it gets a slot; then there is no slot
    *     to end
    */
-  synchronized void begin(CopyJobId job, StopSignal stop) throws FailureException {
+  public synchronized void begin(CopyJobId job, StopSignal stop) throws FailureException {
     Thread self = Thread.currentThread();
     waiting.add(self);
     try {

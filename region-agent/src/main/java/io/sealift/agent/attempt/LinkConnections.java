@@ -15,9 +15,9 @@ import java.util.concurrent.TimeUnit;
  * If the link becomes faster by that, it gets another one. Takes the time as a parameter. Safe for
  * use by many threads.
  */
-final class LinkConnections {
+public final class LinkConnections {
   /** The most connections to one region, unless more attempts pull from it. */
-  static final int MAX = 32;
+  public static final int MAX = 32;
 
   /**
    * The smallest window that a connection should have. TCP starts with 10 packets, which is a
@@ -54,16 +54,16 @@ final class LinkConnections {
   }
 
   /** Whether one connection per attempt may be too few. True until the first answer. */
-  synchronized boolean isLong() {
+  public synchronized boolean isLong() {
     return roundTripNanos >= LONG_NANOS;
   }
 
-  synchronized int used() {
+  public synchronized int used() {
     return used;
   }
 
   /** Counts the first connection of an attempt, which is always allowed. */
-  synchronized void begin(CopyJobId job, AttemptId attempt, long nanos) {
+  public synchronized void begin(CopyJobId job, AttemptId attempt, long nanos) {
     if (used == 0) {
       measureFrom(nanos);
     }
@@ -71,13 +71,13 @@ final class LinkConnections {
     eager.put(attempt, job);
   }
 
-  synchronized void end(AttemptId attempt) {
+  public synchronized void end(AttemptId attempt) {
     used--;
     eager.remove(attempt);
   }
 
   /** Leaves further connections to other attempts, because each part has one. */
-  synchronized void isServed(AttemptId attempt) {
+  public synchronized void isServed(AttemptId attempt) {
     eager.remove(attempt);
   }
 
@@ -85,7 +85,7 @@ final class LinkConnections {
    * Counts one more connection of the attempt, if the link needs it. A job's oldest attempt gets
    * all of them. So its attempts do not end at the same time, and the link is never idle.
    */
-  synchronized boolean add(AttemptId attempt) {
+  public synchronized boolean add(AttemptId attempt) {
     CopyJobId job = eager.get(attempt);
     boolean isOldest =
         eager.entrySet().stream()
@@ -101,7 +101,7 @@ final class LinkConnections {
   }
 
   /** Ends a connection of {@link #add}. */
-  synchronized void remove() {
+  public synchronized void remove() {
     used--;
     further.release();
   }
@@ -111,7 +111,7 @@ final class LinkConnections {
    *
    * @param tripNanos the round trip of their connection
    */
-  synchronized void arrived(long count, long tripNanos, long nanos) {
+  public synchronized void arrived(long count, long tripNanos, long nanos) {
     bytes += count;
     shortestNanos = Math.min(shortestNanos, tripNanos);
     if (roundTripNanos == Long.MAX_VALUE) {

@@ -38,22 +38,22 @@ public final class LinkSpeeds {
   }
 
   /** The most compressed blocks that an attempt requests at once, in bytes. */
-  int partBytes() {
+  public int partBytes() {
     return partBytes;
   }
 
   /** The connections to a region's agents, which all attempts share. */
-  LinkConnections connections(RegionId region) {
+  public LinkConnections connections(RegionId region) {
     return connections.computeIfAbsent(region, id -> new LinkConnections(further));
   }
 
   /** Whether the link must be measured before {@link #isSlow} can answer. */
-  boolean isUnknown(Transfer transfer, RegionId region) {
+  public boolean isUnknown(Transfer transfer, RegionId region) {
     return transfer == Transfer.AUTO && last(region).isEmpty();
   }
 
   /** Whether compression pays for a copy with this rate limit. */
-  boolean isSlow(Transfer transfer, RegionId region, RateLimiter limiter) {
+  public boolean isSlow(Transfer transfer, RegionId region, RateLimiter limiter) {
     return transfer == Transfer.COMPACT
         || (transfer == Transfer.AUTO
             && (limiter.bytesPerSecond() < FAST
@@ -66,7 +66,7 @@ public final class LinkSpeeds {
   }
 
   /** Whether blocks may have to be compressed, as far as it is known before the first one. */
-  boolean mayCompress(Transfer transfer, RegionId region, RateLimiter limiter) {
+  public boolean mayCompress(Transfer transfer, RegionId region, RateLimiter limiter) {
     return isUnknown(transfer, region) || isSlow(transfer, region, limiter);
   }
 
@@ -74,7 +74,7 @@ public final class LinkSpeeds {
    * Records how long a single block took from its first byte to its last one. Returns whether the
    * link is slow.
    */
-  boolean measured(RegionId region, long bytes, long nanos) {
+  public boolean measured(RegionId region, long bytes, long nanos) {
     boolean isSlow =
         nanos > MIN_NANOS && nanos > bytes * (TimeUnit.SECONDS.toNanos(1) / (double) FAST);
     measured.put(region, new Measured(isSlow, System.nanoTime()));

@@ -1,10 +1,11 @@
 package io.sealift.agent.attempt;
 
-import io.sealift.agent.transfer.StopSignal;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.SealId;
 import io.sealift.copy.SnapshotId;
+import io.sealift.copy.StopSignal;
+import io.sealift.delta.PageIndex;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;

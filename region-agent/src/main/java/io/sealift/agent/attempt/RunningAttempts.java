@@ -70,11 +70,11 @@ public final class RunningAttempts {
    * @param base the older version that the attempt reads
    * @param freeSlot called if the attempt is given up
    */
-  void started(AttemptContext attempt, Optional<SnapshotId> base, Runnable freeSlot) {
+  public void started(AttemptContext attempt, Optional<SnapshotId> base, Runnable freeSlot) {
     attempts.put(attempt, new Attempt(attempt, base, freeSlot));
   }
 
-  void ended(AttemptContext attempt) {
+  public void ended(AttemptContext attempt) {
     attempts.remove(attempt);
   }
 
@@ -127,12 +127,12 @@ public final class RunningAttempts {
   }
 
   /** Whether an attempt that reads this older version still hangs. */
-  boolean hangsIn(SnapshotId base) {
+  public boolean hangsIn(SnapshotId base) {
     return stuck().anyMatch(attempt -> attempt.base.equals(Optional.of(base)));
   }
 
   /** Fails if one more attempt at the task would only cost another thread. */
-  void requireHope(AttemptContext next) throws FailureException {
+  public void requireHope(AttemptContext next) throws FailureException {
     if (stuckAt(next.head().taskId()) >= MOST_STUCK_AT_TASK) {
       throw new FailureException(
           FailureCode.STALLED,

@@ -12,10 +12,10 @@ import java.util.function.Function;
  * Measures how long each stage of one attempt takes. The time between two laps counts for the stage
  * of the second lap, whichever thread it is on. Safe for use by many threads.
  */
-final class StageTimer {
+public final class StageTimer {
   private static final double NANOS_PER_SECOND = TimeUnit.SECONDS.toNanos(1);
 
-  enum Stage {
+  public enum Stage {
     KEY_SERVICE,
     TURN,
     LIMIT,
@@ -53,7 +53,7 @@ final class StageTimer {
   }
 
   /** Adds the time since the last lap to this stage. */
-  synchronized void lap(Stage stage) {
+  public synchronized void lap(Stage stage) {
     long now = System.nanoTime();
     nanos.merge(stage, now - lapNanos, Long::sum);
     Counter counter = seconds.get(stage);
@@ -63,7 +63,7 @@ final class StageTimer {
     lapNanos = now;
   }
 
-  synchronized StageTimes times() {
+  public synchronized StageTimes times() {
     return new StageTimes(
         millis(Stage.KEY_SERVICE),
         millis(Stage.TURN),

@@ -12,7 +12,7 @@ import io.sealift.protocol.AgentMessage;
  */
 public record TransferMemory(long heapBytes, int wantedSlots) {
   /** The compressed blocks that a further connection of a long link requests at once. */
-  static final int BLOCK_BYTES = 512 << 10;
+  public static final int BLOCK_BYTES = 512 << 10;
 
   /**
    * An attempt has buffers for a block and for one of the older version, sealed and opened. Its

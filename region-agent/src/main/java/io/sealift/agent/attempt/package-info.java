@@ -1,6 +1,5 @@
 /**
- * Works on tasks: one class per kind of task, each on one worker thread. Knows neither Kafka nor
- * HTTP.
+ * What a running attempt has beside its task: its context, its slot, its buffers and its metrics.
  */
 @NullMarked
 package io.sealift.agent.attempt;

@@ -1,5 +1,7 @@
 package io.sealift.agent.envelope;
 
+import io.sealift.cipher.AeadCipher;
+import io.sealift.cipher.AeadEngine;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -1,5 +1,7 @@
 package io.sealift.agent.envelope;
 
+import io.sealift.cipher.AeadCipher;
+import io.sealift.cipher.AeadEngine;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Objects;

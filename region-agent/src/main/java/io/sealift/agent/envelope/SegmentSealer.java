@@ -1,5 +1,7 @@
 package io.sealift.agent.envelope;
 
+import io.sealift.cipher.AeadCipher;
+import io.sealift.cipher.AeadEngine;
 import io.sealift.copy.AttemptId;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.protocol.SegmentReceipt;

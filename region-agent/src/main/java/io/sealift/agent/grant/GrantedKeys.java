@@ -3,8 +3,8 @@ package io.sealift.agent.grant;
 import io.sealift.agent.envelope.DataKey;
 import io.sealift.agent.kms.KeyCache;
 import io.sealift.agent.transfer.SourceAgents;
-import io.sealift.agent.transfer.StopSignal;
 import io.sealift.copy.FailureException;
+import io.sealift.copy.StopSignal;
 import io.sealift.copy.TraceParent;
 import io.sealift.protocol.SourceSnapshot;
 

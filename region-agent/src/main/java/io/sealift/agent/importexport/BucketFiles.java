@@ -1,10 +1,10 @@
 package io.sealift.agent.importexport;
 
-import io.sealift.agent.image.ImageFormat;
-import io.sealift.agent.image.ImageInspector;
-import io.sealift.agent.image.ImageRefusedException;
 import io.sealift.agent.importexport.Scratch.ScratchFile;
 import io.sealift.copy.AccountId;
+import io.sealift.disk.image.ImageFormat;
+import io.sealift.disk.image.ImageInspector;
+import io.sealift.disk.image.ImageRefusedException;
 import io.sealift.protocol.BucketFile;
 import io.sealift.protocol.FileInspection;
 import io.sealift.protocol.FoundFile;

@@ -1,11 +1,11 @@
 package io.sealift.agent.importexport;
 
-import io.sealift.agent.image.ImageFormat;
-import io.sealift.agent.image.QemuImg;
 import io.sealift.agent.importexport.Scratch.ScratchFile;
 import io.sealift.agent.store.StoreException;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.AgentId;
+import io.sealift.disk.image.ImageFormat;
+import io.sealift.disk.image.QemuImg;
 import io.sealift.protocol.BucketFile;
 import io.sealift.protocol.FileInspection;
 import io.sealift.protocol.FoundFile;

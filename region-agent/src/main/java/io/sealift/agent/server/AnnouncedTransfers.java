@@ -1,9 +1,9 @@
 package io.sealift.agent.server;
 
 import io.sealift.agent.transfer.RefusedException;
-import io.sealift.agent.transfer.StopSignal;
 import io.sealift.connection.FairPlaces;
 import io.sealift.copy.AccountId;
+import io.sealift.copy.StopSignal;
 import io.sealift.copy.TraceParent;
 import io.sealift.protocol.SegmentTransfer;
 import io.sealift.ticket.TransferTicket;

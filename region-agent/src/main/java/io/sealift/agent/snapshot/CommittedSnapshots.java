@@ -9,7 +9,7 @@ import io.sealift.agent.kms.EncryptionContext;
 import io.sealift.agent.kms.KeyWork;
 import io.sealift.agent.kms.Kms;
 import io.sealift.agent.kms.KmsException;
-import io.sealift.agent.store.RegionStore;
+import io.sealift.agent.store.SegmentStore;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoredFile;
 import io.sealift.agent.store.Sweeper;
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class CommittedSnapshots implements Sweeper.NamedFiles {
   private static final Logger LOGGER = LoggerFactory.getLogger(CommittedSnapshots.class);
   private final RegionId region;
-  private final RegionStore store;
+  private final SegmentStore store;
   private final Kms kms;
   private final Suspicions suspicions;
   private final ManifestCache manifests;
@@ -47,12 +47,16 @@ public final class CommittedSnapshots implements Sweeper.NamedFiles {
    * The snapshots of a store. {@code kms} must be the region's key service, which unwraps their
    * data keys.
    */
-  public CommittedSnapshots(RegionId region, RegionStore store, Kms kms, Suspicions suspicions) {
+  public CommittedSnapshots(RegionId region, SegmentStore store, Kms kms, Suspicions suspicions) {
     this(region, store, kms, suspicions, new ManifestCache());
   }
 
   private CommittedSnapshots(
-      RegionId region, RegionStore store, Kms kms, Suspicions suspicions, ManifestCache manifests) {
+      RegionId region,
+      SegmentStore store,
+      Kms kms,
+      Suspicions suspicions,
+      ManifestCache manifests) {
     this.suspicions = suspicions;
     this.region = region;
     this.store = store;

@@ -1,8 +1,9 @@
 package io.sealift.agent.snapshot;
 
-import io.sealift.agent.envelope.TransferCipher;
+import io.sealift.cipher.TransferCipher;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
+import io.sealift.delta.Pages;
 import io.sealift.protocol.BlockBitmap;
 import io.sealift.protocol.MessageFormatException;
 import io.sealift.protocol.SegmentTransfer;

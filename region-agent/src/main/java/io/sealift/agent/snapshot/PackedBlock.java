@@ -1,6 +1,8 @@
 package io.sealift.agent.snapshot;
 
-import io.sealift.agent.envelope.TransferCipher;
+import io.sealift.cipher.TransferCipher;
+import io.sealift.delta.CompressedBytes;
+import io.sealift.delta.Pages;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.Optional;

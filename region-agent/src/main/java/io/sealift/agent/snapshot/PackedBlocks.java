@@ -8,6 +8,8 @@ import io.sealift.agent.store.StoreException;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotId;
+import io.sealift.delta.CompressedBytes;
+import io.sealift.delta.Pages;
 import io.sealift.protocol.BlockBitmap;
 import io.sealift.protocol.MessageFormatException;
 import io.sealift.protocol.SegmentReceipt;
@@ -129,7 +131,7 @@ public final class PackedBlocks {
           dataKey,
           FINGERPRINTS + " of " + subject,
           request.salt(),
-          fingerprints(open(segment), new Pages(dataKey, request.job())));
+          fingerprints(open(segment), new Pages(dataKey.pageSeed(request.job()))));
     }
     byte[] plain = open(segment);
     int length = plain.length;

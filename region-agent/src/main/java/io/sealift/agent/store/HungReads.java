@@ -110,7 +110,7 @@ final class HungReads {
     return new Watched(new Part(snapshot, false), segment);
   }
 
-  /** See {@link RegionStore#watch}. Counts calls, because the process may have been suspended. */
+  /** See {@link SegmentStore#watch}. Counts calls, because the process may have been suspended. */
   synchronized void watch(Duration limit, Probe probe, ObjIntConsumer<SnapshotId> suspect) {
     // Damage is known before the attempt is given up, so that the next attempt does not hang.
     long damageSeconds = limit.toSeconds() / 2;

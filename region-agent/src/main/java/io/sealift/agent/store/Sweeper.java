@@ -49,7 +49,7 @@ public final class Sweeper implements Runnable {
     boolean areCertain(SnapshotId snapshot);
   }
 
-  private final RegionStore store;
+  private final SegmentStore store;
   private final NamedFiles namedFiles;
   private final Consumer<List<SnapshotId>> inventory;
   private final Duration strayAge;
@@ -73,7 +73,7 @@ public final class Sweeper implements Runnable {
    * @param clock this machine's clock, to compare with the times of files
    */
   public Sweeper(
-      RegionStore store,
+      SegmentStore store,
       NamedFiles namedFiles,
       Consumer<List<SnapshotId>> inventory,
       Duration strayAge,

@@ -6,6 +6,7 @@ import io.sealift.agent.transfer.BlockClient.Pull;
 import io.sealift.agent.transfer.BlockClient.Timeouts;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
+import io.sealift.copy.StopSignal;
 import io.sealift.protocol.BlockBitmap;
 import io.sealift.protocol.Endpoint;
 import java.io.IOException;

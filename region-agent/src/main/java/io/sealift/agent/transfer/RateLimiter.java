@@ -2,6 +2,7 @@ package io.sealift.agent.transfer;
 
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
+import io.sealift.copy.StopSignal;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;

@@ -1,6 +1,7 @@
 package io.sealift.agent.transfer;
 
 import io.sealift.copy.FailureException;
+import io.sealift.copy.StopSignal;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;

@@ -3,6 +3,7 @@ package io.sealift.agent.transfer;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.RegionId;
+import io.sealift.copy.StopSignal;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.BlockBitmap;
 import io.sealift.protocol.MessageFormatException;

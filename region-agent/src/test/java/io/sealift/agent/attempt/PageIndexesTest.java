@@ -2,10 +2,11 @@ package io.sealift.agent.attempt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.agent.transfer.StopSignal;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.SealId;
 import io.sealift.copy.SnapshotId;
+import io.sealift.copy.StopSignal;
+import io.sealift.delta.PageIndex;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.agent.envelope.SealedSegments.SealedFile;
+import io.sealift.cipher.AeadEngine;
 import io.sealift.copy.AttemptId;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.RegionId;

@@ -2,6 +2,7 @@ package io.sealift.agent.envelope;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.cipher.AeadEngine;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 

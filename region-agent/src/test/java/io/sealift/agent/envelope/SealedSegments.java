@@ -1,5 +1,6 @@
 package io.sealift.agent.envelope;
 
+import io.sealift.cipher.AeadEngine;
 import io.sealift.copy.AttemptId;
 import io.sealift.copy.SealId;
 import io.sealift.copy.SnapshotGeometry;

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.agent.envelope.SealedSegments.SealedFile;
+import io.sealift.cipher.AeadEngine;
 import io.sealift.copy.AttemptId;
 import java.util.Arrays;
 import java.util.BitSet;

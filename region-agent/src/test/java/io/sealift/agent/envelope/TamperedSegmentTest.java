@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.agent.envelope.SealedSegments.SealedFile;
+import io.sealift.cipher.AeadEngine;
 import io.sealift.copy.SealId;
 import io.sealift.copy.SnapshotGeometry;
 import java.util.Arrays;

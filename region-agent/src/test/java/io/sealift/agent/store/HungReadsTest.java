@@ -36,11 +36,11 @@ class HungReadsTest {
   private final List<Thread> readers = new ArrayList<>();
   @TempDir Path directory;
   private Path pipe;
-  private RegionStore store;
+  private SegmentStore store;
 
   @BeforeEach
   void makeStore() throws Exception {
-    store = new RegionStore(directory);
+    store = new SegmentStore(directory);
     for (SnapshotId snapshot : List.of(BAD, GOOD)) {
       store.prepare(snapshot);
       Files.write(path(snapshot, FILE), new byte[1]);

@@ -66,7 +66,7 @@ class PowerCutTest {
 
   @Test
   void aSnapshotWhosePreparerDiedIsDurableOncePrepared() throws Exception {
-    RegionStore store = new RegionStore(disk);
+    SegmentStore store = new SegmentStore(disk);
     Files.createDirectory(disk.resolve("snapshots/s-1"));
 
     store.prepare(SNAPSHOT);
@@ -77,7 +77,7 @@ class PowerCutTest {
 
   @Test
   void aManifestWhoseWriterDiedIsDurableOnceItIsReported() throws Exception {
-    RegionStore store = new RegionStore(disk);
+    SegmentStore store = new SegmentStore(disk);
     store.prepare(SNAPSHOT);
     Path manifest = disk.resolve("snapshots/s-1/manifest.json");
     Files.writeString(manifest, "first");

@@ -23,11 +23,11 @@ class RegionStoreTest {
   static final AttemptId ATTEMPT = new AttemptId("a-1");
   private static final Instant FUTURE = Instant.parse("2999-01-01T00:00:00Z");
   @TempDir Path directory;
-  private RegionStore store;
+  private SegmentStore store;
 
   @BeforeEach
   void makeStore() throws Exception {
-    store = new RegionStore(directory);
+    store = new SegmentStore(directory);
   }
 
   @Test
@@ -179,7 +179,7 @@ class RegionStoreTest {
 
   @Test
   void aDiskErrorIsNoDamageWhileTheStoreTakesNoWrites(@TempDir Path parent) throws Exception {
-    RegionStore working = new RegionStore(parent.resolve("store"));
+    SegmentStore working = new SegmentStore(parent.resolve("store"));
     StoreException error =
         StoreException.ofSegment("segment 0", new IOException("Input/output error"));
     working.requireWorking(error);

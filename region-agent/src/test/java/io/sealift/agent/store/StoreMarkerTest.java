@@ -68,7 +68,7 @@ class StoreMarkerTest {
   void aStoreThatIsUnmountedUnderItsAgentSaysNothing() throws Exception {
     Path root = directory.resolve("store");
     open(root);
-    RegionStore store = new RegionStore(root);
+    SegmentStore store = new SegmentStore(root);
     store.prepare(SNAPSHOT);
     store.commit(SNAPSHOT, new byte[] {1});
 

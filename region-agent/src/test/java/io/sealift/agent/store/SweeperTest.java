@@ -33,8 +33,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SweeperTest {
   @TempDir Path directory;
 
-  private RegionStore newStore() throws Exception {
-    return new RegionStore(directory);
+  private SegmentStore newStore() throws Exception {
+    return new SegmentStore(directory);
   }
 
   @Test
@@ -42,7 +42,7 @@ class SweeperTest {
     Path mount = Files.createDirectory(directory.resolve("small"));
     assumeTrue(mountSmall(mount), "needs the right to mount a tmpfs");
     try {
-      RegionStore store = new RegionStore(mount);
+      SegmentStore store = new SegmentStore(mount);
       store.prepare(SNAPSHOT);
       assertThatThrownBy(() -> fill(store))
           .isInstanceOfSatisfying(
@@ -53,7 +53,7 @@ class SweeperTest {
     }
   }
 
-  private static void fill(RegionStore store) throws StoreException {
+  private static void fill(SegmentStore store) throws StoreException {
     try (AttemptFile file = store.create(SNAPSHOT, 0, ATTEMPT)) {
       for (int i = 0; i < 64; i++) {
         file.write(ByteBuffer.wrap(new byte[64 << 10]), i * (64L << 10));
@@ -117,7 +117,7 @@ class SweeperTest {
 
   @Test
   void theSweeperDeletesStrayFilesIfItIsCertainAndReportsUncommittedSnapshots() throws Exception {
-    RegionStore store = newStore();
+    SegmentStore store = newStore();
     SnapshotId open = new SnapshotId("s-open");
     SegmentFileName named = new SegmentFileName(0, ATTEMPT);
     SegmentFileName stray = new SegmentFileName(0, new AttemptId("a-stray"));
@@ -145,7 +145,7 @@ class SweeperTest {
 
   @Test
   void theSweeperLeavesYoungFilesAlone() throws Exception {
-    RegionStore store = newStore();
+    SegmentStore store = newStore();
     store.prepare(SNAPSHOT);
     write(store, SNAPSHOT, new SegmentFileName(0, ATTEMPT));
     store.commit(SNAPSHOT, new byte[] {1});
@@ -161,7 +161,7 @@ class SweeperTest {
   @ParameterizedTest
   @ValueSource(longs = {0, -5, 5})
   void theSweeperReadsAnUnchangedSnapshotOnceWhereverTheClockJumps(long hours) throws Exception {
-    RegionStore store = newStore();
+    SegmentStore store = newStore();
     SegmentFileName kept = new SegmentFileName(0, ATTEMPT);
     SegmentFileName stray = new SegmentFileName(1, new AttemptId("a-stray"));
     store.prepare(SNAPSHOT);
@@ -202,7 +202,7 @@ class SweeperTest {
 
   @Test
   void cleanSnapshotsTakeTurnsAlsoWhileTheStoreGetsNewOnes() throws Exception {
-    RegionStore store = newStore();
+    SegmentStore store = newStore();
     List<SnapshotId> all = new ArrayList<>();
     for (int i = 0; i < Sweeper.CLEAN_PER_SWEEP + 10; i++) {
       all.add(new SnapshotId("s-" + i));
@@ -224,7 +224,7 @@ class SweeperTest {
     assertThat(files(store, all)).isZero();
   }
 
-  private static int files(RegionStore store, List<SnapshotId> snapshots) throws StoreException {
+  private static int files(SegmentStore store, List<SnapshotId> snapshots) throws StoreException {
     int files = 0;
     for (SnapshotId snapshot : snapshots) {
       files += store.files(snapshot, 0).size();
@@ -234,7 +234,7 @@ class SweeperTest {
 
   @Test
   void theSweeperReportsNewAndOpenSnapshotsEachTime() throws Exception {
-    RegionStore store = newStore();
+    SegmentStore store = newStore();
     store.prepare(SNAPSHOT);
     List<SnapshotId> reported = new ArrayList<>();
     Clock later = Clock.offset(Clock.systemUTC(), Duration.ofHours(1));
@@ -254,7 +254,7 @@ class SweeperTest {
 
   @Test
   void aManifestThatCannotBeReadKeepsNothingElseFromBeingSwept() throws Exception {
-    RegionStore store = newStore();
+    SegmentStore store = newStore();
     SnapshotId open = new SnapshotId("s-open");
     store.prepare(open);
     store.prepare(SNAPSHOT);
@@ -279,7 +279,7 @@ class SweeperTest {
     assertThat(reported).containsExactly(open);
   }
 
-  private static void write(RegionStore store, SnapshotId snapshot, SegmentFileName name)
+  private static void write(SegmentStore store, SnapshotId snapshot, SegmentFileName name)
       throws StoreException {
     try (AttemptFile file = store.create(snapshot, name.segment(), name.attempt())) {
       file.write(ByteBuffer.wrap(new byte[] {7}), 0);

@@ -12,6 +12,7 @@ import io.sealift.copy.AgentId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotId;
+import io.sealift.copy.StopSignal;
 import io.sealift.ticket.TicketSigner;
 import io.sealift.ticket.TicketVerifier;
 import io.sealift.ticket.TransferTicket;

@@ -5,10 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.agent.envelope.TransferCipher;
 import io.sealift.agent.snapshot.PackedBlock;
-import io.sealift.agent.snapshot.Pages;
+import io.sealift.cipher.TransferCipher;
 import io.sealift.copy.SnapshotGeometry;
+import io.sealift.delta.Pages;
 import io.sealift.protocol.BlockBitmap;
 import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.LimitedBody;

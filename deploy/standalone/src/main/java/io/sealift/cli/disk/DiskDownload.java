@@ -1,7 +1,7 @@
 package io.sealift.cli.disk;
 
-import io.sealift.agent.snapshot.Pages;
 import io.sealift.copy.SnapshotGeometry;
+import io.sealift.delta.Pages;
 import io.sealift.protocol.Transfer;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.sealift.cli.disk;
 
-import io.sealift.agent.image.DiskSource;
 import io.sealift.copy.SnapshotGeometry;
+import io.sealift.disk.image.DiskSource;
 import io.sealift.protocol.BlockBitmap;
 import io.sealift.protocol.UploadDigest;
 import java.io.EOFException;

@@ -1,6 +1,6 @@
 package io.sealift.cli.disk;
 
-import io.sealift.agent.envelope.TransferCipher;
+import io.sealift.cipher.TransferCipher;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.protocol.BlockBitmap;
 import io.sealift.protocol.MessageFormatException;

@@ -1,8 +1,8 @@
 package io.sealift.cli.disk;
 
-import io.sealift.agent.attempt.PageIndex;
 import io.sealift.agent.snapshot.PackedBlock;
-import io.sealift.agent.snapshot.Pages;
+import io.sealift.delta.PageIndex;
+import io.sealift.delta.Pages;
 import java.io.IOException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;

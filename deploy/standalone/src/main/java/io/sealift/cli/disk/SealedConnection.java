@@ -2,7 +2,7 @@ package io.sealift.cli.disk;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.sealift.agent.envelope.TransferCipher;
+import io.sealift.cipher.TransferCipher;
 import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.SegmentTransfer;
 import java.io.EOFException;

@@ -1,8 +1,8 @@
 package io.sealift.cli.disk;
 
 import io.sealift.agent.snapshot.PackedBlock;
-import io.sealift.agent.snapshot.Pages;
 import io.sealift.copy.SnapshotGeometry;
+import io.sealift.delta.Pages;
 import io.sealift.protocol.BlockBitmap;
 import io.sealift.protocol.SegmentTransfer.Part;
 import java.io.IOException;

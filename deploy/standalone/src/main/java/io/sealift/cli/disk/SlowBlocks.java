@@ -1,8 +1,8 @@
 package io.sealift.cli.disk;
 
-import io.sealift.agent.envelope.TransferCipher;
 import io.sealift.agent.snapshot.PackedBlock;
-import io.sealift.agent.snapshot.Pages;
+import io.sealift.cipher.TransferCipher;
+import io.sealift.delta.Pages;
 import io.sealift.protocol.SegmentTransfer.PageSearch;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,6 +1,5 @@
 package io.sealift.cli.role;
 
-import io.sealift.agent.image.ImageFormat;
 import io.sealift.cli.client.ClientSettings;
 import io.sealift.cli.command.ByteCount;
 import io.sealift.cli.command.image.DiskArgument;
@@ -10,6 +9,7 @@ import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.GracefulStop;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.copy.RegionId;
+import io.sealift.disk.image.ImageFormat;
 import io.sealift.file.Directories;
 import io.sealift.protocol.StrictJson;
 import io.sealift.standalone.ClusterSettings;

@@ -1,12 +1,12 @@
 package io.sealift.cli.role;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.agent.image.ImageFormat;
-import io.sealift.agent.image.QemuImg;
 import io.sealift.cli.command.image.DiskArgument;
 import io.sealift.cli.terminal.Amounts;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
+import io.sealift.disk.image.ImageFormat;
+import io.sealift.disk.image.QemuImg;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

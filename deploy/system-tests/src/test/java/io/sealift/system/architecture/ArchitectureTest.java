@@ -41,10 +41,14 @@ class ArchitectureTest {
 
   private static final String[] COMMON = {
     "io.sealift.audit..",
+    "io.sealift.cipher..",
     "io.sealift.config..",
     "io.sealift.connection..",
     "io.sealift.copy..",
+    "io.sealift.delta..",
+    "io.sealift.disk..",
     "io.sealift.file..",
+    "io.sealift.http..",
     "io.sealift.kafka..",
     "io.sealift.protocol..",
     "io.sealift.schedule..",
@@ -152,6 +156,7 @@ class ArchitectureTest {
         noClasses()
             .that()
             .resideOutsideOfPackages(
+                "io.sealift.cipher..",
                 "io.sealift.ticket..",
                 "io.sealift.agent.certificate..",
                 "io.sealift.agent.envelope..",
@@ -168,6 +173,7 @@ class ArchitectureTest {
         noClasses()
             .that()
             .resideOutsideOfPackages(
+                "io.sealift.cipher..",
                 "io.sealift.signature..",
                 "io.sealift.agent.envelope..",
                 "io.sealift.agent.grant..",

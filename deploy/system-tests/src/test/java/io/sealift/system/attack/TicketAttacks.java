@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.agent.envelope.TransferCipher;
+import io.sealift.cipher.TransferCipher;
 import io.sealift.ticket.Ed25519;
 import java.io.IOException;
 import java.net.URI;

@@ -1,15 +1,15 @@
 package io.sealift.cli.command.image;
 
-import io.sealift.agent.image.DiskSource;
-import io.sealift.agent.image.FileKind;
-import io.sealift.agent.image.ImageFormat;
-import io.sealift.agent.image.ImageInspector;
-import io.sealift.agent.image.ImageRefusedException;
-import io.sealift.agent.image.InspectedImage;
-import io.sealift.agent.image.OvaArchive;
 import io.sealift.cli.disk.DiskFile;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
+import io.sealift.disk.image.DiskSource;
+import io.sealift.disk.image.FileKind;
+import io.sealift.disk.image.ImageFormat;
+import io.sealift.disk.image.ImageInspector;
+import io.sealift.disk.image.ImageRefusedException;
+import io.sealift.disk.image.InspectedImage;
+import io.sealift.disk.image.OvaArchive;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

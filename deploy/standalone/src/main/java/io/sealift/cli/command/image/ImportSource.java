@@ -1,11 +1,11 @@
 package io.sealift.cli.command.image;
 
-import io.sealift.agent.image.ImageFormat;
-import io.sealift.agent.image.QemuImg;
 import io.sealift.cli.disk.DiskFile;
 import io.sealift.cli.terminal.Amounts;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
+import io.sealift.disk.image.ImageFormat;
+import io.sealift.disk.image.QemuImg;
 import io.sealift.file.TemporaryFile;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,0 +1,21 @@
+package io.sealift.copy;
+
+/**
+ * Tells running work whether to continue. Code that waits or moves bytes must check it at least ten
+ * times a second. Safe for use by many threads.
+ */
+@FunctionalInterface
+public interface StopSignal {
+  StopSignal NONE = () -> {};
+
+  /** The longest wait between two checks, in milliseconds. */
+  long CHECK_MILLIS = 100;
+
+  /** Throws an exception if the work is no longer wanted. Its code gives the reason. */
+  void check() throws FailureException;
+
+  /** Whether the work hangs and was given up. Other work may then use its slots. */
+  default boolean isGivenUp() {
+    return false;
+  }
+}

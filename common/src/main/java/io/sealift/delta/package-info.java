@@ -1,0 +1,8 @@
+/**
+ * Sends only what changed: one sender, one receiver and their messages, for copies, imports and
+ * exports. Has no sockets, and starts no threads.
+ */
+@NullMarked
+package io.sealift.delta;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,87 @@
+package io.sealift.disk.image;
+
+import io.sealift.copy.SnapshotGeometry;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides whether an image file may be imported. Reads the file's headers and tables itself, before
+ * any other program opens the file. A file is refused unless it is known to be harmless. The format
+ * is declared by the caller, never guessed.
+ */
+public final class ImageInspector {
+  /**
+   * Inspects a file of the declared format.
+   *
+   * @throws ImageRefusedException if the file has another format or is not known to be harmless
+   */
+  public InspectedImage inspect(Path path, ImageFormat declared)
+      throws IOException, ImageRefusedException {
+    return inspect(DiskSource.whole(path), declared);
+  }
+
+  /** Inspects a part of a file, or all of it. */
+  public InspectedImage inspect(DiskSource source, ImageFormat declared)
+      throws IOException, ImageRefusedException {
+    try (FileChannel channel = FileChannel.open(source.path(), StandardOpenOption.READ)) {
+      ImageBytes bytes = new ImageBytes(channel, source.offset(), source.sizeBytes());
+      long sizeBytes = sizeBytes(bytes, declared);
+      // A fixed VHD is the disk's bytes, followed by a footer.
+      boolean verbatim =
+          declared == ImageFormat.RAW
+              || (declared == ImageFormat.VHD && !VhdInspection.isDynamic(bytes));
+      return new InspectedImage(source, declared, sizeBytes, verbatim);
+    }
+  }
+
+  /** Inspects an open file of the declared format, and returns the size of its disk. */
+  public long sizeBytes(FileChannel channel, ImageFormat declared)
+      throws IOException, ImageRefusedException {
+    return sizeBytes(new ImageBytes(channel, 0, channel.size()), declared);
+  }
+
+  /** Returns the kind of a file that does not look like a raw disk. */
+  public Optional<FileKind> otherThanRaw(DiskSource source)
+      throws IOException, ImageRefusedException {
+    try (FileChannel channel = FileChannel.open(source.path(), StandardOpenOption.READ)) {
+      ImageBytes bytes = new ImageBytes(channel, source.offset(), source.sizeBytes());
+      return FileKind.of(bytes).stream().findFirst();
+    }
+  }
+
+  private static long sizeBytes(ImageBytes file, ImageFormat declared)
+      throws IOException, ImageRefusedException {
+    if (file.size() == 0) {
+      throw new ImageRefusedException("the file is empty");
+    }
+    if (declared != ImageFormat.RAW) {
+      requireMark(declared, FileKind.of(file));
+    }
+    long sizeBytes =
+        switch (declared) {
+          case RAW -> file.size();
+          case QCOW2 -> new Qcow2Inspection(file).sizeBytes();
+          case VMDK -> new VmdkInspection(file).sizeBytes();
+          case VHD -> new VhdInspection(file).sizeBytes();
+        };
+    if (sizeBytes < 1 || sizeBytes > SnapshotGeometry.MAX_SIZE_BYTES) {
+      throw new ImageRefusedException("the disk's size must be 1 byte to 32 TiB");
+    }
+    return sizeBytes;
+  }
+
+  private static void requireMark(ImageFormat declared, List<FileKind> kinds)
+      throws ImageRefusedException {
+    if (kinds.stream().noneMatch(kind -> kind.format().equals(Optional.of(declared)))) {
+      throw new ImageRefusedException(
+          "it is not %s%s"
+              .formatted(
+                  declared.label(),
+                  " but looks like " + (kinds.isEmpty() ? "raw" : kinds.get(0).label())));
+    }
+  }
+}

@@ -1,0 +1,49 @@
+package io.sealift.disk.image;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** A disk image that {@link ImageInspector} accepted. {@link QemuImg} converts only these. */
+public final class InspectedImage {
+  private final DiskSource source;
+  private final ImageFormat format;
+  private final long sizeBytes;
+  private final boolean verbatim;
+
+  InspectedImage(DiskSource source, ImageFormat format, long sizeBytes, boolean verbatim) {
+    this.source = source;
+    this.format = format;
+    this.sizeBytes = sizeBytes;
+    this.verbatim = verbatim;
+  }
+
+  /** A raw disk that this program wrote, to convert it into another format. */
+  public static InspectedImage raw(Path disk) throws IOException {
+    long sizeBytes = Files.size(disk);
+    return new InspectedImage(new DiskSource(disk, 0, sizeBytes), ImageFormat.RAW, sizeBytes, true);
+  }
+
+  DiskSource source() {
+    return source;
+  }
+
+  ImageFormat format() {
+    return format;
+  }
+
+  /** Size of the disk in bytes. A conversion must keep it. */
+  public long sizeBytes() {
+    return sizeBytes;
+  }
+
+  /** Whether the source starts with the disk's bytes, not encoded in any way. */
+  boolean isVerbatim() {
+    return verbatim;
+  }
+
+  /** Whether the file starts with the disk's bytes, so that it can be read without conversion. */
+  public boolean isPlainFile() {
+    return verbatim && source.offset() == 0;
+  }
+}

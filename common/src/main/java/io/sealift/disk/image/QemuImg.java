@@ -1,0 +1,220 @@
+package io.sealift.disk.image;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.protocol.StrictJson;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Converts disk images with {@code qemu-img}. The program reads only the file that {@link
+ * ImageInspector} accepted, in the inspected format, and no files that the image names. It runs
+ * without a shell, confined, and with limits on time, memory and output. The conversion fails
+ * unless the new disk is as large as the inspected one.
+ */
+public final class QemuImg {
+  private static final String PROGRAM = "qemu-img";
+  public static final long DEFAULT_MEMORY_BYTES = 4L << 30;
+
+  private static final Duration DEFAULT_TIME = Duration.ofHours(12);
+  private static final int MAX_REASON_BYTES = 500;
+  private static final int ENDED_BY_CTRL_C = 128 + 2;
+  private static final long PULSE_MILLIS = 100;
+  private static final long METADATA_ALLOWANCE = 1L << 30;
+  private static final int SECTOR_BYTES = 512;
+
+  /** Space that a conversion must leave free, because a file may claim to hold more than fits. */
+  private static final long FREE_BYTES = 64L << 20;
+
+  private final long memoryBytes;
+  private final Duration longest;
+
+  public QemuImg() {
+    this(DEFAULT_MEMORY_BYTES, DEFAULT_TIME);
+  }
+
+  /**
+   * Creates a converter with these limits.
+   *
+   * @param memoryBytes address space of one conversion
+   * @param longest maximum time of one conversion
+   */
+  public QemuImg(long memoryBytes, Duration longest) {
+    this.memoryBytes = memoryBytes;
+    this.longest = longest;
+  }
+
+  /** Whether {@code qemu-img} can run on this machine. */
+  public static boolean available() throws InterruptedException {
+    return Confinement.runs(List.of(PROGRAM, "--version"));
+  }
+
+  /** Called while a conversion runs. It ends the conversion by throwing an exception. */
+  public interface Pulse<E extends Exception> {
+    /** Called ten times a second. */
+    void beat() throws E;
+  }
+
+  /**
+   * Converts an image. The target must be new or empty. It is sparse where the disk holds zeros. If
+   * the conversion fails, a target that it created is deleted.
+   */
+  public void convert(InspectedImage image, ImageFormat format, Path target)
+      throws IOException, InterruptedException {
+    convert(image, format, target, QemuImg::goOn);
+  }
+
+  private static void goOn() throws IOException {}
+
+  /** Converts an image. {@code pulse} can end the conversion. */
+  public <E extends Exception> void convert(
+      InspectedImage image, ImageFormat format, Path target, Pulse<E> pulse)
+      throws IOException, InterruptedException, E {
+    boolean ownTarget = !Files.exists(target);
+    if (ownTarget) {
+      Files.createFile(target);
+    }
+    boolean converted = false;
+    try {
+      requireSpace(target);
+      run(command(image, format, target), target, pulse);
+      requireSize(target, format, image.sizeBytes());
+      converted = true;
+    } finally {
+      if (ownTarget && !converted) {
+        Files.deleteIfExists(target);
+      }
+    }
+  }
+
+  private ProcessBuilder command(InspectedImage image, ImageFormat format, Path target)
+      throws InterruptedException {
+    List<String> command = new ArrayList<>(List.of(PROGRAM, "convert", "-O", format.driver()));
+    if (format == ImageFormat.VHD) {
+      // Otherwise the disk grows to the next size that cylinders, heads and sectors can express.
+      command.addAll(List.of("-o", "force_size=on"));
+    }
+    command.addAll(List.of("--", "json:" + description(image), Confinement.OUTPUT));
+    return Confinement.of(
+        command,
+        image.source().path(),
+        target,
+        memoryBytes,
+        image.sizeBytes() + METADATA_ALLOWANCE);
+  }
+
+  /**
+   * Describes the image so that {@code qemu-img} detects nothing by itself and opens no other file.
+   */
+  private static ObjectNode description(InspectedImage image) {
+    ObjectNode file = StrictJson.mapper().createObjectNode().put("driver", "file");
+    file.put("filename", Confinement.INPUT);
+    ObjectNode content = StrictJson.mapper().createObjectNode();
+    if (image.isVerbatim()) {
+      return part(content, image.source().offset(), image.sizeBytes()).set("file", file);
+    }
+    content.put("driver", image.format().driver()).putNull("backing");
+    if (image.format() == ImageFormat.VHD) {
+      // Otherwise qemu-img calculates the size from the geometry, which most writers round down.
+      content.put("force_size_calc", "current_size");
+    }
+    if (image.source().offset() == 0) {
+      return content.set("file", file);
+    }
+    ObjectNode part = StrictJson.mapper().createObjectNode();
+    part(part, image.source().offset(), image.source().sizeBytes()).set("file", file);
+    return content.set("file", part);
+  }
+
+  private static ObjectNode part(ObjectNode node, long offset, long sizeBytes) {
+    return node.put("driver", "raw").put("offset", offset).put("size", wholeSectors(sizeBytes));
+  }
+
+  private static long wholeSectors(long sizeBytes) {
+    return (sizeBytes + SECTOR_BYTES - 1) / SECTOR_BYTES * SECTOR_BYTES;
+  }
+
+  private static void requireSize(Path target, ImageFormat format, long sizeBytes)
+      throws IOException {
+    long written;
+    try {
+      written = new ImageInspector().inspect(target, format).sizeBytes();
+    } catch (ImageRefusedException e) {
+      throw new ConversionException("qemu-img wrote an invalid image: " + e.getMessage());
+    }
+    if (written != wholeSectors(sizeBytes)) {
+      throw new ConversionException(
+          "qemu-img made a disk of %d bytes from one of %d".formatted(written, sizeBytes));
+    }
+  }
+
+  /** Checks the disk of the file itself: a temporary file may have no name, and so no directory. */
+  private static void requireSpace(Path output) throws IOException {
+    long free = output.toFile().getUsableSpace();
+    if (free < FREE_BYTES) {
+      throw new IOException(
+          "No space left for qemu-img: %d MiB are free, and %d MiB must stay free"
+              .formatted(free >> 20, FREE_BYTES >> 20));
+    }
+  }
+
+  private <E extends Exception> void run(ProcessBuilder command, Path output, Pulse<E> pulse)
+      throws IOException, InterruptedException, E {
+    command.environment().put("LC_ALL", "C"); // Its messages are parsed below.
+    Process process;
+    try {
+      process = command.start();
+    } catch (IOException e) {
+      throw new IOException(
+          "qemu-img is not installed: install the package qemu-utils or qemu-img", e);
+    }
+    ByteArrayOutputStream said = new ByteArrayOutputStream();
+    long deadline = System.nanoTime() + longest.toNanos();
+    try {
+      while (!process.waitFor(PULSE_MILLIS, TimeUnit.MILLISECONDS)) {
+        drain(process.getErrorStream(), said);
+        pulse.beat();
+        requireSpace(output);
+        if (System.nanoTime() > deadline) {
+          throw new IOException("qemu-img did not end within %d s".formatted(longest.toSeconds()));
+        }
+      }
+      drain(process.getErrorStream(), said);
+    } finally {
+      // If a sandbox is killed while it starts, its child process would stay and wait for it.
+      process.descendants().forEach(ProcessHandle::destroyForcibly);
+      process.destroyForcibly();
+    }
+    if (process.exitValue() == ENDED_BY_CTRL_C) {
+      // Ctrl-C interrupts qemu-img and this process. Give this process time to notice it, too.
+      TimeUnit.SECONDS.sleep(1);
+    }
+    if (process.exitValue() != 0) {
+      throw failure(said.toString(StandardCharsets.UTF_8));
+    }
+  }
+
+  /** Keeps the first bytes. Reads the rest, too, so that the program never blocks on its output. */
+  private static void drain(InputStream errors, ByteArrayOutputStream said) throws IOException {
+    while (errors.available() > 0) {
+      byte[] next = errors.readNBytes(errors.available());
+      said.write(next, 0, Math.min(next.length, MAX_REASON_BYTES - said.size()));
+    }
+  }
+
+  /** A write error may be temporary. An error in the image is permanent. */
+  private static IOException failure(String said) {
+    String reason = said.lines().findFirst().orElse("no reason given");
+    String message = "qemu-img failed: " + reason;
+    return reason.contains("error while writing") || reason.contains("error while converting")
+        ? new IOException(message)
+        : new ConversionException(message);
+  }
+}

@@ -1,0 +1,106 @@
+package io.sealift.agent.pull;
+
+import io.sealift.agent.attempt.AttemptContext;
+import io.sealift.agent.attempt.LinkConnections;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.FailureException;
+import io.sealift.copy.StopSignal;
+import io.sealift.telemetry.TraceScope;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Threads that pull parts of one segment beside the attempt's own thread. Each has its own
+ * connection, because one is not enough for a long link. They only save time: the attempt pulls
+ * what a failed thread leaves. Safe for use by many threads.
+ */
+final class PullThreads implements AutoCloseable {
+  private static final Logger LOGGER = LoggerFactory.getLogger(PullThreads.class);
+
+  /** After this number of failures, no more threads are started. */
+  private static final int MAX_FAILURES = LinkConnections.MAX;
+
+  /** Pulls until nothing is left. */
+  @FunctionalInterface
+  interface Work {
+    void run(StopSignal stop) throws FailureException;
+  }
+
+  private final LinkConnections link;
+  private final AttemptContext context;
+  private final List<CompletableFuture<Void>> threads = new ArrayList<>();
+  private int failures;
+  private boolean ended;
+
+  /** Begins without threads, and counts the attempt's own connection until it is closed. */
+  PullThreads(LinkConnections link, AttemptContext context) {
+    this.link = link;
+    this.context = context;
+    link.begin(context.head().jobId(), context.attempt(), System.nanoTime());
+  }
+
+  /** Starts one more thread, if the link needs its connection. Otherwise returns false. */
+  synchronized boolean start(Work work) {
+    if (ended || failures >= MAX_FAILURES || !link.add(context.attempt())) {
+      return false;
+    }
+    String name = "%s-pull-%d".formatted(context.attempt(), threads.size() + 1);
+    threads.add(
+        CompletableFuture.runAsync(
+            () -> TraceScope.run(context.trace(), () -> run(work)),
+            task -> new Thread(task, name).start()));
+    return true;
+  }
+
+  /** Starts no more threads, because each part has one. */
+  void isServed() {
+    link.isServed(context.attempt());
+  }
+
+  private void run(Work work) {
+    try {
+      work.run(this::check);
+    } catch (FailureException e) {
+      countFailure();
+      LOGGER
+          .atDebug()
+          .addKeyValue("reason", e.getMessage())
+          .log("a further connection ended early");
+    } finally {
+      link.remove();
+    }
+  }
+
+  private synchronized void countFailure() {
+    failures++;
+    if (failures == MAX_FAILURES) {
+      isServed();
+    }
+  }
+
+  private void check() throws FailureException {
+    context.check();
+    if (hasEnded()) {
+      throw new FailureException(FailureCode.CANCELLED, "the attempt has ended");
+    }
+  }
+
+  private synchronized boolean hasEnded() {
+    return ended;
+  }
+
+  /** Stops all threads and waits for them, because they use the attempt's file and keys. */
+  @Override
+  public void close() {
+    List<CompletableFuture<Void>> last;
+    synchronized (this) {
+      ended = true;
+      last = List.copyOf(threads);
+    }
+    link.end(context.attempt());
+    last.forEach(CompletableFuture::join);
+  }
+}

@@ -1,0 +1,357 @@
+package io.sealift.agent.pull;
+
+import io.sealift.agent.attempt.AttemptContext;
+import io.sealift.agent.attempt.AttemptTools;
+import io.sealift.agent.attempt.StageTimer;
+import io.sealift.agent.envelope.EnvelopeException;
+import io.sealift.agent.envelope.SegmentHead;
+import io.sealift.agent.envelope.SegmentSealer;
+import io.sealift.agent.snapshot.PackedBlocks;
+import io.sealift.agent.transfer.BlockClient;
+import io.sealift.agent.transfer.ByteRange;
+import io.sealift.agent.transfer.SegmentBody;
+import io.sealift.agent.transfer.SourceAgents;
+import io.sealift.copy.AgentName;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.FailureException;
+import io.sealift.copy.SnapshotGeometry;
+import io.sealift.copy.StopSignal;
+import io.sealift.protocol.Endpoint;
+import io.sealift.protocol.SegmentReceipt;
+import io.sealift.protocol.SourceSnapshot;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Pulls one sealed segment from its region, block by block, from any agent that serves it. If a
+ * connection breaks, the next one continues at the same byte. A block that does not match its
+ * checksum is fetched again a few times. Confined to one thread.
+ */
+public final class SegmentPull implements AutoCloseable {
+  private static final Logger LOGGER = LoggerFactory.getLogger(SegmentPull.class);
+  private static final int MAX_FETCHES = 4;
+  private static final int MAX_BREAKS = 2;
+
+  public record Wanted(
+      SourceSnapshot source, SnapshotGeometry geometry, SegmentReceipt receipt, String ticket) {
+    String name() {
+      return "segment %d of snapshot %s in region %s"
+          .formatted(receipt.segment(), source.snapshotId(), source.region());
+    }
+  }
+
+  /**
+   * A segment's head, as bytes and parsed. The array is not copied, because it is written to the
+   * file unchanged.
+   */
+  @SuppressWarnings("ArrayRecordComponent")
+  public record PulledHead(byte[] bytes, SegmentHead head) {}
+
+  private final AttemptTools tools;
+  private final AttemptContext context;
+  private final Wanted wanted;
+  private final StageTimer timer;
+  private final StopSignal stop;
+  private final AtomicLong receivedBytes;
+  private List<ByteRange> needed;
+  private @Nullable SegmentBody body;
+  private @Nullable AgentName serving;
+  private long lastReadNanos;
+
+  public SegmentPull(AttemptTools tools, AttemptContext context, Wanted wanted, StageTimer timer) {
+    this(tools, context, wanted, timer, context, new AtomicLong());
+  }
+
+  private SegmentPull(
+      AttemptTools tools,
+      AttemptContext context,
+      Wanted wanted,
+      StageTimer timer,
+      StopSignal stop,
+      AtomicLong receivedBytes) {
+    this.tools = tools;
+    this.context = context;
+    this.wanted = wanted;
+    this.timer = timer;
+    this.stop = stop;
+    this.receivedBytes = receivedBytes;
+    this.needed = List.of(new ByteRange(0, wanted.receipt().storedBytes()));
+  }
+
+  /** Returns a pull of the same segment for another thread. Both count their bytes together. */
+  SegmentPull another(StopSignal stopAnother) {
+    return new SegmentPull(tools, context, wanted, timer, stopAnother, receivedBytes);
+  }
+
+  /** Requests only the head at first. {@link #need} then names the blocks. */
+  public void headFirst() {
+    needed = List.of(new ByteRange(0, headLength()));
+  }
+
+  /** Requests only these blocks from now on, which must be read in ascending order. */
+  void need(SegmentHead head, BitSet blocks) {
+    List<ByteRange> ranges = new ArrayList<>();
+    for (int from = blocks.nextSetBit(0); from >= 0; from = blocks.nextSetBit(from)) {
+      int to = from;
+      // Zero blocks have no bytes in the file, so they do not separate two ranges.
+      while (to < head.blockCount() && (blocks.get(to) || !head.isSealed(to))) {
+        to++;
+      }
+      ranges.add(
+          new ByteRange(
+              head.offset(from), to < head.blockCount() ? head.offset(to) : head.fileLength()));
+      from = to;
+    }
+    needed = ranges;
+  }
+
+  /** Number of bytes received from the source so far. */
+  public long receivedBytes() {
+    return receivedBytes.get();
+  }
+
+  private void received(SegmentBody from, long bytes) {
+    receivedBytes.addAndGet(bytes);
+    tools
+        .links()
+        .connections(wanted.source().region())
+        .arrived(bytes, from.roundTripNanos(), System.nanoTime());
+    timer.lap(StageTimer.Stage.NETWORK);
+  }
+
+  /** A lap without a wait would book the work of other threads as the rate limit. */
+  private void keepRate(long bytes) throws FailureException {
+    if (context.rateLimiter().acquire(bytes, stop)) {
+      timer.lap(StageTimer.Stage.LIMIT);
+    }
+  }
+
+  private int headLength() {
+    return SegmentSealer.headLength(wanted.geometry(), wanted.receipt().segment());
+  }
+
+  /** Returns the segment's head, checked against the digest in the source's manifest. */
+  public PulledHead head() throws FailureException {
+    byte[] bytes = new byte[headLength()];
+    Set<Integer> seen = new HashSet<>();
+    for (int fetch = 0; fetch < MAX_FETCHES; fetch++) {
+      readAt(0, ByteBuffer.wrap(bytes));
+      try {
+        SegmentHead head = SegmentHead.parse(bytes);
+        if (head.digest().equals(wanted.receipt().digest())
+            && fileLength() == wanted.receipt().storedBytes()) {
+          return new PulledHead(bytes, head);
+        }
+      } catch (EnvelopeException e) {
+        LOGGER.atDebug().setCause(e).log("pulled head is malformed");
+      }
+      seen.add(checksum(ByteBuffer.wrap(bytes)));
+      LOGGER
+          .atWarn()
+          .addKeyValue("source", wanted.name())
+          .log("bad segment head, fetching it again");
+      disconnect();
+    }
+    throw corrupt("the head of " + wanted.name(), seen);
+  }
+
+  /**
+   * Fills the buffer with the block's ciphertext without checking it, for a caller that opens the
+   * block at once. If the block does not open, {@link #block} finds out whether the source or the
+   * network is at fault.
+   */
+  void unchecked(SegmentHead head, int block, ByteBuffer target) throws FailureException {
+    readAt(head.offset(block), target);
+  }
+
+  /**
+   * Receives a message about these blocks, as {@link PackedBlocks} describes it. Empty if the
+   * source gives none, for example because it is busy. It may still send the blocks unchanged.
+   *
+   * @param pages the pages that are needed, or a request for fingerprints; empty for all pages
+   */
+  Optional<byte[]> message(PackedBlocks blocks, String pages) throws FailureException {
+    disconnect();
+    BlockClient.PackedPull pull =
+        new BlockClient.PackedPull(
+            wanted.source().snapshotId(),
+            wanted.receipt().segment(),
+            blocks.bitmap(),
+            pages,
+            wanted.ticket());
+    // The length is not known yet, but earlier bytes may still exceed the rate.
+    keepRate(0);
+    try {
+      return Optional.of(
+          tools
+              .agents()
+              .first(
+                  wanted.source().region(),
+                  stop,
+                  agent -> receive(agent.blockEndpoint(), pull, blocks.maxLength())));
+    } catch (FailureException e) {
+      if (e.code() != FailureCode.UNSUPPORTED
+          && e.code() != FailureCode.SOURCE_CORRUPT
+          && !SourceAgents.mayHelp(e.code())) {
+        throw e;
+      }
+      LOGGER.atInfo().setCause(e).log("blocks cannot be compressed, fetching them unchanged");
+      return Optional.empty();
+    }
+  }
+
+  private byte[] receive(Endpoint agent, BlockClient.PackedPull pull, long maxLength)
+      throws FailureException {
+    try (SegmentBody answer = tools.blocks().pull(agent, pull, stop)) {
+      timer.lap(StageTimer.Stage.SOURCE);
+      if (answer.fileLength() > maxLength) {
+        throw new FailureException(FailureCode.UNSUPPORTED, "the source's answer is too long");
+      }
+      byte[] sealed = new byte[(int) answer.fileLength()];
+      keepRate(sealed.length);
+      answer.readFully(ByteBuffer.wrap(sealed));
+      received(answer, sealed.length);
+      return sealed;
+    }
+  }
+
+  /** How long the bytes of the last read took to arrive, after the first ones were there. */
+  long lastReadNanos() {
+    return lastReadNanos;
+  }
+
+  /** Fills the buffer with the block's ciphertext, which matches its checksum. */
+  void block(SegmentHead head, int block, ByteBuffer target) throws FailureException {
+    int start = target.position();
+    Set<Integer> seen = new HashSet<>();
+    for (int fetch = 0; fetch < MAX_FETCHES; fetch++) {
+      target.position(start);
+      readAt(head.offset(block), target);
+      target.position(start);
+      if (head.matches(block, target)) {
+        return;
+      }
+      seen.add(checksum(target));
+      LOGGER
+          .atWarn()
+          .addKeyValue("source", wanted.name())
+          .addKeyValue("blockIndex", block)
+          .log("bad block, fetching it again");
+      disconnect();
+    }
+    throw corrupt("block %d of %s".formatted(block, wanted.name()), seen);
+  }
+
+  // If each fetch returned the same wrong bytes, the source holds them. Otherwise the network
+  // altered them.
+  private static FailureException corrupt(String what, Set<Integer> seen) {
+    return seen.size() == 1
+        ? new FailureException(
+            FailureCode.SOURCE_CORRUPT, what + " does not match its checksum at the source")
+        : new FailureException(FailureCode.TRANSFER_CORRUPT, what + " was altered on its way");
+  }
+
+  private static int checksum(ByteBuffer bytes) {
+    CRC32C checksum = new CRC32C();
+    checksum.update(bytes.duplicate());
+    return (int) checksum.getValue();
+  }
+
+  private void readAt(long offset, ByteBuffer target) throws FailureException {
+    int start = target.position();
+    stop.check();
+    keepRate(target.remaining());
+    for (int breaks = 0; ; breaks++) {
+      long tried = System.nanoTime();
+      try {
+        target.position(start);
+        SegmentBody from = connected(offset);
+        long began = System.nanoTime();
+        from.readFully(target);
+        lastReadNanos = System.nanoTime() - began;
+        received(from, target.position() - start);
+        return;
+      } catch (FailureException e) {
+        // All agents were asked, and none answers. Users see the reason when the attempt ends.
+        boolean isSilent =
+            body == null && System.nanoTime() - tried > SourceAgents.PATIENCE.toNanos();
+        disconnect();
+        @Nullable AgentName failed = serving;
+        if (failed != null) {
+          // Another agent may be healthy.
+          tools.agents().failed(failed, e);
+        }
+        if (breaks >= MAX_BREAKS || isSilent || !SourceAgents.mayHelp(e.code())) {
+          throw e;
+        }
+        LOGGER
+            .atInfo()
+            .addKeyValue("source", wanted.name())
+            .addKeyValue("offset", offset)
+            .addKeyValue("reason", e.getMessage())
+            .log("connection lost, continuing at the same byte");
+      }
+    }
+  }
+
+  private SegmentBody connected(long offset) throws FailureException {
+    SegmentBody current = body;
+    if (current != null && current.isAt(offset)) {
+      return current;
+    }
+    disconnect();
+    BlockClient.Pull pull =
+        new BlockClient.Pull(
+            wanted.source().snapshotId(),
+            wanted.receipt().segment(),
+            neededFrom(offset),
+            wanted.ticket());
+    SegmentBody opened =
+        tools
+            .agents()
+            .first(
+                wanted.source().region(),
+                stop,
+                agent -> {
+                  serving = agent.name();
+                  return tools.blocks().pull(agent.blockEndpoint(), pull, stop);
+                });
+    body = opened;
+    timer.lap(StageTimer.Stage.SOURCE);
+    return opened;
+  }
+
+  private List<ByteRange> neededFrom(long offset) {
+    return needed.stream()
+        .filter(range -> range.end() > offset)
+        .map(range -> new ByteRange(Math.max(offset, range.first()), range.end()))
+        .limit(BlockClient.Pull.MAX_RANGES)
+        .toList();
+  }
+
+  private long fileLength() {
+    return body == null ? 0 : body.fileLength();
+  }
+
+  private void disconnect() {
+    if (body != null) {
+      body.close();
+      body = null;
+    }
+  }
+
+  @Override
+  public void close() {
+    disconnect();
+  }
+}

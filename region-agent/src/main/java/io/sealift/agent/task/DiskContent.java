@@ -1,0 +1,124 @@
+package io.sealift.agent.task;
+
+import io.sealift.agent.attempt.AttemptContext;
+import io.sealift.agent.importexport.BucketFiles;
+import io.sealift.agent.importexport.BucketFiles.OpenFile;
+import io.sealift.agent.importexport.FileRefusedException;
+import io.sealift.agent.importexport.ImportExportDirectory;
+import io.sealift.agent.importexport.Scratch.ScratchFile;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.FailureException;
+import io.sealift.disk.image.ConversionException;
+import io.sealift.disk.image.ImageFormat;
+import io.sealift.disk.image.ImageInspector;
+import io.sealift.disk.image.ImageRefusedException;
+import io.sealift.disk.image.InspectedImage;
+import io.sealift.disk.image.QemuImg;
+import io.sealift.protocol.FoundFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.util.Arrays;
+
+/**
+ * The plain bytes of a disk file that was inspected earlier.
+ *
+ * <p>A file that is not raw may change while it is read. So it is copied first, and the copy is
+ * inspected again and converted.
+ */
+record DiskContent(FoundFile found, FileChannel bytes, ScratchFile converted)
+    implements AutoCloseable {
+  private static final long PIECE_BYTES = 4L << 20;
+
+  static DiskContent open(
+      ImportExportDirectory exchange, OpenFile file, FoundFile found, AttemptContext context)
+      throws IOException, FailureException, FileRefusedException {
+    if (!file.version().equals(found.version())) {
+      throw changed();
+    }
+    ImageFormat format =
+        ImageFormat.named(found.file().format())
+            .orElseThrow(
+                () -> new FailureException(FailureCode.UNSUPPORTED, "no such image format"));
+    ScratchFile raw = exchange.scratch().file(context.attempt() + ".raw");
+    if (format == ImageFormat.RAW) {
+      return new DiskContent(found, file.channel(), raw);
+    }
+    QemuImg converter = exchange.requireConverter();
+    try (ScratchFile copy = exchange.scratch().file(context.attempt() + ".copy")) {
+      copy(file.channel(), copy, context);
+      InspectedImage image = inspect(copy, format, found);
+      converter.convert(image, ImageFormat.RAW, raw.path(), context::check);
+      return new DiskContent(found, raw.open(), raw);
+    } catch (ConversionException e) {
+      throw new FailureException(FailureCode.FILE_REFUSED, String.valueOf(e.getMessage()), e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new FailureException(FailureCode.AGENT_STOPPING, "the agent stops", e);
+    }
+  }
+
+  private static void copy(FileChannel from, ScratchFile to, AttemptContext context)
+      throws IOException, FailureException {
+    try (FileChannel target = to.open()) {
+      long size = from.size();
+      for (long done = 0; done < size; ) {
+        context.check();
+        long moved = from.transferTo(done, Math.min(PIECE_BYTES, size - done), target);
+        if (moved <= 0) {
+          return; // The file became shorter; the inspection of the copy detects that.
+        }
+        done += moved;
+      }
+    }
+  }
+
+  private static InspectedImage inspect(ScratchFile copy, ImageFormat format, FoundFile found)
+      throws IOException, FailureException {
+    try {
+      InspectedImage image = new ImageInspector().inspect(copy.path(), format);
+      if (image.sizeBytes() != found.contentBytes()) {
+        throw changed();
+      }
+      return image;
+    } catch (ImageRefusedException e) {
+      throw new FailureException(FailureCode.FILE_REFUSED, String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private static FailureException changed() {
+    return new FailureException(
+        FailureCode.FILE_REFUSED, "the file was changed since it was inspected");
+  }
+
+  /**
+   * Reads {@code length} bytes of the disk. If the disk is larger than its file, the missing bytes
+   * are zeros.
+   */
+  void read(long position, byte[] into, int length) throws IOException, FailureException {
+    int held = (int) Math.max(0, Math.min(length, found.contentBytes() - position));
+    ByteBuffer target = ByteBuffer.wrap(into, 0, held);
+    while (target.hasRemaining()) {
+      if (bytes.read(target, position + target.position()) < 0) {
+        throw changed();
+      }
+    }
+    Arrays.fill(into, held, length, (byte) 0);
+  }
+
+  /** Fails if the file was modified while it was read. */
+  void requireSame(BucketFiles directory)
+      throws IOException, FileRefusedException, FailureException {
+    try (OpenFile now = directory.open(found.file())) {
+      if (!now.version().equals(found.version())) {
+        throw changed();
+      }
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    bytes.close();
+    converted.close();
+  }
+}

@@ -1,0 +1,157 @@
+package io.sealift.agent.task;
+
+import io.sealift.agent.attempt.AttemptContext;
+import io.sealift.agent.attempt.AttemptTools;
+import io.sealift.agent.attempt.ReportFailedException;
+import io.sealift.agent.envelope.Lineage;
+import io.sealift.agent.envelope.Manifest;
+import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.snapshot.OpenedSnapshot;
+import io.sealift.agent.store.StoreException;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.FailureException;
+import io.sealift.copy.KeyId;
+import io.sealift.copy.KeyReference;
+import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.FoundSnapshot;
+import io.sealift.protocol.KeyDescription;
+import io.sealift.protocol.ManifestProblem;
+import io.sealift.protocol.PreparedSnapshot;
+import io.sealift.protocol.ReportMessage.ManifestsRead;
+import io.sealift.protocol.SegmentReceipt;
+import io.sealift.protocol.SnapshotPlan;
+import io.sealift.protocol.TaskMessage;
+import io.sealift.protocol.WrappedKey;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads all snapshots in the store. Reports each snapshot that has an authentic manifest, and for
+ * every other one why it was skipped. Changes nothing.
+ */
+record ReadManifests(AttemptTools tools) {
+  private static final Logger LOGGER = LoggerFactory.getLogger(ReadManifests.class);
+
+  ManifestsRead run(AttemptContext context, TaskMessage.ReadManifests task)
+      throws FailureException, ReportFailedException {
+    ManifestPages pages = new ManifestPages(context, task.after());
+    Map<KeyId, KeyDescription> keys = new HashMap<>();
+    for (KeyDescription key : tools.kms().list()) {
+      keys.put(key.keyId(), key);
+      pages.add(key);
+    }
+    List<SnapshotId> snapshots =
+        tools.store().snapshots().stream()
+            .filter(id -> task.after().isEmpty() || id.compareTo(task.after().get()) > 0)
+            .sorted()
+            .toList();
+    for (SnapshotId snapshot : snapshots) {
+      context.check();
+      try {
+        pages.add(read(context, snapshot, keys));
+      } catch (StoreException e) {
+        // A store that hangs or is not mounted says nothing about its snapshots.
+        if (e.code() == FailureCode.STALLED || !tools.store().isMounted()) {
+          throw e;
+        }
+        tools.store().requireWorking(e);
+        pages.add(problem(snapshot, codeOf(e), e, Optional.empty()));
+      } catch (KmsException e) {
+        if (e.code().retryable()) {
+          throw e;
+        }
+        pages.add(problem(snapshot, e.code(), e, tools.snapshots().keyOf(snapshot)));
+      }
+    }
+    return pages.end();
+  }
+
+  private FoundSnapshot read(
+      AttemptContext context, SnapshotId snapshot, Map<KeyId, KeyDescription> keys)
+      throws FailureException {
+    byte[] file =
+        tools
+            .store()
+            .manifest(snapshot)
+            .orElseThrow(
+                () ->
+                    new StoreException(
+                        FailureCode.SOURCE_GONE,
+                        "it has no manifest: its copy or import was not finished"));
+    try (OpenedSnapshot opened = tools.snapshots().open(snapshot)) {
+      Manifest manifest = opened.manifest();
+      @Nullable KeyDescription key = keys.get(manifest.wrappedKey().keyId());
+      if (key == null) {
+        // The snapshot opened a moment ago, so its key was created after the keys were listed.
+        throw new KmsException(
+            FailureCode.KEY_SERVICE_UNAVAILABLE,
+            "key %s is new".formatted(manifest.wrappedKey().keyId()));
+      }
+      return new FoundSnapshot(
+          new SnapshotPlan(snapshot, manifest.geometry(), manifest.lineage().map(Lineage::source)),
+          new PreparedSnapshot(snapshot, manifest.sealId(), manifest.wrappedKey()),
+          referenceTo(key),
+          key.owner(),
+          manifest.committedAs(file),
+          manifest
+              .catalog()
+              .open(opened.dataKey(), snapshot)
+              .orElseThrow(
+                  () ->
+                      new StoreException(
+                          FailureCode.SOURCE_CORRUPT, "its catalogue entry cannot be decrypted")),
+          damage(context, manifest));
+    }
+  }
+
+  // The description of a region's own key is its name.
+  private static KeyReference referenceTo(KeyDescription key) {
+    return key.owner().isPresent()
+        ? KeyReference.of(key.keyId())
+        : new KeyReference(key.description());
+  }
+
+  /** Checks that the files exist and have their lengths. Only a scrub reads their content. */
+  private Optional<String> damage(AttemptContext context, Manifest manifest)
+      throws FailureException {
+    try {
+      for (SegmentReceipt receipt : manifest.segments()) {
+        context.check();
+        tools.snapshots().file(manifest.snapshotId(), receipt).close();
+      }
+      return Optional.empty();
+    } catch (StoreException e) {
+      if (e.code() == FailureCode.SOURCE_GONE
+          || e.code() == FailureCode.STALLED
+          || !tools.store().isMounted()) {
+        throw e;
+      }
+      tools.store().requireWorking(e);
+      return Optional.of(String.valueOf(e.getMessage())).filter(reason -> e.isDamage());
+    }
+  }
+
+  private static FailureCode codeOf(StoreException cause) {
+    if (cause.code() == FailureCode.SOURCE_GONE) {
+      return FailureCode.SOURCE_GONE;
+    }
+    return cause.isDamage() ? FailureCode.SOURCE_CORRUPT : FailureCode.STORE_FAILED;
+  }
+
+  private static ManifestProblem problem(
+      SnapshotId snapshot, FailureCode code, FailureException cause, Optional<WrappedKey> key) {
+    String reason = String.valueOf(cause.getMessage());
+    LOGGER
+        .atWarn()
+        .addKeyValue("snapshotId", snapshot)
+        .addKeyValue("reason", reason)
+        .log("snapshot skipped");
+    return new ManifestProblem(
+        snapshot, code, reason, key.map(WrappedKey::keyId), key.map(WrappedKey::keyVersion));
+  }
+}
