@@ -47,6 +47,7 @@ import io.sealift.agent.transfer.SourceAgents;
 import io.sealift.agent.transfer.TicketGate;
 import io.sealift.copy.AgentName;
 import io.sealift.copy.RandomIdSource;
+import io.sealift.http.BlockConnection;
 import io.sealift.kafka.AgentListener;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.AgentRegistry;
@@ -131,7 +132,8 @@ final class AgentServices implements AutoCloseable {
     this.directives = new TargetDirectives(settings.region());
     this.signer = new AgentSigner(settings.agentId(), tickets);
     this.certificate = ServerCertificate.create(settings.agentId(), clock);
-    this.blockClient = new BlockClient(signer, BlockClient.Timeouts.DEFAULT, telemetry.registry());
+    this.blockClient =
+        new BlockClient(signer, BlockConnection.Timeouts.DEFAULT, telemetry.registry());
     SourceClient client = new SourceClient(signer, grantKeys, certificate.keyManagers());
     this.suspicions =
         (id, segment) ->

@@ -2,17 +2,24 @@ package io.sealift.agent.transfer;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.StopSignal;
+import io.sealift.http.BlockConnection;
+import io.sealift.http.BlockConnection.Timeouts;
+import io.sealift.http.ResponseHead;
+import io.sealift.protocol.BlockBitmap;
 import io.sealift.protocol.Endpoint;
 import io.sealift.telemetry.MetricNames;
-import java.time.Duration;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,12 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BlockClient implements AutoCloseable {
   private static final int MAX_IDLE_PER_ENDPOINT = 32;
-
-  /** How long the client waits for a connection, and for the next byte. */
-  public record Timeouts(Duration connect, Duration progress) {
-    public static final Timeouts DEFAULT =
-        new Timeouts(Duration.ofSeconds(5), Duration.ofSeconds(15));
-  }
+  private static final int MAX_ERROR_BYTES = 256;
 
   /**
    * The parts of a segment's file to pull.
@@ -94,9 +96,20 @@ public final class BlockClient implements AutoCloseable {
 
   /** Requests parts of a segment's file. Returns when the head of the first answer was read. */
   public SegmentBody pull(Endpoint endpoint, Pull pull, StopSignal stop) throws FailureException {
-    String signature = signer.header(new SignedCall("GET", pull.path(), pull.ticket()));
+    String head = head(endpoint, new SignedCall("GET", pull.path(), pull.ticket()));
     return exchange(
-        endpoint, stop, connection -> connection.request(pull, signature, stop, this::giveBack));
+        endpoint,
+        pull.ranges().stream()
+            .map(range -> head + "Range: " + range + "\r\n\r\n")
+            .collect(Collectors.joining()),
+        stop,
+        connection ->
+            new SegmentBody(
+                this,
+                connection,
+                pull.ranges(),
+                readPart(connection, pull.ranges().get(0), stop),
+                stop));
   }
 
   /**
@@ -105,44 +118,104 @@ public final class BlockClient implements AutoCloseable {
    */
   public SegmentBody pull(Endpoint endpoint, PackedPull pull, StopSignal stop)
       throws FailureException {
-    String signature =
-        signer.header(
-            new SignedCall("GET", pull.path(), pull.ticket(), pull.blocks(), pull.pages()));
+    String head =
+        head(
+                endpoint,
+                new SignedCall("GET", pull.path(), pull.ticket(), pull.blocks(), pull.pages()))
+            + "%s: %s\r\n".formatted(BlockBitmap.HEADER, pull.blocks())
+            + (pull.pages().isEmpty()
+                ? ""
+                : "%s: %s\r\n".formatted(BlockServer.PAGES_HEADER, pull.pages()));
     return exchange(
-        endpoint, stop, connection -> connection.request(pull, signature, stop, this::giveBack));
+        endpoint,
+        head + "\r\n",
+        stop,
+        connection -> {
+          ResponseHead response = connection.readHead(stop);
+          long length = response.contentLength();
+          if (response.status() != 200 || length <= 0) {
+            throw refused(connection, response, stop);
+          }
+          return new SegmentBody(this, connection, List.of(new ByteRange(0, length)), length, stop);
+        });
   }
 
-  /** Sends a request on a connection, and reads the head of its answer. */
+  private String head(Endpoint endpoint, SignedCall call) {
+    return "GET %s HTTP/1.1\r\nHost: %s\r\nAuthorization: %s%s\r\n%s: %s\r\n"
+        .formatted(
+            call.path(),
+            endpoint,
+            SignedCall.TICKET_SCHEME,
+            call.ticket(),
+            SignedCall.HEADER,
+            signer.header(call));
+  }
+
+  /** Reads the head of the answer for this range. Returns the length of the whole file. */
+  long readPart(BlockConnection connection, ByteRange range, StopSignal stop)
+      throws FailureException {
+    ResponseHead response = connection.readHead(stop);
+    if (response.status() != 206) {
+      throw refused(connection, response, stop);
+    }
+    String contentRange = response.field("Content-Range");
+    String total = contentRange.replaceFirst(".*/", "");
+    long fileLength = total.matches("\\d{1,18}") ? Long.parseLong(total) : 0;
+    if (response.contentLength() != range.length()
+        || !contentRange.equals(range.contentRange(fileLength))) {
+      throw connection.failure("it answered with another range");
+    }
+    return fileLength;
+  }
+
+  private static FailureException refused(
+      BlockConnection connection, ResponseHead response, StopSignal stop) throws FailureException {
+    ByteBuffer body =
+        ByteBuffer.allocate((int) Math.max(0, Math.min(MAX_ERROR_BYTES, response.contentLength())));
+    connection.readFully(body, stop);
+    String reason =
+        new String(body.array(), StandardCharsets.US_ASCII)
+            .strip()
+            .replaceAll("[^\\x20-\\x7e]", "?");
+    String message = "cannot pull from %s: %s".formatted(connection.endpoint(), reason);
+    return switch (response.status()) {
+      case 401 -> new FailureException(FailureCode.TICKET_REFUSED, message);
+      case 404 -> new FailureException(FailureCode.SOURCE_GONE, message);
+      case 422 -> new FailureException(FailureCode.SOURCE_CORRUPT, message);
+      case 409 -> new FailureException(FailureCode.UNSUPPORTED, message);
+      default -> connection.failure("it answered %d: %s".formatted(response.status(), reason));
+    };
+  }
+
+  /** Reads the head of the first answer. */
   @FunctionalInterface
-  private interface Exchange {
-    SegmentBody on(BlockConnection connection) throws FailureException, StaleConnectionException;
+  private interface Answer {
+    SegmentBody on(BlockConnection connection) throws FailureException;
   }
 
-  private SegmentBody exchange(Endpoint endpoint, StopSignal stop, Exchange exchange)
+  private SegmentBody exchange(Endpoint endpoint, String heads, StopSignal stop, Answer answer)
       throws FailureException {
     @Nullable BlockConnection kept = takeIdle(endpoint);
     if (kept != null) {
       try {
-        return answered(kept, exchange);
-      } catch (StaleConnectionException e) {
-        // The other side closed an idle connection. That says nothing about the source, so try a
-        // new connection.
-        kept.close();
+        return exchange(kept, heads, stop, answer);
+      } catch (FailureException e) {
+        // That the other side closed an idle connection says nothing about the source.
+        if (!kept.wasStale()) {
+          throw e;
+        }
       }
     }
-    BlockConnection fresh = BlockConnection.open(endpoint, timeouts, userCopyBytes, stop);
-    try {
-      return answered(fresh, exchange);
-    } catch (StaleConnectionException e) {
-      throw fresh.unreachable("the connection was closed", e);
-    }
+    return exchange(BlockConnection.open(endpoint, timeouts, stop), heads, stop, answer);
   }
 
-  private static SegmentBody answered(BlockConnection connection, Exchange exchange)
-      throws FailureException, StaleConnectionException {
+  private static SegmentBody exchange(
+      BlockConnection connection, String heads, StopSignal stop, Answer answer)
+      throws FailureException {
     boolean answered = false;
     try {
-      SegmentBody body = exchange.on(connection);
+      connection.send(heads, stop);
+      SegmentBody body = answer.on(connection);
       answered = true;
       return body;
     } finally {
@@ -152,12 +225,16 @@ public final class BlockClient implements AutoCloseable {
     }
   }
 
+  void count(int bytes) {
+    userCopyBytes.increment(bytes);
+  }
+
   private synchronized @Nullable BlockConnection takeIdle(Endpoint endpoint) {
     Deque<BlockConnection> connections = idle.get(endpoint);
     return connections == null ? null : connections.pollFirst();
   }
 
-  private synchronized void giveBack(BlockConnection connection) {
+  synchronized void giveBack(BlockConnection connection) {
     Deque<BlockConnection> connections =
         idle.computeIfAbsent(connection.endpoint(), key -> new ArrayDeque<>());
     if (closed || connections.size() >= MAX_IDLE_PER_ENDPOINT) {

@@ -2,9 +2,9 @@ package io.sealift.agent.transfer;
 
 import io.sealift.copy.FailureException;
 import io.sealift.copy.StopSignal;
+import io.sealift.http.BlockConnection;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * The bytes of the requested parts of a segment's file, one part after the other. If all bytes were
@@ -12,26 +12,26 @@ import java.util.function.Consumer;
  * Confined to one thread.
  */
 public final class SegmentBody implements AutoCloseable {
+  private final BlockClient client;
   private final BlockConnection connection;
   private final List<ByteRange> ranges;
   private final long fileLength;
   private final StopSignal stop;
-  private final Consumer<BlockConnection> giveBack;
   private int range;
   private long position;
   private boolean closed;
 
   SegmentBody(
+      BlockClient client,
       BlockConnection connection,
       List<ByteRange> ranges,
       long fileLength,
-      StopSignal stop,
-      Consumer<BlockConnection> giveBack) {
+      StopSignal stop) {
     this.connection = connection;
     this.ranges = ranges;
     this.fileLength = fileLength;
     this.stop = stop;
-    this.giveBack = giveBack;
+    this.client = client;
     this.position = ranges.get(0).first();
   }
 
@@ -61,14 +61,15 @@ public final class SegmentBody implements AutoCloseable {
     if (position == ranges.get(range).end() && range + 1 < ranges.size()) {
       range++;
       position = ranges.get(range).first();
-      connection.next(ranges.get(range), stop);
+      client.readPart(connection, ranges.get(range), stop);
     }
     if (target.remaining() > ranges.get(range).end() - position) {
-      throw connection.unreachable("the answer is shorter than the segment");
+      throw connection.failure("the answer is shorter than the segment");
     }
-    while (target.hasRemaining()) {
-      position += connection.readSome(target, stop);
-    }
+    int count = target.remaining();
+    connection.readFully(target, stop);
+    position += count;
+    client.count(count);
   }
 
   @Override
@@ -78,8 +79,8 @@ public final class SegmentBody implements AutoCloseable {
     }
     closed = true;
     boolean complete = range == ranges.size() - 1 && position == ranges.get(range).end();
-    if (complete && !connection.hasStrayBytes()) {
-      giveBack.accept(connection);
+    if (complete && !connection.hasUnreadBytes()) {
+      client.giveBack(connection);
     } else {
       connection.close();
     }

@@ -13,6 +13,7 @@ import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.StopSignal;
+import io.sealift.http.BlockConnection;
 import io.sealift.ticket.TicketSigner;
 import io.sealift.ticket.TicketVerifier;
 import io.sealift.ticket.TransferTicket;
@@ -275,7 +276,7 @@ abstract class BlockReceiverContract {
           }
         };
     BlockClient patient =
-        new BlockClient(fixture.puller, BlockClient.Timeouts.DEFAULT, fixture.meters);
+        new BlockClient(fixture.puller, BlockConnection.Timeouts.DEFAULT, fixture.meters);
     try (FaultProxy proxy = new FaultProxy(fixture.endpoint, FaultProxy.Fault.STALL, 100_000, 1);
         SegmentBody body = patient.pull(proxy.endpoint(), wanted(0, fixture.ticket()), stop)) {
       CompletableFuture<Long> stoppedAt =

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.copy.FailureException;
 import io.sealift.copy.StopSignal;
+import io.sealift.http.BlockConnection;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -25,7 +26,7 @@ class PackedAnswerTest {
   @BeforeEach
   void start() throws Exception {
     fixture = new TransferFixture(directory);
-    client = new BlockClient(fixture.puller, BlockClient.Timeouts.DEFAULT, fixture.meters);
+    client = new BlockClient(fixture.puller, BlockConnection.Timeouts.DEFAULT, fixture.meters);
   }
 
   @AfterEach

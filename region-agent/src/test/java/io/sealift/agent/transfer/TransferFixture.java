@@ -7,6 +7,7 @@ import io.sealift.copy.CopyJobId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.StoreId;
+import io.sealift.http.BlockConnection;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.AgentRegistry;
 import io.sealift.protocol.Endpoint;
@@ -116,7 +117,7 @@ final class TransferFixture implements AutoCloseable {
   BlockClient client(AgentSigner agentSigner) {
     return new BlockClient(
         agentSigner,
-        new BlockClient.Timeouts(Duration.ofSeconds(2), Duration.ofSeconds(2)),
+        new BlockConnection.Timeouts(Duration.ofSeconds(2), Duration.ofSeconds(2)),
         meters);
   }
 

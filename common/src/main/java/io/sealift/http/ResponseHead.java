@@ -1,4 +1,4 @@
-package io.sealift.agent.transfer;
+package io.sealift.http;
 
 import io.sealift.copy.FailureException;
 import java.nio.ByteBuffer;
@@ -12,16 +12,29 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The head of an HTTP/1.1 response. Parsing is strict: one content length, no other framing, no
+ * The head of an HTTP/1.1 response. Parsing is strict: either a content length or chunks, no
  * folding, no repeated field.
+ *
+ * @param contentLength in bytes, or {@link #CHUNKED}
+ * @param fields by their names in lower case
  */
-record ResponseHead(int status, long contentLength, String contentRange) {
+public record ResponseHead(int status, long contentLength, Map<String, String> fields) {
+  public static final long CHUNKED = -1;
   static final int MAX_BYTES = 8 << 10;
 
   private static final Pattern STATUS = Pattern.compile("HTTP/1\\.1 (\\d{3})( [\\x20-\\x7e]*)?");
   private static final Pattern FIELD =
       Pattern.compile("([A-Za-z0-9-]{1,64}):[ \\t]*([\\x20-\\x7e]*?)[ \\t]*");
   private static final Pattern LENGTH = Pattern.compile("\\d{1,18}");
+
+  public ResponseHead {
+    fields = Map.copyOf(fields);
+  }
+
+  /** The value of a field, or the empty string. */
+  public String field(String name) {
+    return fields.getOrDefault(name.toLowerCase(Locale.ROOT), "");
+  }
 
   /**
    * Parses a head from the bytes that have arrived: 0 to the buffer's position. If the head is
@@ -51,14 +64,16 @@ record ResponseHead(int status, long contentLength, String contentRange) {
     }
     Map<String, String> fields = fields(lines, complaint);
     String length = fields.getOrDefault("content-length", "");
-    if (!LENGTH.matcher(length).matches() || fields.containsKey("transfer-encoding")) {
+    boolean chunked =
+        "chunked".equalsIgnoreCase(fields.get("transfer-encoding"))
+            && !fields.containsKey("content-length");
+    if (!chunked
+        && (!LENGTH.matcher(length).matches() || fields.containsKey("transfer-encoding"))) {
       throw complaint.apply("its answer has no content length");
     }
     return Optional.of(
         new ResponseHead(
-            Integer.parseInt(status.group(1)),
-            Long.parseLong(length),
-            fields.getOrDefault("content-range", "")));
+            Integer.parseInt(status.group(1)), chunked ? CHUNKED : Long.parseLong(length), fields));
   }
 
   private static Map<String, String> fields(

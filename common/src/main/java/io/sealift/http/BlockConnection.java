@@ -1,0 +1,328 @@
+package io.sealift.http;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.FailureException;
+import io.sealift.copy.StopSignal;
+import io.sealift.protocol.Endpoint;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One HTTP/1.1 connection to a block port. The bodies of the request and of the response can be
+ * open at the same time. The JDK's client needs several times as much processor time for each byte.
+ *
+ * <p>Every wait ends with the stop signal, an interrupt or a timeout. Every problem of the
+ * connection is a {@code SOURCE_UNREACHABLE}. Confined to one thread at a time.
+ */
+public final class BlockConnection implements AutoCloseable {
+  private static final Logger LOGGER = LoggerFactory.getLogger(BlockConnection.class);
+  private static final String LINE_END = "\r\n";
+  private static final Pattern CHUNK_SIZE = Pattern.compile("\\p{XDigit}{1,8}");
+  private static final int MAX_LINE_CHARS = 10;
+
+  /** The JDK copies all bytes that a write is offered, also if the socket takes only a few. */
+  private static final int MAX_WRITE_BYTES = 256 << 10;
+
+  /** How long to wait for a connection, and for the next byte in either direction. */
+  public record Timeouts(Duration connect, Duration progress) {
+    public static final Timeouts DEFAULT =
+        new Timeouts(Duration.ofSeconds(5), Duration.ofSeconds(15));
+  }
+
+  private final Endpoint endpoint;
+  private final SocketChannel channel;
+  private final Selector selector;
+  private final Duration progress;
+  private final ByteBuffer arrived = ByteBuffer.allocate(ResponseHead.MAX_BYTES).limit(0);
+  private long roundTripNanos;
+  private boolean answered;
+  private boolean broken;
+
+  /** The rest of the response's body, or of its current chunk. */
+  private long bodyBytes;
+
+  private boolean chunked;
+  private boolean inChunk;
+
+  private BlockConnection(Endpoint endpoint, Duration progress) throws IOException {
+    this.endpoint = endpoint;
+    this.progress = progress;
+    this.selector = Selector.open();
+    try {
+      this.channel = SocketChannel.open();
+    } catch (IOException e) {
+      selector.close();
+      throw e;
+    }
+  }
+
+  public static BlockConnection open(Endpoint endpoint, Timeouts timeouts, StopSignal stop)
+      throws FailureException {
+    try {
+      BlockConnection connection = new BlockConnection(endpoint, timeouts.progress());
+      boolean connected = false;
+      try {
+        connection.connect(timeouts.connect(), stop);
+        connected = true;
+        return connection;
+      } finally {
+        if (!connected) {
+          connection.close();
+        }
+      }
+    } catch (IOException e) {
+      throw failure(endpoint, e);
+    }
+  }
+
+  private void connect(Duration timeout, StopSignal stop) throws IOException, FailureException {
+    InetSocketAddress address =
+        new InetSocketAddress(endpoint.host().replaceAll("[\\[\\]]", ""), endpoint.port());
+    if (address.isUnresolved()) {
+      throw failure("its name does not resolve");
+    }
+    channel.configureBlocking(false);
+    channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
+    long begin = System.nanoTime();
+    if (!channel.connect(address)) {
+      while (!channel.finishConnect()) {
+        await(SelectionKey.OP_CONNECT, begin, timeout, stop);
+      }
+    }
+    roundTripNanos = System.nanoTime() - begin;
+  }
+
+  public Endpoint endpoint() {
+    return endpoint;
+  }
+
+  /** How long it took to connect, which is one round trip. */
+  public long roundTripNanos() {
+    return roundTripNanos;
+  }
+
+  /** Whether the connection broke before any answer to the last request, as an idle one does. */
+  public boolean wasStale() {
+    return broken && !answered;
+  }
+
+  /** Sends the heads of one or more requests, each with its empty line. */
+  public void send(String heads, StopSignal stop) throws FailureException {
+    answered = false;
+    write(stop, ascii(heads));
+  }
+
+  /**
+   * Sends all remaining bytes as one chunk of the request's body. An empty buffer ends the body.
+   */
+  public void sendChunk(ByteBuffer bytes, StopSignal stop) throws FailureException {
+    ByteBuffer size = ascii(Integer.toHexString(bytes.remaining()) + LINE_END);
+    while (bytes.remaining() > MAX_WRITE_BYTES) {
+      write(stop, size, bytes.slice(bytes.position(), MAX_WRITE_BYTES));
+      bytes.position(bytes.position() + MAX_WRITE_BYTES);
+    }
+    write(stop, size, bytes, ascii(LINE_END));
+  }
+
+  private static ByteBuffer ascii(String text) {
+    return ByteBuffer.wrap(text.getBytes(US_ASCII));
+  }
+
+  private void write(StopSignal stop, ByteBuffer... parts) throws FailureException {
+    stop.check();
+    long since = System.nanoTime();
+    try {
+      while (parts[parts.length - 1].hasRemaining()) {
+        if (channel.write(parts) > 0) {
+          since = System.nanoTime();
+        } else {
+          await(SelectionKey.OP_WRITE, since, progress, stop);
+        }
+      }
+    } catch (IOException e) {
+      broken = true;
+      throw failure(endpoint, e);
+    }
+  }
+
+  /** Reads the head of the next response. The body of the one before must have been read. */
+  public ResponseHead readHead(StopSignal stop) throws FailureException {
+    // One deadline for the whole head, so that a trickle of bytes cannot hold the caller.
+    long since = System.nanoTime();
+    arrived.compact();
+    Optional<ResponseHead> head = ResponseHead.parse(arrived, this::failure);
+    while (head.isEmpty()) {
+      read(arrived, since, stop);
+      head = ResponseHead.parse(arrived, this::failure);
+    }
+    chunked = head.get().contentLength() == ResponseHead.CHUNKED;
+    inChunk = false;
+    bodyBytes = chunked ? 0 : head.get().contentLength();
+    return head.get();
+  }
+
+  /** Fills the buffer from the response's body. Fails if the body ends first. */
+  public void readFully(ByteBuffer target, StopSignal stop) throws FailureException {
+    int limit = target.limit();
+    try {
+      while (target.position() < limit) {
+        if (bodyBytes == 0) {
+          startChunk(stop);
+        }
+        int start = target.position();
+        target.limit(start + (int) Math.min(limit - start, bodyBytes));
+        readSome(target, stop);
+        bodyBytes -= target.position() - start;
+      }
+    } finally {
+      target.limit(limit);
+    }
+  }
+
+  private void readSome(ByteBuffer target, StopSignal stop) throws FailureException {
+    if (!arrived.hasRemaining() && target.remaining() >= arrived.capacity()) {
+      read(target, System.nanoTime(), stop);
+      return;
+    }
+    fill(stop);
+    int count = Math.min(arrived.remaining(), target.remaining());
+    target.put(arrived.array(), arrived.position(), count);
+    arrived.position(arrived.position() + count);
+  }
+
+  private void startChunk(StopSignal stop) throws FailureException {
+    if (chunked) {
+      String size = inChunk && !readLine(stop).isEmpty() ? "" : readLine(stop);
+      if (!CHUNK_SIZE.matcher(size).matches()) {
+        throw failure("its answer is malformed");
+      }
+      bodyBytes = HexFormat.fromHexDigitsToLong(size);
+      chunked = bodyBytes > 0;
+      inChunk = chunked;
+    }
+    if (bodyBytes == 0) {
+      throw failure("its answer ended early");
+    }
+  }
+
+  private String readLine(StopSignal stop) throws FailureException {
+    StringBuilder line = new StringBuilder();
+    while (line.indexOf(LINE_END) < 0) {
+      if (line.length() == MAX_LINE_CHARS) {
+        throw failure("its answer is malformed");
+      }
+      fill(stop);
+      line.append((char) arrived.get());
+    }
+    return line.substring(0, line.length() - LINE_END.length());
+  }
+
+  private void fill(StopSignal stop) throws FailureException {
+    if (!arrived.hasRemaining()) {
+      try {
+        read(arrived.clear(), System.nanoTime(), stop);
+      } finally {
+        arrived.flip();
+      }
+    }
+  }
+
+  /** Whether more bytes were taken from the socket than were read. Forbids a reuse. */
+  public boolean hasUnreadBytes() {
+    return arrived.hasRemaining();
+  }
+
+  /** Whether unread bytes have arrived, or the connection has ended. Never waits. */
+  public boolean hasInput() throws FailureException {
+    // The line end after a chunk is no sign of another chunk.
+    int framing = inChunk && bodyBytes == 0 ? LINE_END.length() : 0;
+    if (arrived.remaining() > framing) {
+      return true;
+    }
+    try {
+      return channel.read(arrived.compact()) < 0 || arrived.position() > framing;
+    } catch (IOException e) {
+      throw failure(endpoint, e);
+    } finally {
+      arrived.flip();
+    }
+  }
+
+  /** Reads at least one byte from the socket. */
+  private void read(ByteBuffer target, long since, StopSignal stop) throws FailureException {
+    try {
+      int count = channel.read(target);
+      while (count == 0) {
+        await(SelectionKey.OP_READ, since, progress, stop);
+        count = channel.read(target);
+      }
+      if (count < 0) {
+        throw new IOException("it was closed");
+      }
+      answered = true;
+    } catch (IOException e) {
+      broken = true;
+      throw failure(endpoint, e);
+    }
+  }
+
+  private void await(int operation, long since, Duration timeout, StopSignal stop)
+      throws IOException, FailureException {
+    stop.check();
+    if (Thread.currentThread().isInterrupted()) {
+      throw failure("the wait was interrupted");
+    }
+    if (System.nanoTime() - since > timeout.toNanos()) {
+      throw failure(
+          switch (operation) {
+            case SelectionKey.OP_CONNECT -> "it does not accept a connection";
+            case SelectionKey.OP_WRITE -> "it took no byte for %d s".formatted(timeout.toSeconds());
+            default ->
+                answered
+                    ? "no byte came for %d s".formatted(timeout.toSeconds())
+                    : "it does not answer";
+          });
+    }
+    channel.register(selector, operation);
+    selector.select(StopSignal.CHECK_MILLIS);
+    selector.selectedKeys().clear();
+    stop.check();
+  }
+
+  /** A {@code SOURCE_UNREACHABLE} that names the endpoint and this reason. */
+  public FailureException failure(String reason) {
+    return new FailureException(FailureCode.SOURCE_UNREACHABLE, message(endpoint, reason));
+  }
+
+  private static FailureException failure(Endpoint endpoint, IOException cause) {
+    String reason = Objects.toString(cause.getMessage(), cause.getClass().getSimpleName());
+    return new FailureException(FailureCode.SOURCE_UNREACHABLE, message(endpoint, reason), cause);
+  }
+
+  private static String message(Endpoint endpoint, String reason) {
+    return "the connection to %s failed: %s".formatted(endpoint, reason);
+  }
+
+  @Override
+  public void close() {
+    try (selector) {
+      channel.close();
+    } catch (IOException e) {
+      LOGGER.atDebug().setCause(e).log("closing a connection failed");
+    }
+  }
+}
