@@ -1,4 +1,4 @@
-/** AES-256-GCM, and the cipher of a user's transfer. */
+/** AES-256-GCM, the cipher of a user's transfer, and encryption under a password. */
 @NullMarked
 package io.sealift.cipher;
 

@@ -1,6 +1,8 @@
 package io.sealift.kafka;
 
 import io.sealift.copy.RegionId;
+import io.sealift.schedule.Backoff;
+import io.sealift.schedule.Retries;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +29,6 @@ import org.slf4j.LoggerFactory;
 public record ClusterProvisioner(KafkaSettings kafka) {
   private static final Logger LOGGER = LoggerFactory.getLogger(ClusterProvisioner.class);
   private static final Duration PATIENCE = Duration.ofSeconds(30);
-  private static final long RETRY_MILLIS = 100;
   private static final String RULES_CHANGED = "the access rules were changed";
 
   /**
@@ -184,14 +185,14 @@ public record ClusterProvisioner(KafkaSettings kafka) {
   // The controller confirms a change before all brokers know it, and the brokers decide.
   private static void awaitBrokers(String change, Question known)
       throws InterruptedException, IOException {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    Retries retries = new Retries(Backoff.NEARBY, PATIENCE);
     while (!known.isTrue()) {
-      if (System.nanoTime() - deadline > 0) {
+      if (retries.isOver()) {
         throw new IOException(
             "%s, but the brokers do not know it after %d s"
                 .formatted(change, PATIENCE.toSeconds()));
       }
-      Thread.sleep(RETRY_MILLIS);
+      retries.pause();
     }
   }
 

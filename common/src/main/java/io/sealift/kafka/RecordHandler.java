@@ -13,9 +13,6 @@ public interface RecordHandler {
    */
   void handle(ConsumerRecord<String, byte[]> record);
 
-  /** Called with each batch of records, before the first of them is handled. */
-  default void fetched(Iterable<ConsumerRecord<String, byte[]>> records) {}
-
   /**
    * Called before the first record, and again if the connection broke before all old records were
    * read.

@@ -1,6 +1,8 @@
 package io.sealift.kafka;
 
 import io.sealift.copy.RegionId;
+import io.sealift.schedule.Backoff;
+import io.sealift.schedule.Retries;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -30,7 +32,6 @@ import org.slf4j.LoggerFactory;
 public final class TopicProvisioner {
   private static final Logger LOGGER = LoggerFactory.getLogger(TopicProvisioner.class);
   private static final Duration PATIENCE = Duration.ofSeconds(30);
-  private static final long RETRY_MILLIS = 100;
   private static final int GROUP_PATIENCE_MILLIS = 10_000;
 
   private final Map<String, Object> clientProperties;
@@ -153,16 +154,16 @@ public final class TopicProvisioner {
 
   // A broker may not know a topic yet that another broker has just created.
   private static <T> T settled(Request<T> request) throws InterruptedException {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    Retries retries = new Retries(Backoff.NEARBY, PATIENCE);
     while (true) {
       try {
         return AdminAnswers.value(request.send());
       } catch (RetriableException e) {
-        if (System.nanoTime() - deadline > 0) {
+        if (retries.isOver()) {
           throw e;
         }
       }
-      Thread.sleep(RETRY_MILLIS);
+      retries.pause();
     }
   }
 }

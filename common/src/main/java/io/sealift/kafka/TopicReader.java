@@ -1,5 +1,6 @@
 package io.sealift.kafka;
 
+import io.sealift.schedule.Backoff;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -47,8 +48,6 @@ public final class TopicReader implements AutoCloseable {
   private static final int RECORDS_PER_POLL = 5_000;
   private static final int CHOSEN_BY_SYSTEM = -1;
   private static final long LOOK_NANOS = Duration.ofSeconds(5).toNanos();
-  private static final long FIRST_BACKOFF_MILLIS = 100;
-  private static final long LAST_BACKOFF_MILLIS = 3_000;
 
   private final Map<String, Object> consumerProperties;
   private final TopicChoice topics;
@@ -225,7 +224,7 @@ public final class TopicReader implements AutoCloseable {
   }
 
   private void readUntilStopped() {
-    long backoffMillis = FIRST_BACKOFF_MILLIS;
+    int failures = 0;
     while (!isClosing() && failure == null) {
       Map<TopicPartition, Long> before = Map.copyOf(positions);
       boolean unused = startsAgain(ConsumerRecords.empty());
@@ -238,10 +237,8 @@ public final class TopicReader implements AutoCloseable {
         e.offsetOutOfRangePartitions().keySet().forEach(partition -> lost(partition.topic()));
       } catch (KafkaException e) {
         health.report(part, e.toString());
-        backoffMillis =
-            before.equals(positions)
-                ? Math.min(backoffMillis * 2, LAST_BACKOFF_MILLIS)
-                : FIRST_BACKOFF_MILLIS;
+        failures = before.equals(positions) ? failures + 1 : 1;
+        long backoffMillis = Backoff.CONNECTION.after(failures).toMillis();
         LOGGER
             .atWarn()
             .addKeyValue("topics", topics)
@@ -285,7 +282,7 @@ public final class TopicReader implements AutoCloseable {
       if (startsAgain(records)) {
         return;
       }
-      handler.fetched(records);
+
       for (ConsumerRecord<String, byte[]> record : records) {
         if (isClosing() || !handled(record)) {
           return;

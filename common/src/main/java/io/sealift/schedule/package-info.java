@@ -1,4 +1,4 @@
-/** Repeats work in the background. */
+/** Repeats work: in the background, or after a pause if it has failed. */
 @NullMarked
 package io.sealift.schedule;
 

@@ -126,7 +126,10 @@ class GoldenMessageTest {
             .toList();
 
     try (Stream<Path> files = Files.list(GOLDEN)) {
-      assertThat(files.map(file -> file.getFileName().toString()))
+      assertThat(
+              files
+                  .map(file -> file.getFileName().toString())
+                  .filter(name -> name.endsWith(".json")))
           .containsAll(named)
           .contains("copy-request.v1.json", "job-event.v1.json")
           .hasSize(named.size() + 2);

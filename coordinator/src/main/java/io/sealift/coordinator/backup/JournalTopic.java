@@ -11,6 +11,8 @@ import io.sealift.kafka.FetchMonitor;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.LoneConsumer;
 import io.sealift.kafka.Topics;
+import io.sealift.schedule.Backoff;
+import io.sealift.schedule.Retries;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -48,7 +50,7 @@ public record JournalTopic(KafkaSettings settings) {
   private static final long FRESH_NANOS = Duration.ofSeconds(30).toNanos();
 
   // Kafka forgets a stopped coordinator after its session timeout.
-  private static final long STOP_NANOS = Duration.ofSeconds(10).toNanos();
+  private static final Duration STOP_TIME = Duration.ofSeconds(10);
 
   /**
    * The offsets of the committed records.
@@ -127,16 +129,16 @@ public record JournalTopic(KafkaSettings settings) {
    * leave.
    */
   public boolean hasCoordinators() throws IOException, InterruptedException {
-    long start = System.nanoTime();
+    Retries retries = new Retries(Backoff.POLL, STOP_TIME);
     try (Admin admin = admin()) {
       while (AdminAnswers.value(admin.describeConsumerGroups(List.of(Topics.ENGINE_GROUP)).all())
           .values()
           .stream()
           .anyMatch(group -> !group.members().isEmpty())) {
-        if (System.nanoTime() - start > STOP_NANOS) {
+        if (retries.isOver()) {
           return true;
         }
-        Thread.sleep(POLL.toMillis());
+        retries.pause();
       }
       return false;
     } catch (GroupIdNotFoundException e) {

@@ -9,6 +9,7 @@ import io.sealift.kafka.FetchMonitor;
 import io.sealift.kafka.KafkaHealth;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.Topics;
+import io.sealift.schedule.Backoff;
 import io.sealift.telemetry.MetricNames;
 import java.time.Clock;
 import java.time.Duration;
@@ -48,7 +49,6 @@ import org.slf4j.LoggerFactory;
 public final class JobEngine implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(JobEngine.class);
   private static final Duration POLL = Duration.ofMillis(100);
-  private static final long RETRY_MILLIS = 1_000;
   private static final String PART = "engine";
   private static final long PAUSE_NANOS = Duration.ofSeconds(5).toNanos();
   private static final Duration FAREWELL = Duration.ofSeconds(2);
@@ -237,7 +237,7 @@ public final class JobEngine implements AutoCloseable {
 
   private void pause() {
     try {
-      if (closing.await(RETRY_MILLIS, TimeUnit.MILLISECONDS)) {
+      if (closing.await(Backoff.ENGINE.longest().toMillis(), TimeUnit.MILLISECONDS)) {
         LOGGER.atDebug().log("engine stops");
       }
     } catch (InterruptedException e) {

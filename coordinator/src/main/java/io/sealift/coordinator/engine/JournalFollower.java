@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -19,7 +18,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
-import java.util.stream.StreamSupport;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -58,7 +56,6 @@ public final class JournalFollower implements RecordHandler {
   private final GenerationGate gate = new GenerationGate();
   private final Set<String> ignored = new HashSet<>();
   private final Map<String, String> unknown = new HashMap<>();
-  private ParallelDecoder decoder = ParallelDecoder.start(List.of());
 
   /** The offset after the last record that the view contains. */
   private long shown;
@@ -140,20 +137,6 @@ public final class JournalFollower implements RecordHandler {
   }
 
   @Override
-  public void fetched(Iterable<ConsumerRecord<String, byte[]>> records) {
-    // If the engine is writing, these are probably its own records.
-    decoder =
-        ParallelDecoder.start(
-            lock.isLocked()
-                ? List.of()
-                : StreamSupport.stream(records.spliterator(), false)
-                    .filter(
-                        record ->
-                            record.offset() >= shown && !appended.containsKey(record.offset()))
-                    .toList());
-  }
-
-  @Override
   public void handle(ConsumerRecord<String, byte[]> record) {
     @Nullable Set<String> keys = unconfirmed;
     if (keys != null) {
@@ -214,7 +197,7 @@ public final class JournalFollower implements RecordHandler {
       return own;
     }
     try {
-      Change change = new Change(record.key(), decoder.decode(record));
+      Change change = new Change(record.key(), JournalCodec.decode(record.value()));
       unknown.remove(record.key());
       return change;
     } catch (MessageFormatException e) {

@@ -20,6 +20,7 @@ import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.Transfer;
+import io.sealift.schedule.Backoff;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -40,11 +41,6 @@ record Repairs(
     AgentRoster roster,
     IdSource ids,
     Instant now) {
-  /** The pause before a source is tried again. It doubles with each try. */
-  private static final Duration FIRST_PAUSE = Duration.ofMinutes(1);
-
-  /** Also the pause after a user has cancelled a repair. */
-  private static final Duration LONGEST_PAUSE = Duration.ofDays(1);
 
   /** How many copies are compared, so that a decision takes no longer with more. */
   private static final int MAX_CANDIDATES = 200;
@@ -74,13 +70,13 @@ record Repairs(
     }
     Duration pause = Duration.ZERO;
     if (last.get().state() == CopyJob.State.CANCELLED) {
-      pause = LONGEST_PAUSE;
+      pause = Backoff.REPAIR.longest();
     } else if (tried(broken).contains(source.snapshotId())
         || repair.get().sources().size() == MAX_CANDIDATES) {
-      pause = FIRST_PAUSE.multipliedBy(1L << Math.min(repair.get().tries() - 1, Short.SIZE));
+      pause = Backoff.REPAIR.after(repair.get().tries());
     }
     Duration passed = Duration.between(last.get().finishedAt().orElse(now), now).abs();
-    return passed.compareTo(pause) >= 0 || passed.compareTo(LONGEST_PAUSE) >= 0;
+    return passed.compareTo(pause) >= 0;
   }
 
   /** Starts the repairs of an image now. Returns the ids of their jobs, separated by commas. */

@@ -19,7 +19,7 @@ import io.sealift.protocol.PreparedSnapshot;
 import io.sealift.protocol.ReadDisk;
 import io.sealift.protocol.ReportMessage;
 import io.sealift.protocol.ReportMessage.AttemptReport;
-import java.time.Duration;
+import io.sealift.schedule.Backoff;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -30,8 +30,6 @@ import java.util.Optional;
  * and counted as fenced.
  */
 final class ReportDecider {
-  private static final Duration FIRST_BACKOFF = Duration.ofMillis(500);
-  private static final int MAX_BACKOFF_DOUBLINGS = 5;
   private static final int SILENT_TRIES = 3;
   private final Changes changes;
   private final Policy policy;
@@ -288,7 +286,7 @@ final class ReportDecider {
     if (code == FailureCode.PAUSED || code == FailureCode.CANCELLED) {
       // Paused and cancelled targets have no tasks. The agent has followed an old directive, which
       // a resume or retry has replaced.
-      changes.put(task.parked(changes.time().plus(FIRST_BACKOFF)));
+      changes.put(task.parked(changes.time().plus(Backoff.TASK.after(1))));
       changes.direct(task.jobId());
       return;
     }
@@ -342,7 +340,7 @@ final class ReportDecider {
   }
 
   private void tryLater(CopyTask failed) {
-    changes.put(failed.parked(changes.time().plus(backoff(failed.failures()))));
+    changes.put(failed.parked(changes.time().plus(Backoff.TASK.after(failed.failures()))));
   }
 
   /**
@@ -351,7 +349,7 @@ final class ReportDecider {
    * After several failed tries, users see the reason for the wait.
    */
   private void handedBack(CopyTask task, FailureCode code, String reason) {
-    Instant next = changes.time().plus(backoff(task.dispatch()));
+    Instant next = changes.time().plus(Backoff.TASK.after(task.dispatch()));
     Instant since = task.outage().map(CopyTask.Outage::since).orElse(changes.time());
     changes.put(
         task.dispatch() <= SILENT_TRIES
@@ -363,7 +361,7 @@ final class ReportDecider {
     Instant since = task.outage().map(CopyTask.Outage::since).orElse(changes.time());
     if (since.plus(Policy.OUTAGE_PATIENCE).isAfter(changes.time())) {
       CopyTask.Outage outage = new CopyTask.Outage(code, reason, since);
-      changes.put(task.heldUp(outage, changes.time().plus(backoff(task.dispatch()))));
+      changes.put(task.heldUp(outage, changes.time().plus(Backoff.TASK.after(task.dispatch()))));
     } else {
       lifecycle.fail(target, code, reason);
     }
@@ -378,10 +376,5 @@ final class ReportDecider {
         .operation(failed.jobId())
         .ifPresent(operation -> KeyReports.failed(changes, operation, reason, now));
     changes.remove(failed.key());
-  }
-
-  /** Returns half a second, doubled with each try up to 16 seconds. */
-  private static Duration backoff(int tries) {
-    return FIRST_BACKOFF.multipliedBy(1L << Math.min(tries - 1, MAX_BACKOFF_DOUBLINGS));
   }
 }

@@ -9,21 +9,24 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The entities by key. Each kind is sorted only from its first read in order. Few clusters ever
- * need this for images, snapshots, jobs or targets, and sorting their random ids would take a fifth
- * of a coordinator's start. Not thread-safe, not even for reading.
+ * need this for images, snapshots, jobs or targets, and a hash table finds them faster. Not
+ * thread-safe, not even for reading.
  */
 final class EntityTable {
-  private final Map<String, LargeMap<String, Entity>> kinds = new HashMap<>();
+  private final Map<String, Map<String, Entity>> kinds = new HashMap<>();
 
-  /** Returns the entities of a key's kind: its first part, with the slash. */
-  private LargeMap<String, Entity> tableOf(String key) {
-    return kinds.computeIfAbsent(
-        key.substring(0, key.indexOf('/') + 1), unused -> new LargeMap<>());
+  /** Returns a key's first part, with the slash. */
+  private static String kind(String key) {
+    return key.substring(0, key.indexOf('/') + 1);
+  }
+
+  private Map<String, Entity> tableOf(String key) {
+    return kinds.computeIfAbsent(kind(key), unused -> new HashMap<>());
   }
 
   /** Replaces an entity, or removes it for null. Returns the earlier one. */
   @Nullable Entity put(String key, @Nullable Entity entity) {
-    return tableOf(key).put(key, entity);
+    return entity == null ? tableOf(key).remove(key) : tableOf(key).put(key, entity);
   }
 
   @Nullable Entity get(String key) {
@@ -32,17 +35,21 @@ final class EntityTable {
 
   /** Returns a live view of the entities with this prefix, which starts with a whole kind. */
   NavigableMap<String, Entity> byPrefix(String prefix) {
+    Map<String, Entity> table = tableOf(prefix);
+    NavigableMap<String, Entity> sorted =
+        table instanceof NavigableMap<String, Entity> tree ? tree : new TreeMap<>(table);
+    kinds.put(kind(prefix), sorted);
     return Collections.unmodifiableNavigableMap(
-        tableOf(prefix).sorted().subMap(prefix, true, prefix + Character.MAX_VALUE, false));
+        sorted.subMap(prefix, true, prefix + Character.MAX_VALUE, false));
   }
 
   NavigableMap<String, Entity> copy() {
     NavigableMap<String, Entity> all = new TreeMap<>();
-    kinds.values().forEach(kind -> kind.copyTo(all));
+    kinds.values().forEach(all::putAll);
     return all;
   }
 
   int size() {
-    return kinds.values().stream().mapToInt(LargeMap::size).sum();
+    return kinds.values().stream().mapToInt(Map::size).sum();
   }
 }

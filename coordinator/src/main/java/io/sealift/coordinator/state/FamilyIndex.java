@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FamilyIndex {
 
-  private final LargeMap<VersionId, Set<ImageId>> images = new LargeMap<>();
-  private final LargeMap<FamilyId, Set<Integer>> numbers = new LargeMap<>();
+  private final Map<VersionId, Set<ImageId>> images = new HashMap<>();
+  private final Map<FamilyId, Set<Integer>> numbers = new HashMap<>();
   private final Map<AccountId, SortedChunks<FamilyId>> families = new HashMap<>();
-  private final LargeMap<CopyJobId, VersionId> byJob = new LargeMap<>();
+  private final Map<CopyJobId, VersionId> byJob = new HashMap<>();
   private final NavigableSet<FamilyId> withRules = new TreeSet<>();
   private Set<FamilyId> changed = new LinkedHashSet<>();
 
@@ -43,7 +43,7 @@ public final class FamilyIndex {
       add(image);
     }
     if (before instanceof Version version) {
-      version.copies().forEach(copy -> byJob.put(copy.jobId(), null));
+      version.copies().forEach(copy -> byJob.remove(copy.jobId()));
     }
     if (after instanceof Version version) {
       version.copies().forEach(copy -> byJob.put(copy.jobId(), version.id()));
@@ -76,9 +76,9 @@ public final class FamilyIndex {
 
   private void remove(Image image) {
     FamilyId family = image.version().family();
-    Groups.remove(images, image.version(), image.imageId());
+    Groups.removeAdded(images, image.version(), image.imageId());
     if (images.get(image.version()) == null) {
-      Groups.remove(numbers, family, image.version().number());
+      Groups.removeAdded(numbers, family, image.version().number());
     }
     if (numbers.get(family) == null) {
       Groups.remove(families, family.account(), family);

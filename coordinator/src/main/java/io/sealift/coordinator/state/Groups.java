@@ -14,13 +14,13 @@ final class Groups {
   private Groups() {}
 
   /** Returns a key's group in order. */
-  static <K extends Comparable<K>, V> Set<V> of(LargeMap<K, Set<V>> groups, K key) {
+  static <K, V> Set<V> of(Map<K, Set<V>> groups, K key) {
     @Nullable Set<V> group = groups.get(key);
     return group == null ? Set.of() : Collections.unmodifiableSet(group);
   }
 
   /** Returns a key's group in reverse order. */
-  static <K extends Comparable<K>, V> Stream<V> descending(LargeMap<K, Set<V>> groups, K key) {
+  static <K, V> Stream<V> descending(Map<K, Set<V>> groups, K key) {
     @Nullable Set<V> group = groups.get(key);
     return group instanceof NavigableSet<V> sorted
         ? sorted.descendingSet().stream()
@@ -31,8 +31,7 @@ final class Groups {
    * Adds a value. Almost all groups have only one. They get no tree, which needs five times the
    * memory.
    */
-  static <K extends Comparable<K>, V extends Comparable<V>> void add(
-      LargeMap<K, Set<V>> groups, K key, V value) {
+  static <K, V extends Comparable<V>> void add(Map<K, Set<V>> groups, K key, V value) {
     @Nullable Set<V> known = groups.put(key, Set.of(value));
     if (known != null && !(known.size() == 1 && known.contains(value))) {
       Set<V> all = known.size() == 1 ? new TreeSet<>(known) : known;
@@ -41,13 +40,13 @@ final class Groups {
     }
   }
 
-  /** Removes a value from its group, and the group if it is empty then. */
-  static <K extends Comparable<K>, V> void remove(LargeMap<K, Set<V>> groups, K key, V value) {
+  /** The opposite of {@link #add}, whose groups of one value are immutable. */
+  static <K, V> void removeAdded(Map<K, Set<V>> groups, K key, V value) {
     @Nullable Set<V> known = groups.get(key);
     if (known != null && known.size() > 1) {
       known.remove(value);
     } else if (known != null && known.contains(value)) {
-      groups.put(key, null);
+      groups.remove(key);
     }
   }
 

@@ -42,7 +42,7 @@ public final class HealthIndex {
   private final Map<RegionId, NavigableSet<SnapshotId>> damaged = new HashMap<>();
 
   /** The origin itself is left out: its id finds it. */
-  private final LargeMap<Origin, Set<SnapshotId>> copies = new LargeMap<>();
+  private final Map<Origin, Set<SnapshotId>> copies = new HashMap<>();
 
   HealthIndex(ClusterState state) {
     this.state = state;
@@ -58,7 +58,7 @@ public final class HealthIndex {
   }
 
   private void remove(Snapshot snapshot) {
-    Groups.remove(copies, Origin.of(snapshot), snapshot.snapshotId());
+    Groups.removeAdded(copies, Origin.of(snapshot), snapshot.snapshotId());
     Groups.remove(scrubbed, snapshot.region(), snapshot);
     Groups.remove(damaged, snapshot.region(), snapshot.snapshotId());
   }

@@ -102,8 +102,8 @@ public final class ImageIndex {
 
   private final ClusterState state;
   private final Map<RegionId, Map<Shelf, SortedChunks<Image>>> regions = new TreeMap<>();
-  private final LargeMap<Named, Set<ImageId>> named = new LargeMap<>();
-  private final LargeMap<SnapshotId, Set<ImageId>> users = new LargeMap<>();
+  private final Map<Named, Set<ImageId>> named = new HashMap<>();
+  private final Map<SnapshotId, Set<ImageId>> users = new HashMap<>();
   private final Map<KeyReference, Set<ImageId>> underKey = new HashMap<>();
 
   /** The shelves of the images with an unusable key or a withdrawn version. */
@@ -212,8 +212,8 @@ public final class ImageIndex {
         .forEach(shelf -> Groups.remove(shelvesIn(image.region()), shelf, image));
     Groups.remove(underKey, image.keyReference(), image.imageId());
     otherStages.remove(image.imageId());
-    Groups.remove(named, Named.of(image), image.imageId());
-    image.snapshots().forEach(snapshot -> Groups.remove(users, snapshot, image.imageId()));
+    Groups.removeAdded(named, Named.of(image), image.imageId());
+    image.snapshots().forEach(snapshot -> Groups.removeAdded(users, snapshot, image.imageId()));
   }
 
   /** A shelf may appear twice. That does no harm, because shelves are sets. */

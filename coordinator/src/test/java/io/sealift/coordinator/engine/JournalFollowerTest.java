@@ -112,8 +112,6 @@ class JournalFollowerTest {
           record(1, each.key(), offset == 900 ? new byte[] {'{'} : JournalCodec.encode(each)));
     }
 
-    follower.fetched(batch);
-
     assertThatThrownBy(() -> batch.forEach(follower::handle))
         .hasMessageContaining(written.get(900).key());
     assertThat(seen).isEqualTo(written.subList(0, 900));

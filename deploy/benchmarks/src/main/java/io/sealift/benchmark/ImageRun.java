@@ -19,10 +19,10 @@ import io.sealift.benchmark.product.AgentCopy;
 import io.sealift.benchmark.product.AgentPair;
 import io.sealift.benchmark.product.ApiCopy;
 import io.sealift.benchmark.product.BenchCluster;
+import io.sealift.benchmark.product.ImportsAndExports;
 import io.sealift.benchmark.product.ScrubbedCopy;
 import io.sealift.benchmark.product.SourceImage;
 import io.sealift.benchmark.product.TaskTopic;
-import io.sealift.benchmark.product.UserTransfers;
 import io.sealift.protocol.CopyMode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -100,8 +100,8 @@ final class ImageRun {
       for (CopyMode mode : MODES) {
         cases.add(new ApiCopy(source, smallSource, mode));
       }
-      cases.add(UserTransfers.importOf(cluster, image, small));
-      cases.add(UserTransfers.exportOf(source, smallSource, work.resolve("exported.raw")));
+      cases.add(ImportsAndExports.importOf(cluster, image, small));
+      cases.add(ImportsAndExports.exportOf(source, smallSource, work.resolve("exported.raw")));
       if (kind == ImageKind.RANDOM) {
         cases.add(
             new LoopbackLimit(LoopbackLimit.Sender.SENDFILE, image.file(), image.sizeBytes()));

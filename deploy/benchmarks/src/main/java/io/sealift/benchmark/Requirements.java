@@ -5,8 +5,8 @@ import io.sealift.benchmark.measure.Requirement;
 import io.sealift.benchmark.peer.Peer;
 import io.sealift.benchmark.product.AgentCopy;
 import io.sealift.benchmark.product.ApiCopy;
+import io.sealift.benchmark.product.ImportsAndExports;
 import io.sealift.benchmark.product.ScrubbedCopy;
-import io.sealift.benchmark.product.UserTransfers;
 import io.sealift.benchmark.version.DebianVersion;
 import io.sealift.protocol.CopyMode;
 import java.util.List;
@@ -33,12 +33,14 @@ final class Requirements {
             LoopbackLimit.nameOf(LoopbackLimit.Sender.SENDFILE),
             0.5,
             Optional.empty()),
-        new Requirement.Speed(UserTransfers.IMPORT, Peer.OPENSSL.label(), 1.5, Optional.empty()),
-        new Requirement.Speed(UserTransfers.EXPORT, Peer.OPENSSL.label(), 1.5, Optional.empty()),
+        new Requirement.Speed(
+            ImportsAndExports.IMPORT, Peer.OPENSSL.label(), 1.5, Optional.empty()),
+        new Requirement.Speed(
+            ImportsAndExports.EXPORT, Peer.OPENSSL.label(), 1.5, Optional.empty()),
         new Requirement.Speed(
             ScrubbedCopy.nameOf(true), ScrubbedCopy.nameOf(false), 0.8, Optional.empty()),
-        new Requirement.Limit(UserTransfers.IMPORT, false, 0.8),
-        new Requirement.Limit(UserTransfers.EXPORT, false, 0.8));
+        new Requirement.Limit(ImportsAndExports.IMPORT, false, 0.8),
+        new Requirement.Limit(ImportsAndExports.EXPORT, false, 0.8));
   }
 
   /** For versions of a Debian disk, over a link of 100 Mbit/s. */

@@ -32,7 +32,7 @@ public final class TaskFetcher implements Runnable {
   // work of an idle agent. But an agent can stop only when its last request is answered.
   private static final Duration FETCH = Duration.ofSeconds(1);
   private static final int FETCH_BYTES = 32 << 10;
-  private static final long RETRY_MILLIS = 500;
+  private static final long HEALTH_CHECK_MILLIS = 500;
   private static final String PART = "taking tasks";
   private static final long TROUBLE_MILLIS = 2_000;
   private static final int MAX_POLL_INTERVAL_MILLIS = 3_600_000;
@@ -112,7 +112,7 @@ public final class TaskFetcher implements Runnable {
   @SuppressWarnings("checkstyle:IllegalCatch")
   private void consume() throws InterruptedException {
     if (health.isUnreachable()) {
-      pause(RETRY_MILLIS);
+      pause(HEALTH_CHECK_MILLIS);
       return;
     }
     isTopicNew = false;

@@ -20,6 +20,7 @@ import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.KeyUse;
 import io.sealift.protocol.TaskMessage;
 import io.sealift.protocol.WrappedKey;
+import io.sealift.schedule.Backoff;
 import io.sealift.telemetry.MetricNames;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -43,8 +44,6 @@ import org.slf4j.LoggerFactory;
 public final class MonitoredKms implements Kms {
   private static final Logger LOGGER = LoggerFactory.getLogger(MonitoredKms.class);
   private static final int MAX_CALLS = 5;
-  private static final long FIRST_DELAY_MILLIS = 500;
-  private static final long MAX_DELAY_MILLIS = 4_000;
   private static final Set<FailureCode> DENIALS =
       EnumSet.of(
           FailureCode.KEY_FOREIGN, FailureCode.KEY_DISABLED, FailureCode.KEY_PENDING_DELETION);
@@ -177,12 +176,14 @@ public final class MonitoredKms implements Kms {
   }
 
   private <T> T repeated(String operation, Call<T> call) throws KmsException {
-    long delayMillis = FIRST_DELAY_MILLIS;
+
     for (int made = 1; ; made++) {
       try {
         return timed(operation, call);
       } catch (KmsException e) {
-        if (!e.code().retryable() || made == MAX_CALLS || !waited(delayMillis)) {
+        if (!e.code().retryable()
+            || made == MAX_CALLS
+            || !waited(Backoff.KEY_SERVICE.after(made).toMillis())) {
           throw e;
         }
         LOGGER
@@ -191,7 +192,6 @@ public final class MonitoredKms implements Kms {
             .addKeyValue("calls", made)
             .log("key service call failed");
       }
-      delayMillis = Math.min(2 * delayMillis, MAX_DELAY_MILLIS);
     }
   }
 

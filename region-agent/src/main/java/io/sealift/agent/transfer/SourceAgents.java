@@ -8,6 +8,7 @@ import io.sealift.copy.StopSignal;
 import io.sealift.protocol.AgentMessage;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.AgentRegistry;
+import io.sealift.schedule.Backoff;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -29,7 +30,6 @@ import org.slf4j.LoggerFactory;
 public record SourceAgents(AgentRegistry agents, InstantSource clock) {
   private static final Logger LOGGER = LoggerFactory.getLogger(SourceAgents.class);
   private static final int MAX_ROUNDS = 4;
-  private static final long PAUSE_MILLIS = 250;
 
   /** No new round starts after this time, so that the slot is free for tasks that can succeed. */
   public static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -60,7 +60,7 @@ public record SourceAgents(AgentRegistry agents, InstantSource clock) {
     for (int round = 0;
         round < MAX_ROUNDS && System.nanoTime() - begin < PATIENCE.toNanos();
         round++) {
-      pause(round * PAUSE_MILLIS, stop);
+      pause(round == 0 ? 0 : Backoff.CONNECTION.after(round).toMillis(), stop);
       for (AgentRegistered agent : candidates(region)) {
         stop.check();
         try {

@@ -57,7 +57,8 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
       String message,
       String requestId) {}
 
-  void handle(HttpServerRequest request, Map<String, String> path, Rules rules, Endpoint endpoint) {
+  void handle(
+      HttpServerRequest request, Map<String, String> path, Rules rules, RouteHandler endpoint) {
     HttpExchange exchange = pipeline.begin(request, ids.next());
     Map<String, String> query;
     RequestHead head;
@@ -89,7 +90,7 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
       HttpExchange exchange, RequestHead head, Rules rules, Executor workers, RequestAudit audit) {}
 
   private CompletionStage<Response> run(
-      Request request, Map<String, String> path, Map<String, String> query, Endpoint endpoint) {
+      Request request, Map<String, String> path, Map<String, String> query, RouteHandler endpoint) {
     HttpExchange exchange = request.exchange();
     RequestAudit audit = request.audit();
     Caller sender =

@@ -73,12 +73,12 @@ public final class Routes {
   }
 
   /** Adds a signed GET that may wait for its answer without a thread. */
-  public Routes getLater(String path, Endpoint endpoint, Class<?>... query) {
+  public Routes getLater(String path, RouteHandler endpoint, Class<?>... query) {
     return add(HttpMethod.GET, path, Access.SIGNED, 0, parameters(query), endpoint);
   }
 
   /** Adds a signed DELETE. Its query parameters are the components of these records. */
-  public Routes delete(String path, Endpoint endpoint, Class<?>... query) {
+  public Routes delete(String path, RouteHandler endpoint, Class<?>... query) {
     return add(HttpMethod.DELETE, path, Access.SIGNED, 0, parameters(query), endpoint);
   }
 
@@ -97,17 +97,17 @@ public final class Routes {
   }
 
   /** Adds a signed POST with a JSON body. */
-  public Routes post(String path, Endpoint endpoint) {
+  public Routes post(String path, RouteHandler endpoint) {
     return post(path, MAX_BODY_BYTES, endpoint);
   }
 
   /** Adds a signed POST with a JSON body of at most this length. */
-  public Routes post(String path, int maxBodyBytes, Endpoint endpoint) {
+  public Routes post(String path, int maxBodyBytes, RouteHandler endpoint) {
     return add(HttpMethod.POST, path, Access.SIGNED, maxBodyBytes, Set.of(), endpoint);
   }
 
   /** Adds a signed POST that is sent on to an agent. The agent writes the audit records. */
-  public Routes postForAgent(String path, Endpoint endpoint, Class<?>... query) {
+  public Routes postForAgent(String path, RouteHandler endpoint, Class<?>... query) {
     Rules rules =
         new Rules(
             Access.SIGNED,
@@ -120,7 +120,7 @@ public final class Routes {
   }
 
   /** Adds a signed PUT for an agent. The endpoint reads the body itself, as it arrives. */
-  public Routes put(String path, int maxBodyBytes, Endpoint endpoint, Class<?>... query) {
+  public Routes put(String path, int maxBodyBytes, RouteHandler endpoint, Class<?>... query) {
     Rules rules =
         new Rules(
             Access.SIGNED, BodyFormat.BYTES, maxBodyBytes, parameters(query), "PUT " + path, true);
@@ -128,17 +128,17 @@ public final class Routes {
   }
 
   /** Adds a signed POST that changes nothing, so viewers may send it too. */
-  public Routes forViewersToo(String path, Endpoint endpoint) {
+  public Routes forViewersToo(String path, RouteHandler endpoint) {
     return add(HttpMethod.POST, path, Access.SIGNED_BY_ANYBODY, MAX_BODY_BYTES, Set.of(), endpoint);
   }
 
   /** Adds a signed DELETE for something that a viewer owns. */
-  public Routes deleteForViewersToo(String path, Endpoint endpoint) {
+  public Routes deleteForViewersToo(String path, RouteHandler endpoint) {
     return add(HttpMethod.DELETE, path, Access.SIGNED_BY_ANYBODY, 0, Set.of(), endpoint);
   }
 
   /** Adds a POST that authenticates the caller by an access key in its body. */
-  public Routes signIn(String path, Endpoint endpoint) {
+  public Routes signIn(String path, RouteHandler endpoint) {
     return add(HttpMethod.POST, path, Access.SIGN_IN, MAX_SIGN_IN_BYTES, Set.of(), endpoint);
   }
 
@@ -147,7 +147,7 @@ public final class Routes {
     return add(HttpMethod.GET, path, Access.OPEN, 0, Set.of(), atOnce(endpoint));
   }
 
-  private static Endpoint atOnce(Function<Call, Response> endpoint) {
+  private static RouteHandler atOnce(Function<Call, Response> endpoint) {
     return call -> CompletableFuture.completedFuture(endpoint.apply(call));
   }
 
@@ -157,7 +157,7 @@ public final class Routes {
       Access access,
       int maxBodyBytes,
       Set<String> query,
-      Endpoint endpoint) {
+      RouteHandler endpoint) {
     String action = method.name() + " " + path;
     return add(
         method,
@@ -166,7 +166,7 @@ public final class Routes {
         endpoint);
   }
 
-  private Routes add(HttpMethod method, String path, Rules rules, Endpoint endpoint) {
+  private Routes add(HttpMethod method, String path, Rules rules, RouteHandler endpoint) {
     router
         .route(method, path)
         .handler(

@@ -3,8 +3,8 @@ package io.sealift.coordinator.api.rest;
 import io.sealift.coordinator.account.AccessKeyMint;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Commands;
-import io.sealift.coordinator.api.http.Endpoint;
 import io.sealift.coordinator.api.http.Response;
+import io.sealift.coordinator.api.http.RouteHandler;
 import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.AccountCommand.AddAccessKey;
 import io.sealift.coordinator.command.AccountCommand.ChangeAccessKey;
@@ -119,7 +119,7 @@ public final class AccountsResource {
         key -> Response.ok(shown(account, minted)));
   }
 
-  private Endpoint changeAccessKey(KeyChange change) {
+  private RouteHandler changeAccessKey(KeyChange change) {
     return call -> {
       call.requireAdministrator();
       call.requireNoBody();

@@ -3,8 +3,8 @@ package io.sealift.coordinator.api.rest;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Commands;
-import io.sealift.coordinator.api.http.Endpoint;
 import io.sealift.coordinator.api.http.Response;
+import io.sealift.coordinator.api.http.RouteHandler;
 import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.CatalogCommand.Retention;
 import io.sealift.coordinator.command.FamilyCommand;
@@ -240,7 +240,7 @@ public record FamiliesResource(
         stopped -> Response.ok(family(call, stopped)));
   }
 
-  private Endpoint changeVersion(VersionAction action) {
+  private RouteHandler changeVersion(VersionAction action) {
     return call -> {
       VersionChange body = call.body(VersionChange.class);
       audit(call, body.image(), FamiliesResource::named);

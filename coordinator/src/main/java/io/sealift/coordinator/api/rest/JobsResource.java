@@ -3,10 +3,10 @@ package io.sealift.coordinator.api.rest;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Commands;
-import io.sealift.coordinator.api.http.Endpoint;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Response.Event;
 import io.sealift.coordinator.api.http.Response.Position;
+import io.sealift.coordinator.api.http.RouteHandler;
 import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.Command.Action;
@@ -182,7 +182,7 @@ public final class JobsResource {
         image.filter(found -> !found.jobId().equals(target.jobId())).isPresent());
   }
 
-  private Endpoint controlJob(Action action) {
+  private RouteHandler controlJob(Action action) {
     return call -> {
       CopyJobId id = call.id(ID, CopyJobId::new);
       return commands.send(

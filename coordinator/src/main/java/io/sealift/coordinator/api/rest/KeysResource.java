@@ -2,8 +2,8 @@ package io.sealift.coordinator.api.rest;
 
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Commands;
-import io.sealift.coordinator.api.http.Endpoint;
 import io.sealift.coordinator.api.http.Response;
+import io.sealift.coordinator.api.http.RouteHandler;
 import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
@@ -129,7 +129,7 @@ public final class KeysResource {
     return send(call, new SetKeyRotation(id(call), seconds));
   }
 
-  private Endpoint changeKey(KeyAction action) {
+  private RouteHandler changeKey(KeyAction action) {
     return call -> {
       call.requireNoBody();
       return send(call, new ChangeKey(id(call), action, Optional.empty()));

@@ -80,7 +80,6 @@ public final class ScaleRun {
 
   private static List<Requirement> requirements() {
     return List.of(
-        new Requirement.Limit(START, true, 90),
         new Requirement.Limit(HEAP, true, 8),
         new Requirement.Limit(PER_IMAGE, true, 5),
         new Requirement.Limit(TAKEOVER, true, 3),

@@ -1,6 +1,9 @@
 package io.sealift.cli.backup;
 
-import io.sealift.agent.kms.local.Passphrase;
+import io.sealift.cipher.Passphrase;
+import io.sealift.cli.backup.series.BackupSeries;
+import io.sealift.cli.backup.series.Part;
+import io.sealift.cli.backup.series.Report;
 import io.sealift.cli.terminal.Amounts;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;

@@ -1,6 +1,6 @@
 package io.sealift.cli.backup;
 
-import io.sealift.agent.kms.local.Passphrase;
+import io.sealift.cipher.Passphrase;
 import io.sealift.cli.client.ClusterFinder;
 import io.sealift.cli.init.KafkaOptions;
 import io.sealift.cli.terminal.CommandFailure;

@@ -1,5 +1,6 @@
 package io.sealift.cli.backup;
 
+import io.sealift.cli.backup.series.Owners;
 import io.sealift.cli.init.KafkaOptions;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.kafka.KafkaSettings;

@@ -1,5 +1,6 @@
 package io.sealift.cli.backup;
 
+import io.sealift.cli.backup.series.Part;
 import io.sealift.cli.terminal.CommandFailure;
 import java.io.IOException;
 import java.util.List;

@@ -1,6 +1,8 @@
 package io.sealift.cli.backup;
 
+import io.sealift.cli.backup.series.Part;
 import io.sealift.cli.init.KafkaOptions;
+import io.sealift.cli.role.KeyRingPart;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.ShellWord;

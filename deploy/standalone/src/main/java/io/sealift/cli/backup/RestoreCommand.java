@@ -1,6 +1,12 @@
 package io.sealift.cli.backup;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.cli.backup.series.Backup;
+import io.sealift.cli.backup.series.BackupSeries;
+import io.sealift.cli.backup.series.Part;
+import io.sealift.cli.backup.series.Report;
+import io.sealift.cli.backup.series.RestoreRun;
+import io.sealift.cli.role.KeyRingPart;
 import io.sealift.cli.terminal.Amounts;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;

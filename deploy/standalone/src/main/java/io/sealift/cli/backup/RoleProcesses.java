@@ -1,9 +1,9 @@
 package io.sealift.cli.backup;
 
-import io.sealift.agent.RegionAgentConfig;
-import io.sealift.agent.RegionAgentSettings;
+import io.sealift.cli.backup.series.Part;
 import io.sealift.cli.init.KafkaOptions;
 import io.sealift.cli.role.KafkaCommand;
+import io.sealift.cli.role.KeyRingPart;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.ShellWord;
@@ -41,8 +41,7 @@ record RoleProcesses(
       parts.add(journal(coordinator.get()));
     }
     for (Optional<Path> file : sources(Role.AGENT)) {
-      RegionAgentSettings agent = agent(file);
-      Part ring = new KeyRingPart(agent.region(), agent.keyRingDirectory(), agent.storeDirectory());
+      Part ring = keyRing(file);
       if (!parts.contains(ring)) {
         parts.add(ring);
       }
@@ -96,9 +95,9 @@ record RoleProcesses(
     }
   }
 
-  private RegionAgentSettings agent(Optional<Path> file) throws CommandFailure {
+  private Part keyRing(Optional<Path> file) throws CommandFailure {
     try {
-      return RegionAgentConfig.of(RegionAgentConfig.read(file, environment));
+      return KeyRingPart.ofAgent(file, environment);
     } catch (ConfigException e) {
       throw invalid(file, e);
     }

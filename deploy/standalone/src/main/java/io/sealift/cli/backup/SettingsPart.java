@@ -1,6 +1,12 @@
 package io.sealift.cli.backup;
 
-import io.sealift.agent.kms.local.Passphrase;
+import io.sealift.cipher.Passphrase;
+import io.sealift.cli.backup.series.Backup;
+import io.sealift.cli.backup.series.BackupContents;
+import io.sealift.cli.backup.series.BackupSeries;
+import io.sealift.cli.backup.series.Owners;
+import io.sealift.cli.backup.series.Part;
+import io.sealift.cli.backup.series.RestoreRun;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
 import io.sealift.signature.Hashes;

@@ -6,6 +6,8 @@ import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.ProgressDisplay;
 import io.sealift.cli.terminal.Waits;
 import io.sealift.cli.terminal.Wording;
+import io.sealift.schedule.Backoff;
+import io.sealift.schedule.Retries;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -29,8 +31,6 @@ public final class JobWatcher {
   /** The query for a job that is answered at the job's end, or in time for a progress bar. */
   public static final Map<String, String> UNTIL_END = Map.of("waitMillis", "300");
 
-  private static final long FIRST_PAUSE_MILLIS = 20;
-  private static final long LAST_PAUSE_MILLIS = 300;
   private static final String RUNNING = "RUNNING";
   private static final Set<String> ENDS = Set.of("AVAILABLE", "CREATE_FAILED", "CANCELLED");
 
@@ -65,7 +65,7 @@ public final class JobWatcher {
 
   /** Returns the job once its first target is not waiting any more, or the job has ended. */
   public JsonNode untilStarted() throws IOException, InterruptedException {
-    Pauses pauses = new Pauses(FIRST_PAUSE_MILLIS, LAST_PAUSE_MILLIS);
+    Retries retries = new Retries(Backoff.POLL);
     while (true) {
       JsonNode job = current();
       String target = job.path("targets").path(0).path("state").asText();
@@ -80,7 +80,7 @@ public final class JobWatcher {
       } else {
         waits.set(unfinished(job));
       }
-      pauses.sleep();
+      retries.pause();
     }
   }
 

@@ -2,6 +2,8 @@ package io.sealift.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.protocol.StrictJson;
+import io.sealift.schedule.Backoff;
+import io.sealift.schedule.Retries;
 import io.sealift.signature.Acs3Signature;
 import io.sealift.signature.SignedRequest;
 import io.sealift.tls.TrustedAuthorities;
@@ -44,8 +46,6 @@ public final class RestClient {
 
   private static final int CONNECT_TIMEOUT_MILLIS = 5_000;
   private static final int ANSWER_TIMEOUT_MILLIS = 60_000;
-  private static final long FIRST_PAUSE_MILLIS = 100;
-  private static final long LAST_PAUSE_MILLIS = 1_000;
 
   /** A request that is still refused after some seconds shows its reason. */
   private static final int NOTED_ATTEMPT = 6;
@@ -128,8 +128,7 @@ public final class RestClient {
 
   private JsonNode repeat(String method, String path, Map<String, String> query, byte[] body)
       throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + patience.toNanos();
-    Pauses pauses = new Pauses(FIRST_PAUSE_MILLIS, LAST_PAUSE_MILLIS);
+    Retries retries = new Retries(Backoff.REQUEST, patience);
     for (int attempt = 1; ; attempt++) {
       try {
         JsonNode answer = once(method, path, query, body);
@@ -138,7 +137,7 @@ public final class RestClient {
       } catch (IOException e) {
         boolean away =
             e instanceof RestFailure refusal ? passing(refusal, attempt) : outage.isReached();
-        if (!away || pauses.endsAfter(deadline)) {
+        if (!away || retries.isOver()) {
           throw e;
         }
         if (!(e instanceof RestFailure)) {
@@ -146,7 +145,7 @@ public final class RestClient {
         } else if (attempt == NOTED_ATTEMPT) {
           outage.waits(String.valueOf(e.getMessage()));
         }
-        pauses.sleep();
+        retries.pause();
       }
     }
   }

@@ -7,6 +7,8 @@ import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.protocol.StrictJson;
+import io.sealift.schedule.Backoff;
+import io.sealift.schedule.Retries;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,7 +16,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -33,7 +34,6 @@ import picocli.CommandLine.Option;
     })
 public final class ConfirmRestoreCommand extends ClientCommand {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
-  private static final long INTERVAL_MILLIS = 500;
 
   @Option(
       names = "--except",
@@ -92,7 +92,7 @@ public final class ConfirmRestoreCommand extends ClientCommand {
 
   /** Waits a while for running comparisons, so that their results are listed. */
   private static ObjectNode compared(RestClient client) throws IOException, InterruptedException {
-    long start = System.nanoTime();
+    Retries retries = new Retries(Backoff.POLL, PATIENCE);
     while (true) {
       JsonNode restore = client.get("/v1/restore", Map.of());
       boolean runs =
@@ -100,10 +100,10 @@ public final class ConfirmRestoreCommand extends ClientCommand {
               .path("regions")
               .valueStream()
               .anyMatch(region -> region.at("/operation/state").asText().equals("RUNNING"));
-      if (!runs || System.nanoTime() - start > PATIENCE.toNanos()) {
+      if (!runs || retries.isOver()) {
         return (ObjectNode) restore;
       }
-      TimeUnit.MILLISECONDS.sleep(INTERVAL_MILLIS);
+      retries.pause();
     }
   }
 

@@ -21,7 +21,7 @@ public final class JobLimit extends ClientCommand {
   @Option(
       names = "--max-rate",
       paramLabel = "RATE",
-      converter = RateLimit.class,
+      converter = RateArgument.class,
       description = "Bytes per second for each target, as 50M; none removes the limit.")
   private @Nullable Long maxRate;
 

@@ -5,13 +5,13 @@ import io.sealift.cli.client.JobWatcher;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
+import io.sealift.schedule.Backoff;
+import io.sealift.schedule.Retries;
 import java.io.IOException;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /** Waits for operations of agents: key changes, verifications and rebuilds. */
 public final class Operations {
-  private static final long INTERVAL_MILLIS = 150;
 
   private Operations() {}
 
@@ -41,12 +41,13 @@ public final class Operations {
       throws IOException, InterruptedException, CommandFailure {
     String id = PathSteps.require("operation", accepted.path("operationId").asText());
     RestClient patient = client.withPatience(JobWatcher.PATIENCE);
+    Retries retries = new Retries(Backoff.POLL);
     while (true) {
       JsonNode operation = patient.get("/v1/operations/" + id, Map.of());
       if (!operation.path("state").asText().equals("RUNNING")) {
         return operation;
       }
-      TimeUnit.MILLISECONDS.sleep(INTERVAL_MILLIS);
+      retries.pause();
     }
   }
 }

@@ -10,6 +10,8 @@ import io.sealift.cli.terminal.ExitCode;
 import io.sealift.config.ByteSize;
 import io.sealift.coordinator.account.CoordinatorFiles;
 import io.sealift.copy.RegionId;
+import io.sealift.schedule.Backoff;
+import io.sealift.schedule.Retries;
 import io.sealift.standalone.ClusterFiles;
 import io.sealift.standalone.ClusterSettings;
 import io.sealift.standalone.StandaloneCluster;
@@ -22,13 +24,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Starts a cluster in this process for a command, and waits until every region has its agents. */
 final class ClusterStart {
   private static final Duration AGENTS_PATIENCE = Duration.ofSeconds(60);
-  private static final long INTERVAL_MILLIS = 100;
   private static final int UNAUTHORIZED = 401;
 
   private static final List<String> DEFAULT_REGIONS = List.of("north", "south", "west");
@@ -131,8 +131,8 @@ final class ClusterStart {
   private static void awaitAgents(StandaloneCluster cluster, ClusterSettings settings)
       throws IOException, InterruptedException, CommandFailure {
     RestClient client = client(cluster);
-    long deadline = System.nanoTime() + AGENTS_PATIENCE.toNanos();
-    while (System.nanoTime() < deadline) {
+    Retries retries = new Retries(Backoff.NEARBY, AGENTS_PATIENCE);
+    while (!retries.isOver()) {
       int able = 0;
       for (JsonNode region : client.get("/v1/regions", Map.of()).path("regions")) {
         able += region.path("agents").asInt() >= settings.agentsPerRegion() ? 1 : 0;
@@ -140,7 +140,7 @@ final class ClusterStart {
       if (able >= settings.regions().size() - cluster.stoppedRegions().size()) {
         return;
       }
-      TimeUnit.MILLISECONDS.sleep(INTERVAL_MILLIS);
+      retries.pause();
     }
     throw new CommandFailure(
         ExitCode.FAILED,

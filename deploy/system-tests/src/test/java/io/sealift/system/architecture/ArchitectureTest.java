@@ -123,6 +123,17 @@ class ArchitectureTest {
   }
 
   @Test
+  void theCoordinatorTouchesNoDisk() {
+    holds(
+        noClasses()
+            .that()
+            .resideInAPackage("io.sealift.coordinator..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("io.sealift.disk..", "io.sealift.cipher..", "io.sealift.delta.."));
+  }
+
+  @Test
   void commonKnowsNoRoleAndNoVertx() {
     holds(
         noClasses()
@@ -231,7 +242,7 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .haveNameMatching(
-                "java\\.util\\.(Random|random\\..*|concurrent\\..*)|java\\.security\\.SecureRandom|java\\.lang\\.Thread|java\\.util\\.Timer"));
+                "java\\.util\\.(Random|random\\..*|concurrent\\..*)|java\\.security\\.SecureRandom|java\\.lang\\.Thread|java\\.util\\.Timer|io\\.sealift\\.schedule\\.(Retries|Schedule)"));
   }
 
   @Test

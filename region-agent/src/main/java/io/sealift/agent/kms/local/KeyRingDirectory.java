@@ -4,6 +4,8 @@ import io.sealift.agent.kms.KmsException;
 import io.sealift.copy.FailureCode;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
+import io.sealift.schedule.Backoff;
+import io.sealift.schedule.Retries;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -20,7 +22,6 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +43,6 @@ final class KeyRingDirectory {
   private static final int PASSWORD_BYTES = 32;
   private static final int MAX_PASSWORD_BYTES = 1024;
   private static final Duration LOCK_WAIT = Duration.ofSeconds(20);
-  private static final Duration LOCK_PAUSE = Duration.ofMillis(5);
 
   private static final Logger LOG = LoggerFactory.getLogger(KeyRingDirectory.class);
 
@@ -211,13 +211,17 @@ final class KeyRingDirectory {
    * null if it takes too long.
    */
   private static @Nullable FileLock lock(FileChannel channel) throws IOException {
-    long deadline = System.nanoTime() + LOCK_WAIT.toNanos();
-    while (System.nanoTime() < deadline && !Thread.currentThread().isInterrupted()) {
-      FileLock lock = tryLock(channel);
-      if (lock != null) {
-        return lock;
+    Retries retries = new Retries(Backoff.NEARBY, LOCK_WAIT);
+    try {
+      while (!retries.isOver() && !Thread.currentThread().isInterrupted()) {
+        FileLock lock = tryLock(channel);
+        if (lock != null) {
+          return lock;
+        }
+        retries.pause();
       }
-      LockSupport.parkNanos(LOCK_PAUSE.toNanos());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
     return null;
   }

@@ -1,6 +1,7 @@
 package io.sealift.agent.kms.local;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.sealift.cipher.PasswordSeal;
 import io.sealift.file.AtomicFile;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;

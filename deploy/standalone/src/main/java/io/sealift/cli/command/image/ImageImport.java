@@ -131,8 +131,8 @@ public final class ImageImport extends FollowingCommand {
     List<Path> files = new ArrayList<>(List.of(file));
     files.addAll(dataDisks);
     PipedDisk piped = new PipedDisk(input, Optional.ofNullable(sizeBytes));
-    try (ImportSource source =
-        ImportSource.open(files, Optional.ofNullable(format), temporaryDirectory, piped)) {
+    try (InspectedFiles source =
+        InspectedFiles.open(files, Optional.ofNullable(format), temporaryDirectory, piped)) {
       ObjectNode result = importDisks(client, printout, source, typed);
       try {
         if (wait && !result.path("withdrawn").asBoolean()) {
@@ -146,7 +146,7 @@ public final class ImageImport extends FollowingCommand {
   }
 
   private ObjectNode importDisks(
-      RestClient client, Printout printout, ImportSource source, ObjectNode typed)
+      RestClient client, Printout printout, InspectedFiles source, ObjectNode typed)
       throws IOException, InterruptedException, CommandFailure {
     ImportState state =
         requestToken == null
@@ -173,7 +173,7 @@ public final class ImageImport extends FollowingCommand {
   private ObjectNode importIfNew(
       RestClient client,
       Printout printout,
-      ImportSource source,
+      InspectedFiles source,
       ObjectNode request,
       ImportState state)
       throws IOException, InterruptedException, CommandFailure {
@@ -288,7 +288,7 @@ public final class ImageImport extends FollowingCommand {
   private ObjectNode send(
       RestClient client,
       Printout printout,
-      ImportSource source,
+      InspectedFiles source,
       JsonNode accepted,
       ImportState state)
       throws IOException, InterruptedException, CommandFailure {

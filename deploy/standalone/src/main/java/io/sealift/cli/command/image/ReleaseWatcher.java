@@ -10,11 +10,12 @@ import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.ProgressDisplay;
 import io.sealift.cli.terminal.Waits;
 import io.sealift.cli.terminal.Wording;
+import io.sealift.schedule.Backoff;
+import io.sealift.schedule.Retries;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -31,8 +32,6 @@ record ReleaseWatcher(
     Consumer<String> notes,
     Waits waits) {
 
-  private static final long INTERVAL_MILLIS = 300;
-
   /** Far more versions than are imported while one is copied. */
   private static final int VERSIONS = 100;
 
@@ -43,6 +42,7 @@ record ReleaseWatcher(
    */
   JsonNode await() throws IOException, InterruptedException, CommandFailure {
     Map<String, String> reasons = new HashMap<>();
+    Retries retries = new Retries(Backoff.POLL);
     while (true) {
       JsonNode family = Families.own(client.withPatience(JobWatcher.PATIENCE), name, VERSIONS);
       JsonNode version =
@@ -61,7 +61,7 @@ record ReleaseWatcher(
       } else {
         waits.set(unfinished(version));
       }
-      TimeUnit.MILLISECONDS.sleep(INTERVAL_MILLIS);
+      retries.pause();
     }
   }
 

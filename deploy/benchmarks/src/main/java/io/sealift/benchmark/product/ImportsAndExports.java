@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeoutException;
 
 /** Transfers between a user's file and a region, with the command line. */
-public final class UserTransfers {
+public final class ImportsAndExports {
   /** The name of an import in the table. */
   public static final String IMPORT = "Sealift import";
 
@@ -20,7 +20,7 @@ public final class UserTransfers {
   /** With a third of them, the JIT compiler still takes a seventh of the time. */
   private static final int WARM_UPS = 40;
 
-  private UserTransfers() {}
+  private ImportsAndExports() {}
 
   /**
    * Imports a raw file, which needs no conversion. It has its own name, because under the name of

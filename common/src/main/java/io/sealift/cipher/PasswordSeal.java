@@ -1,4 +1,4 @@
-package io.sealift.agent.kms.local;
+package io.sealift.cipher;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +27,7 @@ import org.bouncycastle.crypto.params.KeyParameter;
  * <p>Deriving the key is slow on purpose, so each object derives it once. Immutable and safe for
  * use by many threads.
  */
-final class PasswordSeal {
+public final class PasswordSeal {
   private static final int VERSION = 4;
   private static final int ITERATIONS = 51_200;
   private static final int MAX_ITERATIONS = 1_000_000;
@@ -50,7 +50,7 @@ final class PasswordSeal {
   }
 
   /** Creates a seal with a new salt. */
-  static PasswordSeal draw(String password, SecureRandom random) {
+  public static PasswordSeal draw(String password, SecureRandom random) {
     return draw(password, ITERATIONS, random);
   }
 
@@ -67,7 +67,7 @@ final class PasswordSeal {
    * Derives the key of sealed bytes from this password. {@link #open} then tells whether the
    * password is right. Empty if the bytes have another format.
    */
-  static Optional<PasswordSeal> of(String password, byte[] sealed) {
+  public static Optional<PasswordSeal> of(String password, byte[] sealed) {
     if (sealed.length < OVERHEAD) {
       return Optional.empty();
     }
@@ -79,11 +79,11 @@ final class PasswordSeal {
         : Optional.empty();
   }
 
-  boolean isUnder(String other) {
+  public boolean isUnder(String other) {
     return password.equals(other);
   }
 
-  byte[] seal(byte[] plain, SecureRandom random) {
+  public byte[] seal(byte[] plain, SecureRandom random) {
     byte[] nonce = new byte[AesGcm.NONCE_LENGTH];
     random.nextBytes(nonce);
     byte[] sealed = AesGcm.seal(key, nonce, head, plain);
@@ -91,7 +91,7 @@ final class PasswordSeal {
   }
 
   /** Returns the plain bytes. Empty if the bytes were sealed under another seal, or altered. */
-  Optional<byte[]> open(byte[] sealed) {
+  public Optional<byte[]> open(byte[] sealed) {
     if (sealed.length < OVERHEAD || !Arrays.equals(head, Arrays.copyOf(sealed, HEAD_LENGTH))) {
       return Optional.empty();
     }

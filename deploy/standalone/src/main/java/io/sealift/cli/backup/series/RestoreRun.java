@@ -1,6 +1,6 @@
-package io.sealift.cli.backup;
+package io.sealift.cli.backup.series;
 
-import io.sealift.agent.kms.local.Passphrase;
+import io.sealift.cipher.Passphrase;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import java.io.IOException;
@@ -13,10 +13,10 @@ import java.util.List;
  * @param at the backup must not be newer
  * @param replaceJournal whether an intact journal is replaced, too
  */
-record RestoreRun(
+public record RestoreRun(
     Passphrase passphrase, Instant at, boolean replaceJournal, Instant now, Report report) {
   /** Returns the chosen backup of a series. */
-  Backup chosen(BackupSeries series) throws IOException, CommandFailure {
+  public Backup chosen(BackupSeries series) throws IOException, CommandFailure {
     return series
         .at(at)
         .orElseThrow(
@@ -27,7 +27,7 @@ record RestoreRun(
   }
 
   /** The same, or the oldest backup if all are newer. */
-  Backup chosenOrOldest(BackupSeries series) throws IOException {
+  public Backup chosenOrOldest(BackupSeries series) throws IOException {
     List<Backup> all = series.list();
     return series.at(at).orElse(all.get(all.size() - 1));
   }

@@ -1,4 +1,4 @@
-package io.sealift.cli.backup;
+package io.sealift.cli.backup.series;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.command.CommandFailures;
@@ -12,7 +12,7 @@ import java.io.UncheckedIOException;
 import java.util.List;
 
 /** Prints what a backup or a restore did to each part. Confined to one thread. */
-final class Report {
+public final class Report {
   private final Printout printout;
   private final PrintWriter err;
   private final ObjectNode result = StrictJson.mapper().createObjectNode();
@@ -22,17 +22,17 @@ final class Report {
 
   /** Work on one part. */
   @FunctionalInterface
-  interface Work {
+  public interface Work {
     void run() throws IOException, InterruptedException, CommandFailure;
   }
 
-  Report(Printout printout, PrintWriter err) {
+  public Report(Printout printout, PrintWriter err) {
     this.printout = printout;
     this.err = err;
   }
 
   /** Does the work. If it fails, the other parts can still be done. */
-  void attempt(String part, Work work) throws InterruptedException {
+  public void attempt(String part, Work work) throws InterruptedException {
     try {
       work.run();
     } catch (IOException | UncheckedIOException e) {
@@ -45,16 +45,16 @@ final class Report {
     }
   }
 
-  void changed(String part, String text) {
+  public void changed(String part, String text) {
     changed = true;
     say(part, true, text);
   }
 
-  void unchanged(String part, String text) {
+  public void unchanged(String part, String text) {
     say(part, false, text);
   }
 
-  void failed(String part, ExitCode code, String text) {
+  public void failed(String part, ExitCode code, String text) {
     exitCode = code;
     result.withArray("problems").addObject().put("part", part).put("text", text);
     CommandFailures.print(err, part + ": " + text);
@@ -71,24 +71,24 @@ final class Report {
   }
 
   /** Notes that the journal is a restored one, which an administrator must confirm. */
-  void awaitsConfirmation() {
+  public void awaitsConfirmation() {
     needsConfirmation = true;
   }
 
-  boolean needsConfirmation() {
+  public boolean needsConfirmation() {
     return needsConfirmation;
   }
 
-  boolean hasChanged() {
+  public boolean hasChanged() {
     return changed;
   }
 
-  boolean hasFailed() {
+  public boolean hasFailed() {
     return exitCode != ExitCode.DONE;
   }
 
   /** Prints the next steps, and returns the exit code. */
-  int end(List<String> next) {
+  public int end(List<String> next) {
     if (!next.isEmpty()) {
       printout.line("");
       printout.line("Next:");

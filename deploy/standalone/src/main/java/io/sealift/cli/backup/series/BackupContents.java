@@ -1,4 +1,4 @@
-package io.sealift.cli.backup;
+package io.sealift.cli.backup.series;
 
 import io.sealift.protocol.StrictJson;
 import java.io.DataInputStream;
@@ -21,17 +21,17 @@ import java.util.Set;
  *     that time, this backup is never deleted
  * @param files by name
  */
-record BackupContents(
+public record BackupContents(
     String part, Set<String> marks, Map<String, Instant> holds, Map<String, byte[]> files) {
-  static final Instant FOREVER = Instant.parse("9999-01-01T00:00:00Z");
+  public static final Instant FOREVER = Instant.parse("9999-01-01T00:00:00Z");
 
-  BackupContents {
+  public BackupContents {
     marks = Set.copyOf(marks);
     holds = Map.copyOf(holds);
     files = Map.copyOf(files);
   }
 
-  boolean isOfAnotherCluster(BackupContents other) {
+  public boolean isOfAnotherCluster(BackupContents other) {
     return !marks.isEmpty() && !other.marks.isEmpty() && Collections.disjoint(marks, other.marks);
   }
 
@@ -42,7 +42,7 @@ record BackupContents(
   }
 
   /** Returns the text of a file; empty text if there is no such file. */
-  String text(String name) {
+  public String text(String name) {
     return new String(files.getOrDefault(name, new byte[0]), StandardCharsets.UTF_8);
   }
 
@@ -53,7 +53,7 @@ record BackupContents(
   }
 
   /** Reads from a stream of authentic bytes. */
-  static BackupContents readFrom(InputStream input) throws IOException {
+  public static BackupContents readFrom(InputStream input) throws IOException {
     return StrictJson.mapper()
         .readValue(input.readNBytes(new DataInputStream(input).readInt()), BackupContents.class);
   }

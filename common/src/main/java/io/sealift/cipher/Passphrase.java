@@ -1,4 +1,4 @@
-package io.sealift.agent.kms.local;
+package io.sealift.cipher;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -4,7 +4,7 @@ import java.util.concurrent.CompletionStage;
 
 /** Handles the requests for one method and path. */
 @FunctionalInterface
-public interface Endpoint {
+public interface RouteHandler {
   /** Handles an authenticated request. Throws {@link RefusedException} to refuse it. */
   CompletionStage<Response> handle(Call call);
 }

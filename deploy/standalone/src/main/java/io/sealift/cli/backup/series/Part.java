@@ -1,12 +1,12 @@
-package io.sealift.cli.backup;
+package io.sealift.cli.backup.series;
 
-import io.sealift.agent.kms.local.Passphrase;
+import io.sealift.cipher.Passphrase;
 import io.sealift.cli.terminal.CommandFailure;
 import java.io.IOException;
 import java.time.Instant;
 
 /** Something of this machine that has its own {@link BackupSeries}. */
-interface Part {
+public interface Part {
   /** The name of the series. */
   String name();
 

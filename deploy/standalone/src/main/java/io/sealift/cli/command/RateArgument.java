@@ -3,7 +3,7 @@ package io.sealift.cli.command;
 import picocli.CommandLine.ITypeConverter;
 
 /** Reads a rate as {@link ByteCount} does. {@code none} is 0 for the API. */
-final class RateLimit implements ITypeConverter<Long> {
+final class RateArgument implements ITypeConverter<Long> {
   private static final String NONE = "none";
 
   @Override

@@ -1,4 +1,4 @@
-package io.sealift.agent.kms.local;
+package io.sealift.cipher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

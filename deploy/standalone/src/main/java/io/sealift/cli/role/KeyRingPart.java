@@ -1,10 +1,19 @@
-package io.sealift.cli.backup;
+package io.sealift.cli.role;
 
+import io.sealift.agent.RegionAgentConfig;
+import io.sealift.agent.RegionAgentSettings;
 import io.sealift.agent.kms.local.KeyRingCopy;
-import io.sealift.agent.kms.local.Passphrase;
 import io.sealift.agent.store.StoreMarker;
+import io.sealift.cipher.Passphrase;
+import io.sealift.cli.backup.series.Backup;
+import io.sealift.cli.backup.series.BackupContents;
+import io.sealift.cli.backup.series.BackupSeries;
+import io.sealift.cli.backup.series.Owners;
+import io.sealift.cli.backup.series.Part;
+import io.sealift.cli.backup.series.RestoreRun;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
+import io.sealift.config.ConfigException;
 import io.sealift.copy.ClusterId;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.KeyDescription;
@@ -27,8 +36,15 @@ import java.util.concurrent.TimeoutException;
  *
  * @param store tells the cluster
  */
-record KeyRingPart(RegionId region, Path directory, Path store) implements Part {
+public record KeyRingPart(RegionId region, Path directory, Path store) implements Part {
   private static final long STORE_SECONDS = 10;
+
+  /** Returns the key ring of the agent that has these settings. */
+  public static KeyRingPart ofAgent(Optional<Path> file, Map<String, String> environment)
+      throws ConfigException {
+    RegionAgentSettings agent = RegionAgentConfig.of(RegionAgentConfig.read(file, environment));
+    return new KeyRingPart(agent.region(), agent.keyRingDirectory(), agent.storeDirectory());
+  }
 
   @Override
   public String name() {
@@ -64,7 +80,7 @@ record KeyRingPart(RegionId region, Path directory, Path store) implements Part 
   }
 
   /** Whether the directory holds a readable ring of the region. */
-  boolean opens() {
+  public boolean opens() {
     try {
       return KeyRingCopy.read(directory).region().equals(region);
     } catch (IOException e) {

@@ -1,4 +1,4 @@
-package io.sealift.cli.backup;
+package io.sealift.cli.backup.series;
 
 import io.sealift.file.Directories;
 import java.io.IOException;
@@ -15,17 +15,17 @@ import java.nio.file.attribute.PosixFilePermissions;
  * Gives the files that root creates to the owner of their directory, so that the services can use
  * them.
  */
-final class Owners {
+public final class Owners {
   private static final String ROOT = "root";
 
   private Owners() {}
 
-  static boolean isRoot() {
+  public static boolean isRoot() {
     return ROOT.equals(System.getProperty("user.name"));
   }
 
   /** Creates a private directory and its missing parents. */
-  static void createDirectory(Path directory) throws IOException {
+  public static void createDirectory(Path directory) throws IOException {
     Path whole = directory.toAbsolutePath().normalize();
     if (!Files.exists(whole)) {
       createDirectory(whole.resolveSibling(""));
@@ -36,7 +36,7 @@ final class Owners {
     }
   }
 
-  static void inherit(Path file) throws IOException {
+  public static void inherit(Path file) throws IOException {
     if (!isRoot()) {
       return;
     }
@@ -51,7 +51,7 @@ final class Owners {
   }
 
   /** The same for everything below the directory. */
-  static void inheritAll(Path directory) throws IOException {
+  public static void inheritAll(Path directory) throws IOException {
     if (!isRoot() || !Files.isDirectory(directory)) {
       return;
     }

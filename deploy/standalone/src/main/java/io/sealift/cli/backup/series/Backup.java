@@ -1,6 +1,6 @@
-package io.sealift.cli.backup;
+package io.sealift.cli.backup.series;
 
-import io.sealift.agent.kms.local.Passphrase;
+import io.sealift.cipher.Passphrase;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  *
  * @param kept whether the file is never deleted
  */
-record Backup(Path file, Instant at, boolean kept) {
+public record Backup(Path file, Instant at, boolean kept) {
   private static final Pattern NAME =
       Pattern.compile("(\\d{4}-\\d\\d-\\d\\dT\\d\\d)-(\\d\\d)-(\\d\\dZ)(\\.kept)?\\.backup");
 
@@ -50,18 +50,18 @@ record Backup(Path file, Instant at, boolean kept) {
   }
 
   /** Opens the file for reading from its {@link BackupContents} on. */
-  InputStream open(Passphrase passphrase) throws IOException {
+  public InputStream open(Passphrase passphrase) throws IOException {
     return passphrase.decrypt(file.toString(), Files.newInputStream(file));
   }
 
-  BackupContents contents(Passphrase passphrase) throws IOException {
+  public BackupContents contents(Passphrase passphrase) throws IOException {
     try (InputStream input = open(passphrase)) {
       return BackupContents.readFrom(input);
     }
   }
 
   /** Reads the whole file, so it also finds damage after the contents. */
-  BackupContents verified(Passphrase passphrase) throws IOException {
+  public BackupContents verified(Passphrase passphrase) throws IOException {
     try (InputStream input = open(passphrase)) {
       BackupContents contents = BackupContents.readFrom(input);
       input.transferTo(OutputStream.nullOutputStream());

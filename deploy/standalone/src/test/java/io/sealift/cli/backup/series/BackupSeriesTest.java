@@ -1,9 +1,9 @@
-package io.sealift.cli.backup;
+package io.sealift.cli.backup.series;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.agent.kms.local.Passphrase;
+import io.sealift.cipher.Passphrase;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
-package io.sealift.cli.backup;
+package io.sealift.cli.backup.series;
 
-import io.sealift.agent.kms.local.Passphrase;
+import io.sealift.cipher.Passphrase;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
 import java.io.IOException;
@@ -24,9 +24,9 @@ import java.util.stream.Stream;
  * The backups of one part, in one directory. Several processes may write at once. A backup is
  * deleted only after a newer one was written and read back.
  */
-record BackupSeries(Path root, String part) {
+public record BackupSeries(Path root, String part) {
   /** With hourly backups, these cover one day. */
-  static final int NEWEST_KEPT = 24;
+  public static final int NEWEST_KEPT = 24;
 
   private static final String UNFINISHED = ".unfinished-";
   private static final Duration ABANDONED = Duration.ofDays(1);
@@ -36,16 +36,16 @@ record BackupSeries(Path root, String part) {
    *
    * @param kept the previous backup, if it has something that the new one lacks
    */
-  record Written(Backup backup, Optional<Backup> kept) {}
+  public record Written(Backup backup, Optional<Backup> kept) {}
 
   /** Writes the bytes after the contents. */
   @FunctionalInterface
-  interface Rest {
+  public interface Rest {
     void writeTo(OutputStream output) throws IOException;
   }
 
   /** Returns the series that have a backup, by name. */
-  static List<BackupSeries> in(Path root) throws IOException {
+  public static List<BackupSeries> in(Path root) throws IOException {
     List<BackupSeries> found = new ArrayList<>();
     for (Path directory : entries(root)) {
       BackupSeries series = new BackupSeries(root, String.valueOf(directory.getFileName()));
@@ -57,12 +57,12 @@ record BackupSeries(Path root, String part) {
     return found;
   }
 
-  Path directory() {
+  public Path directory() {
     return root.resolve(part);
   }
 
   /** Returns the backups, newest first. */
-  List<Backup> list() throws IOException {
+  public List<Backup> list() throws IOException {
     return entries(directory()).stream()
         .flatMap(file -> Backup.of(file).stream())
         .sorted(Comparator.comparing(Backup::at).reversed())
@@ -70,7 +70,7 @@ record BackupSeries(Path root, String part) {
   }
 
   /** Returns the newest backup that is not after the time. */
-  Optional<Backup> at(Instant time) throws IOException {
+  public Optional<Backup> at(Instant time) throws IOException {
     return list().stream().filter(backup -> !backup.at().isAfter(time)).findFirst();
   }
 
@@ -79,7 +79,7 @@ record BackupSeries(Path root, String part) {
    *
    * @throws IOException also if the file is damaged, or belongs to another part
    */
-  BackupContents read(Backup backup, Passphrase passphrase) throws IOException {
+  public BackupContents read(Backup backup, Passphrase passphrase) throws IOException {
     try {
       BackupContents contents = backup.verified(passphrase);
       if (!contents.part().equals(part)) {
@@ -100,7 +100,7 @@ record BackupSeries(Path root, String part) {
    *
    * @throws IOException also if the series has another passphrase, or belongs to another cluster
    */
-  Written write(BackupContents contents, Rest rest, Passphrase passphrase, Instant now)
+  public Written write(BackupContents contents, Rest rest, Passphrase passphrase, Instant now)
       throws IOException {
     List<Backup> earlier = list();
     Optional<Backup> richer = richer(earlier, contents, passphrase, now);
@@ -169,7 +169,7 @@ record BackupSeries(Path root, String part) {
    *
    * @param days the number of days that keep their last backup; the newest and kept ones also stay
    */
-  void prune(int days, Instant now) throws IOException {
+  public void prune(int days, Instant now) throws IOException {
     Set<Instant> seen = new HashSet<>();
     List<Backup> backups = list();
     for (int index = 0; index < backups.size(); index++) {

@@ -1,4 +1,4 @@
-package io.sealift.agent.kms.local;
+package io.sealift.cipher;
 
 import java.security.GeneralSecurityException;
 import java.util.Optional;
@@ -8,13 +8,13 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /** AES-256-GCM of short texts. The tag follows the ciphertext. */
-final class AesGcm {
-  static final int NONCE_LENGTH = 12;
-  static final int TAG_LENGTH = 16;
+public final class AesGcm {
+  public static final int NONCE_LENGTH = 12;
+  public static final int TAG_LENGTH = 16;
 
   private AesGcm() {}
 
-  static byte[] seal(byte[] key, byte[] nonce, byte[] associatedData, byte[] plain) {
+  public static byte[] seal(byte[] key, byte[] nonce, byte[] associatedData, byte[] plain) {
     try {
       return cipher(Cipher.ENCRYPT_MODE, key, nonce, associatedData).doFinal(plain);
     } catch (GeneralSecurityException e) {
@@ -26,7 +26,7 @@ final class AesGcm {
    * Opens the bytes from {@code offset} on. Empty if they were altered, or sealed with another key
    * or other associated data.
    */
-  static Optional<byte[]> open(
+  public static Optional<byte[]> open(
       byte[] key, byte[] nonce, byte[] associatedData, byte[] sealed, int offset) {
     try {
       Cipher cipher = cipher(Cipher.DECRYPT_MODE, key, nonce, associatedData);

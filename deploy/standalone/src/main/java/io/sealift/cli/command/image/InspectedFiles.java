@@ -17,14 +17,14 @@ import java.util.Optional;
 /**
  * The inspected files of one import, as raw disks. Other formats are converted to temporary files.
  */
-final class ImportSource implements AutoCloseable {
+final class InspectedFiles implements AutoCloseable {
   private final List<DiskFile.Identity> identities = new ArrayList<>();
   private final List<DiskFile> disks = new ArrayList<>();
   private final List<TemporaryFile> temporary = new ArrayList<>();
 
   private final Path temporaryDirectory;
 
-  private ImportSource(Path temporaryDirectory) {
+  private InspectedFiles(Path temporaryDirectory) {
     this.temporaryDirectory = temporaryDirectory;
   }
 
@@ -33,10 +33,10 @@ final class ImportSource implements AutoCloseable {
    *
    * @param format the format that the user stated; without it, names and contents must agree
    */
-  static ImportSource open(
+  static InspectedFiles open(
       List<Path> files, Optional<ImageFormat> format, Path temporaryDirectory, PipedDisk piped)
       throws IOException, InterruptedException, CommandFailure {
-    ImportSource source = new ImportSource(temporaryDirectory);
+    InspectedFiles source = new InspectedFiles(temporaryDirectory);
     try {
       List<DiskArgument> found = new ArrayList<>();
       for (Path file : files) {

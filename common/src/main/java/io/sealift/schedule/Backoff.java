@@ -1,0 +1,51 @@
+package io.sealift.schedule;
+
+import java.time.Duration;
+
+/**
+ * The pauses between tries, for each kind of retry. Each pause is twice as long as the one before,
+ * up to a limit. {@link Retries} waits for them.
+ */
+public enum Backoff {
+  /** Waits for a lock, a process on this machine, or a change that Kafka has accepted. */
+  NEARBY(Duration.ofMillis(5), Duration.ofMillis(100)),
+
+  /** A client asks a coordinator until some work has ended. */
+  POLL(Duration.ofMillis(20), Duration.ofMillis(300)),
+
+  /** A client repeats a request that no coordinator has answered. */
+  REQUEST(Duration.ofMillis(100), Duration.ofSeconds(1)),
+
+  /** A connection to an agent or to Kafka has failed. */
+  CONNECTION(Duration.ofMillis(250), Duration.ofSeconds(2)),
+
+  /** The engine joins its group again. The pause does not grow, because all work waits. */
+  ENGINE(Duration.ofSeconds(1), Duration.ofSeconds(1)),
+
+  /** An agent repeats a call to its key service. */
+  KEY_SERVICE(Duration.ofMillis(500), Duration.ofSeconds(4)),
+
+  /** The engine publishes a task again. */
+  TASK(Duration.ofMillis(500), Duration.ofSeconds(16)),
+
+  /** A repair tries the same source again. */
+  REPAIR(Duration.ofMinutes(1), Duration.ofDays(1));
+
+  private final Duration first;
+  private final Duration longest;
+
+  Backoff(Duration first, Duration longest) {
+    this.first = first;
+    this.longest = longest;
+  }
+
+  /** Returns the pause after this number of tries. Less than 1 counts as 1. */
+  public Duration after(int tries) {
+    Duration pause = first.multipliedBy(1L << Math.min(Math.max(tries, 1) - 1, Short.SIZE));
+    return pause.compareTo(longest) < 0 ? pause : longest;
+  }
+
+  public Duration longest() {
+    return longest;
+  }
+}

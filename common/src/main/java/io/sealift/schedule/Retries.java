@@ -1,0 +1,33 @@
+package io.sealift.schedule;
+
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/** The pauses and the deadline of one retry loop. Confined to one thread. */
+public final class Retries {
+  private final Backoff backoff;
+  private final long patienceNanos;
+  private final long startNanos = System.nanoTime();
+  private int tries = 1;
+
+  /** Creates a loop without a deadline. */
+  public Retries(Backoff backoff) {
+    this(backoff, Duration.ofNanos(Long.MAX_VALUE));
+  }
+
+  /** Creates a loop whose pauses must end within this time from now. */
+  public Retries(Backoff backoff, Duration patience) {
+    this.backoff = backoff;
+    this.patienceNanos = patience.toNanos();
+  }
+
+  /** Whether the next pause would end after the deadline. */
+  public boolean isOver() {
+    return System.nanoTime() - startNanos + backoff.after(tries).toNanos() > patienceNanos;
+  }
+
+  /** Waits before the next try. Ignores the deadline. */
+  public void pause() throws InterruptedException {
+    TimeUnit.NANOSECONDS.sleep(backoff.after(tries++).toNanos());
+  }
+}
