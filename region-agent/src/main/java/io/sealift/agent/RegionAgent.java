@@ -13,7 +13,7 @@ import io.sealift.agent.kms.local.KnownKeys;
 import io.sealift.agent.kms.local.LocalKms;
 import io.sealift.agent.kms.local.RegionKeyRing;
 import io.sealift.agent.store.StoreException;
-import io.sealift.agent.store.StoreMarker;
+import io.sealift.agent.store.file.StoreMarker;
 import io.sealift.audit.AuditTrail;
 import io.sealift.copy.AgentName;
 import io.sealift.copy.RandomIdSource;

@@ -3,18 +3,16 @@ package io.sealift.agent;
 import io.sealift.agent.intake.KafkaReporter;
 import io.sealift.agent.store.StoreAdmission;
 import io.sealift.agent.store.StoreAdmission.Verdict;
-import io.sealift.agent.store.StoreCheck;
 import io.sealift.agent.store.StoreException;
-import io.sealift.agent.store.StoreMarker;
+import io.sealift.agent.store.file.FileStore;
+import io.sealift.agent.store.file.StoreCheck;
+import io.sealift.agent.store.file.StoreMarker;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.RandomIdSource;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.AgentMessage.StoreOffered;
 import io.sealift.protocol.StoreIdentity;
-import java.io.IOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -101,11 +99,6 @@ final class StoreEntry {
 
   /** Whether the store has no snapshots. */
   boolean isEmpty() {
-    try (DirectoryStream<Path> snapshots =
-        Files.newDirectoryStream(directory.resolve("snapshots"))) {
-      return !snapshots.iterator().hasNext();
-    } catch (IOException e) {
-      return true;
-    }
+    return FileStore.isEmpty(directory);
   }
 }

@@ -26,7 +26,6 @@ import io.sealift.protocol.TargetDirective;
 import io.sealift.protocol.TaskMessage;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -355,11 +354,7 @@ class SealedCopyTest {
   }
 
   private List<?> southFiles() throws Exception {
-    return cluster
-        .south
-        .services
-        .store()
-        .filesWrittenBefore(new SnapshotId("s-copy"), Instant.parse("2999-01-01T00:00:00Z"));
+    return cluster.south.segmentFiles("s-copy");
   }
 
   static void flip(Path file, int position) throws Exception {

@@ -12,7 +12,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -93,13 +92,7 @@ class SealedUploadTest {
   }
 
   private void leftNothing() throws Exception {
-    assertThat(
-            cluster
-                .north
-                .services
-                .store()
-                .filesWrittenBefore(SNAPSHOT, Instant.parse("2999-01-01T00:00:00Z")))
-        .isEmpty();
+    assertThat(cluster.north.segmentFiles(SNAPSHOT.value())).isEmpty();
   }
 
   private HttpResponse<byte[]> put(int segment, List<byte[]> messages) throws Exception {

@@ -5,7 +5,7 @@ import io.sealift.agent.attempt.ReportFailedException;
 import io.sealift.agent.kms.Kms;
 import io.sealift.agent.kms.MonitoredKms;
 import io.sealift.agent.kms.local.LocalKms;
-import io.sealift.agent.store.StoreMarker;
+import io.sealift.agent.store.file.StoreMarker;
 import io.sealift.agent.transfer.SentBytes;
 import io.sealift.audit.AuditSettings;
 import io.sealift.audit.AuditTrail;
@@ -28,7 +28,9 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** One region with one agent, without Kafka: tasks are handed in and reports are kept. */
 final class TestRegion implements AutoCloseable {
@@ -102,6 +104,14 @@ final class TestRegion implements AutoCloseable {
   /** A folder of the exchange directory. */
   Path bucket(String name) throws IOException {
     return Files.createDirectories(directory.resolve("exchange/acme").resolve(name));
+  }
+
+  /** The segment files of a snapshot, also the unfinished ones. */
+  List<String> segmentFiles(String snapshot) {
+    String[] names = directory.resolve("store/snapshots").resolve(snapshot).toFile().list();
+    return names == null
+        ? List.of()
+        : Stream.of(names).filter(name -> name.contains(".seg")).toList();
   }
 
   /** Runs the task and gives its result. */

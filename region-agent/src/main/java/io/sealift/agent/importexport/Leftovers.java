@@ -2,7 +2,8 @@ package io.sealift.agent.importexport;
 
 import io.sealift.agent.importexport.Scratch.ScratchFile;
 import io.sealift.agent.store.StoreException;
-import io.sealift.agent.store.StoreLock;
+import io.sealift.agent.store.file.FileStore;
+import io.sealift.agent.store.file.StoreLock;
 import io.sealift.copy.AgentId;
 import io.sealift.file.AtomicFile;
 import java.io.IOException;
@@ -31,7 +32,7 @@ public final class Leftovers {
 
   Leftovers(Path store, BucketFiles exports) {
     this.store = store;
-    this.folders = store.resolve("scratch");
+    this.folders = FileStore.scratch(store);
     this.exports = exports;
   }
 

@@ -9,10 +9,10 @@ import io.sealift.agent.kms.EncryptionContext;
 import io.sealift.agent.kms.KeyWork;
 import io.sealift.agent.kms.Kms;
 import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.store.NamedFiles;
 import io.sealift.agent.store.SegmentStore;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoredFile;
-import io.sealift.agent.store.Sweeper;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.RegionId;
@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The committed snapshots of one region's store. Safe for use by many threads. */
-public final class CommittedSnapshots implements Sweeper.NamedFiles {
+public final class CommittedSnapshots implements NamedFiles {
   private static final Logger LOGGER = LoggerFactory.getLogger(CommittedSnapshots.class);
   private final RegionId region;
   private final SegmentStore store;
@@ -87,7 +87,7 @@ public final class CommittedSnapshots implements Sweeper.NamedFiles {
         return Optional.empty();
       }
       try (StoredFile file = file(snapshot, receipt.get())) {
-        return Optional.of(file.path());
+        return file.localFile();
       }
     } catch (StoreException e) {
       if (e.code() != FailureCode.SOURCE_GONE) {

@@ -3,113 +3,83 @@ package io.sealift.agent.store;
 import io.sealift.copy.AttemptId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.SnapshotId;
-import io.sealift.copy.StoreId;
-import io.sealift.file.AtomicFile;
-import io.sealift.file.Directories;
-import io.sealift.file.DiskReserve;
 import io.sealift.protocol.SegmentFileName;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.DirectoryNotEmptyException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.ObjIntConsumer;
+import java.util.Set;
 
 /**
- * Stores a region's snapshots in a directory. A snapshot consists of segment files, which are named
- * by the attempts that wrote them, and finally of a manifest.
+ * Stores a region's snapshots. A snapshot consists of segment files, which are named by the
+ * attempts that wrote them, and finally of a manifest. {@code SegmentStoreContract} tests these
+ * rules:
  *
- * <pre>
- * root/snapshots/&lt;snapshotId&gt;/&lt;segment, 8 digits&gt;-&lt;attemptId&gt;.seg
- * root/snapshots/&lt;snapshotId&gt;/manifest.json
- * </pre>
+ * <ul>
+ *   <li>Only {@link #prepare} creates a snapshot, so a late attempt cannot bring back a deleted
+ *       one.
+ *   <li>A file is visible only after it is complete and durable. It never changes afterwards.
+ *   <li>The first manifest of a snapshot stays.
+ * </ul>
  *
- * <p>Only {@link #prepare} creates a snapshot, so a late attempt cannot bring back a deleted one. A
- * complete file never changes. A snapshot is committed when {@link #commit} returns, and its
- * manifest never changes. Several agents may use one store at the same time. Safe for use by many
- * threads.
+ * Several agents may use one store at the same time. Safe for use by many threads.
  */
-public final class SegmentStore {
-  private static final String MANIFEST = "manifest.json";
-  private static final int MAX_MANIFEST_BYTES = 32 << 20;
-  private static final int MAX_DELETE_ROUNDS = 100;
-  private final Path snapshots;
-  private final Path root;
-  private final Optional<StoreId> storeId;
-  private final DiskReserve disk;
-  private final HungReads reads = new HungReads();
-
-  /** Opens a store that may fill its disk. Creates the directory if it does not exist. */
-  public SegmentStore(Path root) throws StoreException {
-    this(root, 0);
-  }
-
+public interface SegmentStore {
   /**
-   * Opens a store that leaves {@code reserveBytes} free on its disk. Creates the directory if it
-   * does not exist.
+   * Whether this is still the store that was opened. If it is not, no method reports anything as
+   * missing, durable or deleted.
    */
-  public SegmentStore(Path root, long reserveBytes) throws StoreException {
-    this.root = root;
-    this.snapshots = root.resolve("snapshots");
-    try {
-      Directories.create(snapshots);
-      Directories.sync(root);
-      this.storeId = StoreMarker.find(root);
-      this.disk = new DiskReserve(root, reserveBytes);
-    } catch (IOException e) {
-      throw StoreException.of("create the region's store", e);
-    }
-  }
+  boolean isMounted() throws StoreException;
 
-  /**
-   * Whether the directory still holds the store that was opened. If it does not, no method reports
-   * anything as missing, durable or deleted.
-   */
-  public boolean isMounted() throws StoreException {
-    try {
-      return StoreMarker.find(root).equals(storeId);
-    } catch (IOException e) {
-      throw StoreException.of("read the region's store", e);
-    }
-  }
-
-  /** Fails if another directory hides the store. Any answer about its files would then be wrong. */
-  public void requireMounted() throws StoreException {
+  /** Fails if something else hides the store. Any answer about its files would then be wrong. */
+  default void requireMounted() throws StoreException {
     if (!isMounted()) {
       throw new StoreException(
           FailureCode.STORE_FAILED, "the region's store is not mounted any more");
     }
   }
 
-  /** Creates a snapshot durably. Does nothing if the snapshot exists. */
-  public void prepare(SnapshotId snapshot) throws StoreException {
-    requireMounted();
-    try {
-      Files.createDirectories(directory(snapshot));
-      // Also if the directory existed: the agent that created it may have died before this step.
-      Directories.sync(snapshots);
-    } catch (IOException e) {
-      throw StoreException.of("prepare snapshot " + snapshot, e);
-    }
-  }
+  /**
+   * Tells a damaged file from a store that is away.
+   *
+   * @throws StoreException with {@code STALLED}, if the problem is an error of a disk that takes no
+   *     writes either
+   */
+  void requireWorking(StoreException problem) throws StoreException;
 
-  public boolean isCommitted(SnapshotId snapshot) {
-    return Files.exists(directory(snapshot).resolve(MANIFEST));
-  }
+  StoreSpace space() throws StoreException;
+
+  /** Lists all snapshots, committed or not. */
+  List<SnapshotId> snapshots() throws StoreException;
+
+  /** Creates a snapshot durably. Does nothing if the snapshot exists. */
+  void prepare(SnapshotId snapshot) throws StoreException;
+
+  /** Starts a file for one attempt at one segment of a prepared snapshot. */
+  AttemptFile create(SnapshotId snapshot, int segment, AttemptId attempt) throws StoreException;
+
+  /** Opens a file. Fails with {@code SOURCE_CORRUPT} if the file is missing or cannot be read. */
+  StoredFile open(SnapshotId snapshot, SegmentFileName file) throws StoreException;
+
+  /** Lists the files of one segment. Empty if the snapshot does not exist. */
+  List<SegmentFileName> files(SnapshotId snapshot, int segment) throws StoreException;
+
+  /**
+   * Commits a prepared snapshot. The whole manifest becomes visible at once, and is durable.
+   *
+   * @return the manifest in effect: this one, or an earlier one if the snapshot was already
+   *     committed
+   */
+  byte[] commit(SnapshotId snapshot, byte[] manifest) throws StoreException;
+
+  /** Empty if the snapshot is not committed. */
+  Optional<byte[]> manifest(SnapshotId snapshot) throws StoreException;
+
+  boolean isCommitted(SnapshotId snapshot);
 
   /**
    * Fails if the snapshot has a manifest. Only a journal that went back in time asks for more work
    * on it.
    */
-  public void requireUnfinished(SnapshotId snapshot) throws StoreException {
+  default void requireUnfinished(SnapshotId snapshot) throws StoreException {
     if (isCommitted(snapshot)) {
       throw new StoreException(
           FailureCode.STORE_FAILED,
@@ -118,276 +88,17 @@ public final class SegmentStore {
     }
   }
 
-  /** Creates a file for one attempt at one segment of a prepared snapshot. */
-  public AttemptFile create(SnapshotId snapshot, int segment, AttemptId attempt)
-      throws StoreException {
-    try {
-      return new AttemptFile(directory(snapshot).resolve(SegmentPath.of(segment, attempt)), disk);
-    } catch (NoSuchFileException e) {
-      throw notPrepared(snapshot);
-    } catch (IOException e) {
-      throw StoreException.of(
-          "create a file for segment %d of snapshot %s".formatted(segment, snapshot), e);
-    }
-  }
+  /** Deletes all other segment files of a committed snapshot, and what killed attempts left. */
+  void retain(SnapshotId snapshot, Set<SegmentFileName> files) throws StoreException;
 
   /**
-   * Opens a segment file for reading. Fails with {@code SOURCE_CORRUPT} if the file is missing or
-   * cannot be read.
-   */
-  public StoredFile open(SnapshotId snapshot, SegmentFileName file) throws StoreException {
-    HungReads.Watched segment = reads.segment(snapshot, file.segment());
-    try {
-      return segment.read(() -> new StoredFile(segment, path(snapshot, file)));
-    } catch (IOException e) {
-      requireMounted();
-      throw StoreException.ofSegment(segment.name(), e);
-    }
-  }
-
-  /**
-   * Lists the segment files of a snapshot that were last written before {@code time}. Empty if the
-   * snapshot does not exist.
-   */
-  public List<SegmentFileName> filesWrittenBefore(SnapshotId snapshot, Instant time)
-      throws StoreException {
-    List<SegmentFileName> files = new ArrayList<>();
-    FileTime limit = FileTime.from(time);
-    try {
-      for (Path entry : list(directory(snapshot))) {
-        Optional<SegmentFileName> file = SegmentPath.parse(entry.getFileName().toString());
-        if (file.isPresent() && writtenBefore(entry, limit)) {
-          files.add(file.get());
-        }
-      }
-    } catch (IOException e) {
-      throw StoreException.of("list snapshot " + snapshot, e);
-    }
-    return files;
-  }
-
-  /** Lists a directory. Empty if the directory does not exist. */
-  private static List<Path> list(Path directory) throws IOException {
-    List<Path> entries = new ArrayList<>();
-    try (DirectoryStream<Path> stream = Files.newDirectoryStream(directory)) {
-      stream.forEach(entries::add);
-    } catch (NoSuchFileException e) {
-      return List.of();
-    }
-    return entries;
-  }
-
-  private static boolean writtenBefore(Path entry, FileTime limit) throws IOException {
-    try {
-      return Files.getLastModifiedTime(entry).compareTo(limit) < 0;
-    } catch (NoSuchFileException e) {
-      // Another agent deleted the file after it was listed.
-      return false;
-    }
-  }
-
-  /** Lists the files of one segment, complete or not. Empty if the snapshot does not exist. */
-  public List<SegmentFileName> files(SnapshotId snapshot, int segment) throws StoreException {
-    try {
-      return list(directory(snapshot)).stream()
-          .flatMap(entry -> SegmentPath.parse(entry.getFileName().toString()).stream())
-          .filter(file -> file.segment() == segment)
-          .toList();
-    } catch (IOException e) {
-      throw StoreException.of("list snapshot " + snapshot, e);
-    }
-  }
-
-  /** When a snapshot was last added to the store or removed from it. Empty if that is not known. */
-  public Optional<Instant> changedAt() throws StoreException {
-    return changedAt(snapshots);
-  }
-
-  /**
-   * When a file was last added to the snapshot or removed from it. Empty if the snapshot does not
-   * exist.
-   */
-  public Optional<Instant> changedAt(SnapshotId snapshot) throws StoreException {
-    return changedAt(directory(snapshot));
-  }
-
-  private static Optional<Instant> changedAt(Path directory) throws StoreException {
-    try {
-      return Optional.of(Files.getLastModifiedTime(directory).toInstant());
-    } catch (NoSuchFileException e) {
-      return Optional.empty();
-    } catch (IOException e) {
-      throw StoreException.of("read the directory " + directory.getFileName(), e);
-    }
-  }
-
-  /** Deletes one segment file. Does nothing if the file does not exist. */
-  public void deleteFile(SnapshotId snapshot, SegmentFileName file) throws StoreException {
-    try {
-      Files.deleteIfExists(path(snapshot, file));
-    } catch (IOException e) {
-      throw StoreException.of("delete a file of snapshot " + snapshot, e);
-    }
-  }
-
-  /**
-   * Commits a prepared snapshot. The whole manifest becomes visible at once, and is durable.
+   * Deletes a snapshot, if it exists. A half-deleted snapshot does not count as committed.
    *
-   * @return the manifest in effect: this one, or an earlier one if the snapshot was already
-   *     committed
+   * @param progress called after each file
    */
-  public byte[] commit(SnapshotId snapshot, byte[] manifest) throws StoreException {
-    Path directory = directory(snapshot);
-    try {
-      boolean first = AtomicFile.create(directory.resolve(MANIFEST), manifest);
-      requireMounted();
-      return first ? manifest : manifest(snapshot).orElseThrow(() -> notPrepared(snapshot));
-    } catch (NoSuchFileException e) {
-      throw notPrepared(snapshot);
-    } catch (IOException e) {
-      throw StoreException.of("commit snapshot " + snapshot, e);
-    }
-  }
+  void delete(SnapshotId snapshot, Runnable progress) throws StoreException;
 
-  public Optional<byte[]> manifest(SnapshotId snapshot) throws StoreException {
-    Path path = directory(snapshot).resolve(MANIFEST);
-    try {
-      return Optional.of(reads.manifest(snapshot).read(() -> readManifest(path)));
-    } catch (NoSuchFileException e) {
-      requireMounted();
-      return Optional.empty();
-    } catch (IOException e) {
-      throw StoreException.of("read the manifest of snapshot " + snapshot, e);
-    }
-  }
-
-  /** A file above the limit is cut, so its reader finds it damaged. */
-  private static byte[] readManifest(Path path) throws IOException {
-    try (InputStream file = Files.newInputStream(path)) {
-      return file.readNBytes(MAX_MANIFEST_BYTES);
-    }
-  }
-
-  /**
-   * Looks for reads that hang. Call it once a second; it never waits for the disk. While such a
-   * read lasts, reads of the snapshot's manifest or segments fail at once: with {@code
-   * SOURCE_CORRUPT} if the store works, and otherwise, if there are several, with {@code STALLED}.
-   *
-   * @param limit after which an attempt is given up, at least 2 s. A read is damage after half of
-   *     it
-   * @param suspect gets the snapshot and segment of such a read, once. Must not block
-   */
-  public void watch(Duration limit, ObjIntConsumer<SnapshotId> suspect) {
-    reads.watch(limit, this::probe, suspect);
-  }
-
-  /**
-   * Tells a bad sector from a disk that is away. The store's marker cannot, because it is cached.
-   *
-   * @throws StoreException with {@code STALLED}, if the problem is an error of a disk that takes no
-   *     writes either
-   */
-  public void requireWorking(StoreException problem) throws StoreException {
-    if (problem.isDiskError()) {
-      requireMounted();
-      StoreCheck.requireWrites(root);
-    }
-  }
-
-  private void probe() throws IOException, StoreException {
-    requireMounted();
-    StoreCheck.write(root);
-  }
-
-  /**
-   * Deletes a snapshot. Does nothing if the snapshot does not exist. The manifest is deleted first,
-   * so that a half-deleted snapshot does not count as committed.
-   */
-  public void delete(SnapshotId snapshot) throws StoreException {
+  default void delete(SnapshotId snapshot) throws StoreException {
     delete(snapshot, () -> {});
-  }
-
-  /** Deletes a snapshot, and calls {@code progress} after each of its files. */
-  public void delete(SnapshotId snapshot, Runnable progress) throws StoreException {
-    Path directory = directory(snapshot);
-    try {
-      Files.deleteIfExists(directory.resolve(MANIFEST));
-      if (Files.exists(directory)) {
-        // Sync before any segment is deleted: a power cut must not bring back a manifest without
-        // its files.
-        Directories.sync(directory);
-      }
-      // A late attempt may add a file after the directory was listed, so repeat this until the
-      // directory is gone.
-      for (int round = 0; round < MAX_DELETE_ROUNDS && Files.exists(directory); round++) {
-        for (Path entry : list(directory)) {
-          Files.deleteIfExists(entry);
-          progress.run();
-        }
-        removeIfEmpty(directory);
-      }
-      if (Files.exists(directory)) {
-        throw new StoreException(
-            FailureCode.STORE_FAILED,
-            "cannot delete snapshot %s: files keep appearing in it".formatted(snapshot));
-      }
-      Directories.sync(snapshots);
-    } catch (IOException e) {
-      throw StoreException.of("delete snapshot " + snapshot, e);
-    }
-    // Otherwise the files would stay in the real store, forgotten.
-    requireMounted();
-  }
-
-  private static void removeIfEmpty(Path directory) throws IOException {
-    try {
-      Files.deleteIfExists(directory);
-    } catch (DirectoryNotEmptyException e) {
-      // The next round deletes the new files.
-      return;
-    }
-  }
-
-  /** Lists all snapshots, committed or not. */
-  public List<SnapshotId> snapshots() throws StoreException {
-    List<SnapshotId> found = new ArrayList<>();
-    try {
-      for (Path entry : list(snapshots)) {
-        String name = entry.getFileName().toString();
-        if (name.matches("s-[a-z0-9]{1,32}")) {
-          found.add(new SnapshotId(name));
-        }
-      }
-    } catch (IOException e) {
-      throw StoreException.of("list the region's store", e);
-    }
-    // Otherwise all snapshots would seem lost.
-    requireMounted();
-    return found;
-  }
-
-  public StoreSpace space() throws StoreException {
-    try {
-      StoreSpace space = new StoreSpace(disk.freeBytes(), disk.totalBytes());
-      // Otherwise, it is the space of the disk that hides the store.
-      requireMounted();
-      return space;
-    } catch (IOException e) {
-      throw StoreException.of("read the free space of the region's store", e);
-    }
-  }
-
-  private static StoreException notPrepared(SnapshotId snapshot) {
-    return new StoreException(
-        FailureCode.STORE_FAILED,
-        "cannot write snapshot %s: it is not prepared, or deleted".formatted(snapshot));
-  }
-
-  private Path directory(SnapshotId snapshot) {
-    return snapshots.resolve(snapshot.value());
-  }
-
-  private Path path(SnapshotId snapshot, SegmentFileName file) {
-    return directory(snapshot).resolve(SegmentPath.of(file.segment(), file.attempt()));
   }
 }

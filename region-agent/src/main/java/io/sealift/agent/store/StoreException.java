@@ -75,7 +75,8 @@ public final class StoreException extends FailureException {
         || (code().mayBeDamage() && !(getCause() instanceof AccessDeniedException));
   }
 
-  boolean isDiskError() {
+  /** Whether the disk reported an error. The cause is a bad sector, or a disk that is away. */
+  public boolean isDiskError() {
     return code() != FailureCode.STALLED
         && getCause() instanceof IOException cause
         && isDiskError(cause);
@@ -94,8 +95,8 @@ public final class StoreException extends FailureException {
     return DISK_ERRORS.stream().anyMatch(message::contains);
   }
 
-  // Users must not see paths, and the message of most exceptions contains one.
-  static String reason(IOException cause) {
+  /** Describes an error without its path, because users must not see paths. */
+  public static String reason(IOException cause) {
     if (cause instanceof NoSuchFileException || cause instanceof FileNotFoundException) {
       return "it does not exist";
     }

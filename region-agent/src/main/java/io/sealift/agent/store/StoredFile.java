@@ -1,65 +1,22 @@
 package io.sealift.agent.store;
 
-import java.io.EOFException;
-import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.Optional;
 
 /** A segment file opened for reading. Safe for use by many threads. */
-public final class StoredFile implements AutoCloseable {
-  private static final Logger LOGGER = LoggerFactory.getLogger(StoredFile.class);
-  private final HungReads.Watched file;
-  private final Path path;
-  private final FileChannel channel;
-  private final long lengthBytes;
+public interface StoredFile extends AutoCloseable {
+  long lengthBytes();
 
-  StoredFile(HungReads.Watched file, Path path) throws IOException {
-    this.file = file;
-    this.path = path;
-    this.channel = FileChannel.open(path, StandardOpenOption.READ);
-    this.lengthBytes = channel.size();
-  }
+  /**
+   * Fills the buffer with the bytes from this position on. Fails with {@code SOURCE_CORRUPT} if the
+   * file ends too early.
+   */
+  void read(ByteBuffer target, long position) throws StoreException;
 
-  public long lengthBytes() {
-    return lengthBytes;
-  }
-
-  /** Fills the buffer with the bytes from this position on. Fails if the file ends too early. */
-  public void read(ByteBuffer target, long position) throws StoreException {
-    long at = position;
-    try {
-      while (target.hasRemaining()) {
-        long from = at;
-        int count = file.read(() -> channel.read(target, from));
-        if (count < 0) {
-          throw new EOFException("the file ends at byte " + at);
-        }
-        at += count;
-      }
-    } catch (IOException e) {
-      throw StoreException.ofSegment(file.name(), e);
-    }
-  }
-
-  /** The file's path, for sending the file without a copy in user space. */
-  public Path path() {
-    return path;
-  }
+  /** The path for {@code sendfile}. Empty if the file is not in a file system of this machine. */
+  Optional<Path> localFile();
 
   @Override
-  public void close() {
-    try {
-      channel.close();
-    } catch (IOException e) {
-      LOGGER
-          .atDebug()
-          .addKeyValue("file", path.getFileName())
-          .setCause(e)
-          .log("closing a read file failed");
-    }
-  }
+  void close();
 }

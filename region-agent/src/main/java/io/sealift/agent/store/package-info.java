@@ -1,6 +1,6 @@
 /**
- * Stores a region's sealed snapshots as files: creates, commits, sweeps and deletes them. Does not
- * look into the files.
+ * The promises of a region's store, which keeps sealed snapshots. Does not look into their files,
+ * and does not know where they are.
  */
 @NullMarked
 package io.sealift.agent.store;

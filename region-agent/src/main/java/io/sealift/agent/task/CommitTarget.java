@@ -22,7 +22,6 @@ import io.sealift.protocol.SegmentFileName;
 import io.sealift.protocol.SegmentReceipt;
 import io.sealift.protocol.SnapshotCommit;
 import io.sealift.protocol.TaskMessage;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -31,7 +30,6 @@ import java.util.Set;
 
 /** Writes the manifests of a target's snapshots, after checking every file that they will name. */
 record CommitTarget(AttemptTools tools) {
-  private static final Instant ANY_TIME = Instant.parse("9999-01-01T00:00:00Z");
 
   TargetCommitted run(AttemptContext context, TaskMessage.CommitTarget task)
       throws FailureException {
@@ -113,15 +111,7 @@ record CommitTarget(AttemptTools tools) {
           FailureCode.INTERNAL,
           "snapshot %s is committed already, with other segments".formatted(snapshot));
     }
-    deleteOthers(snapshot, named);
+    tools.store().retain(snapshot, named);
     return committed.committedAs(inEffect);
-  }
-
-  private void deleteOthers(SnapshotId snapshot, Set<SegmentFileName> named) throws StoreException {
-    for (SegmentFileName file : tools.store().filesWrittenBefore(snapshot, ANY_TIME)) {
-      if (!named.contains(file)) {
-        tools.store().deleteFile(snapshot, file);
-      }
-    }
   }
 }

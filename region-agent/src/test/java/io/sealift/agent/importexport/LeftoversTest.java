@@ -3,7 +3,7 @@ package io.sealift.agent.importexport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.agent.store.StoreException;
-import io.sealift.agent.store.StoreLock;
+import io.sealift.agent.store.file.StoreLock;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.AgentId;
 import java.io.IOException;

@@ -6,7 +6,7 @@ import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.local.KnownKeys;
 import io.sealift.agent.kms.local.RegionKeyRing;
 import io.sealift.agent.store.StoreException;
-import io.sealift.agent.store.StoreMarker;
+import io.sealift.agent.store.file.StoreMarker;
 import io.sealift.audit.AuditSettings;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.AgentName;

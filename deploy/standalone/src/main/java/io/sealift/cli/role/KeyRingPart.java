@@ -3,7 +3,7 @@ package io.sealift.cli.role;
 import io.sealift.agent.RegionAgentConfig;
 import io.sealift.agent.RegionAgentSettings;
 import io.sealift.agent.kms.local.KeyRingCopy;
-import io.sealift.agent.store.StoreMarker;
+import io.sealift.agent.store.file.StoreMarker;
 import io.sealift.cipher.Passphrase;
 import io.sealift.cli.backup.series.Backup;
 import io.sealift.cli.backup.series.BackupContents;

@@ -219,6 +219,36 @@ class ArchitectureTest {
   }
 
   @Test
+  void onlyTheFileStoreKnowsThePathsOfAStore() {
+    // The agent's own package chooses the store. The exchange directory has scratch files there.
+    String[] users = {
+      "io.sealift.agent", "io.sealift.agent.store.file..", "io.sealift.agent.importexport.."
+    };
+    holds(
+        noClasses()
+            .that()
+            .resideInAPackage("io.sealift.agent..")
+            .and()
+            .resideOutsideOfPackages(users)
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.sealift.agent.store.file.."));
+    holds(
+        noClasses()
+            .that()
+            .resideInAPackage("io.sealift.agent..")
+            .and()
+            .resideOutsideOfPackages(
+                "io.sealift.agent.store.file..",
+                "io.sealift.agent.importexport..",
+                "io.sealift.agent.kms.local..")
+            .should()
+            .callMethod(Path.class, "resolve", String.class)
+            .orShould()
+            .callMethod(Path.class, "resolve", Path.class));
+  }
+
+  @Test
   void purePackagesTakeTimeAndChanceAsParameters() {
     holds(
         classes()

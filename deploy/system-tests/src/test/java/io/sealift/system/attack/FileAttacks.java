@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.system.cluster.ClusterClient;
+import io.sealift.system.cluster.FileTree;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -211,7 +212,7 @@ record FileAttacks(Scene scene, Path work) {
     tally.control("the copy before", () -> copy(image).equals("SUCCEEDED"));
     Path store = clusterDirectory.resolve("regions").resolve(scene.name("region")).resolve("store");
     Path segment;
-    try (Stream<Path> files = Files.walk(store)) {
+    try (Stream<Path> files = FileTree.files(store)) {
       segment =
           files
               .filter(f -> f.toString().contains(snapshot) && f.toString().endsWith(".seg"))

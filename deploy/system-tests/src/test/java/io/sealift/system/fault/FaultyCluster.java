@@ -3,6 +3,7 @@ package io.sealift.system.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.file.Directories;
+import io.sealift.system.cluster.FileTree;
 import io.sealift.system.process.ClusterLayout;
 import io.sealift.system.process.SealiftProcess;
 import io.sealift.system.process.Shell;
@@ -273,8 +274,8 @@ final class FaultyCluster implements AutoCloseable {
     };
   }
 
-  private List<Path> files(String end) throws IOException {
-    try (Stream<Path> files = Files.walk(directory.resolve("regions"))) {
+  private List<Path> files(String end) {
+    try (Stream<Path> files = FileTree.files(directory.resolve("regions"))) {
       return files.filter(file -> file.toString().endsWith(end)).sorted().toList();
     }
   }

@@ -3,16 +3,15 @@ package io.sealift.system.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.system.cluster.FileTree;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Assumptions;
@@ -203,11 +202,7 @@ class FullDiskIT {
   }
 
   private static List<Path> segmentFiles(Path store) {
-    try (Stream<Path> files = Files.walk(store)) {
-      return files.filter(file -> file.toString().endsWith(".seg")).toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return FileTree.files(store).filter(file -> file.toString().contains(".seg")).toList();
   }
 
   private static int run(String... line) throws IOException, InterruptedException {

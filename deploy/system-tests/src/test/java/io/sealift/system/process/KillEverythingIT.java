@@ -3,14 +3,15 @@ package io.sealift.system.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.system.cluster.FileTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -212,14 +213,9 @@ class KillEverythingIT {
   }
 
   private static Set<Path> segmentFilesUnder(Path directory) {
-    if (!Files.isDirectory(directory)) {
-      return Set.of();
-    }
-    try (Stream<Path> files = Files.walk(directory)) {
-      return new HashSet<>(files.filter(file -> file.toString().endsWith(".seg")).toList());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return FileTree.files(directory)
+        .filter(file -> file.getFileName().toString().contains(".seg"))
+        .collect(Collectors.toSet());
   }
 
   /** How many of the files that were there when everything died are not part of the copy. */
@@ -227,7 +223,12 @@ class KillEverythingIT {
     try {
       String manifest = Files.readString(snapshot(target).resolve("manifest.json"));
       return files.stream()
-          .map(file -> file.getFileName().toString().replaceFirst("^\\d+-", "").replace(".seg", ""))
+          .map(
+              file ->
+                  file.getFileName()
+                      .toString()
+                      .replaceFirst("^\\d+-", "")
+                      .replaceFirst("\\.seg.*", ""))
           .filter(attempt -> !manifest.contains(attempt))
           .count();
     } catch (IOException e) {

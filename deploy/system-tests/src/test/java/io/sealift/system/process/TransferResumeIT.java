@@ -3,6 +3,7 @@ package io.sealift.system.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.system.cluster.FileTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -10,7 +11,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,7 +43,7 @@ class TransferResumeIT {
       };
       Path snapshots = cluster.directory().resolve("regions/a/store/snapshots");
       try (SealiftProcess first = terminal.start(importing)) {
-        await("the second segment's file", () -> countOf(snapshots, ".seg") >= 2);
+        await("the second segment's file", () -> FileTree.files(snapshots).count() >= 2);
         first.kill();
       }
       JsonNode imported = terminal.run(importing).json();
@@ -104,14 +104,7 @@ class TransferResumeIT {
   }
 
   private static long countOf(Path directory, String ending) {
-    if (!Files.isDirectory(directory)) {
-      return 0;
-    }
-    try (Stream<Path> files = Files.walk(directory)) {
-      return files.filter(file -> file.toString().endsWith(ending)).count();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return FileTree.files(directory).filter(file -> file.toString().endsWith(ending)).count();
   }
 
   private static long lineCount(Path file) {

@@ -1,5 +1,6 @@
-package io.sealift.agent.store;
+package io.sealift.agent.store.file;
 
+import io.sealift.agent.store.StoreException;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.FailureCode;
 import io.sealift.file.Directories;

@@ -1,8 +1,9 @@
-package io.sealift.agent.store;
+package io.sealift.agent.store.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sealift.agent.store.StoreException;
 import io.sealift.copy.AgentId;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;

@@ -1,5 +1,6 @@
-package io.sealift.agent.store;
+package io.sealift.agent.store.file;
 
+import io.sealift.agent.store.StoreException;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.SnapshotId;
 import java.io.IOException;
@@ -110,7 +111,7 @@ final class HungReads {
     return new Watched(new Part(snapshot, false), segment);
   }
 
-  /** See {@link SegmentStore#watch}. Counts calls, because the process may have been suspended. */
+  /** See {@link FileStore#watch}. Counts calls, because the process may have been suspended. */
   synchronized void watch(Duration limit, Probe probe, ObjIntConsumer<SnapshotId> suspect) {
     // Damage is known before the attempt is given up, so that the next attempt does not hang.
     long damageSeconds = limit.toSeconds() / 2;

@@ -1,8 +1,9 @@
-package io.sealift.agent.store;
+package io.sealift.agent.store.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.sealift.agent.store.StoreException;
 import io.sealift.copy.AttemptId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.SnapshotId;
@@ -36,11 +37,11 @@ class HungReadsTest {
   private final List<Thread> readers = new ArrayList<>();
   @TempDir Path directory;
   private Path pipe;
-  private SegmentStore store;
+  private FileStore store;
 
   @BeforeEach
   void makeStore() throws Exception {
-    store = new SegmentStore(directory);
+    store = new FileStore(directory);
     for (SnapshotId snapshot : List.of(BAD, GOOD)) {
       store.prepare(snapshot);
       Files.write(path(snapshot, FILE), new byte[1]);
@@ -157,8 +158,6 @@ class HungReadsTest {
   }
 
   private Path path(SnapshotId snapshot, SegmentFileName file) {
-    return directory
-        .resolve("snapshots/" + snapshot)
-        .resolve(SegmentPath.of(file.segment(), file.attempt()));
+    return directory.resolve("snapshots/" + snapshot).resolve(SegmentPath.of(file));
   }
 }

@@ -1,7 +1,10 @@
-package io.sealift.agent.store;
+package io.sealift.agent.store.file;
 
+import io.sealift.agent.store.NamedFiles;
+import io.sealift.agent.store.StoreException;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.SegmentFileName;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -12,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,10 +24,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds files and snapshots that are no longer needed.
  *
- * <p>In a committed snapshot, old files that the manifest does not name are deleted. First, the
- * snapshot's data key must verify the manifest, because a damaged manifest may name the wrong
- * files. Snapshots without a manifest are only reported: only the engine knows whether they are
- * still needed. Confined to one thread at a time.
+ * <p>In a committed snapshot, old files that the manifest does not name are deleted, also
+ * unfinished ones. First, the snapshot's data key must verify the manifest, because a damaged
+ * manifest may name the wrong files. Snapshots without a manifest are only reported: only the
+ * engine knows whether they are still needed. Confined to one thread at a time.
  */
 public final class Sweeper implements Runnable {
   private static final Logger LOGGER = LoggerFactory.getLogger(Sweeper.class);
@@ -40,16 +44,7 @@ public final class Sweeper implements Runnable {
   /** Some file systems do not show that a directory has changed. With 20 s, this is an hour. */
   private static final int SWEEPS_PER_LIST = 180;
 
-  /** Knows which files belong to a committed snapshot. */
-  public interface NamedFiles {
-    /** Returns the files that the manifest names. */
-    Set<SegmentFileName> in(byte[] manifest) throws StoreException;
-
-    /** Whether the snapshot's manifest is authentic and complete. */
-    boolean areCertain(SnapshotId snapshot);
-  }
-
-  private final SegmentStore store;
+  private final FileStore store;
   private final NamedFiles namedFiles;
   private final Consumer<List<SnapshotId>> inventory;
   private final Duration strayAge;
@@ -73,7 +68,7 @@ public final class Sweeper implements Runnable {
    * @param clock this machine's clock, to compare with the times of files
    */
   public Sweeper(
-      SegmentStore store,
+      FileStore store,
       NamedFiles namedFiles,
       Consumer<List<SnapshotId>> inventory,
       Duration strayAge,
@@ -144,21 +139,19 @@ public final class Sweeper implements Runnable {
     }
     // List the files before reading the manifest. A manifest never changes, so an old file that it
     // does not name is never needed.
-    List<SegmentFileName> files = store.filesWrittenBefore(snapshot, Instant.MAX);
+    List<Path> files = store.writtenBefore(snapshot, Instant.MAX);
     var manifest = store.manifest(snapshot);
     if (manifest.isEmpty()) {
       return false;
     }
     Set<SegmentFileName> named = namedFiles.in(manifest.get());
-    if (named.containsAll(files)) {
+    Predicate<Path> isStray = file -> SegmentPath.parse(file).filter(named::contains).isEmpty();
+    if (files.stream().noneMatch(isStray)) {
       // File times are not exact: a file that is added at almost the same time would be missed.
       changed.filter(old::isAfter).ifPresent(time -> clean.put(snapshot, time));
       return true;
     }
-    List<SegmentFileName> strays =
-        store.filesWrittenBefore(snapshot, old).stream()
-            .filter(file -> !named.contains(file))
-            .toList();
+    List<Path> strays = store.writtenBefore(snapshot, old).stream().filter(isStray).toList();
     // Check this last, because it uses a key.
     if (!strays.isEmpty() && namedFiles.areCertain(snapshot)) {
       delete(snapshot, strays);
@@ -166,14 +159,13 @@ public final class Sweeper implements Runnable {
     return true;
   }
 
-  private void delete(SnapshotId snapshot, List<SegmentFileName> strays) throws StoreException {
-    for (SegmentFileName file : strays) {
+  private void delete(SnapshotId snapshot, List<Path> strays) throws StoreException {
+    for (Path file : strays) {
       store.deleteFile(snapshot, file);
       LOGGER
           .atInfo()
           .addKeyValue("snapshotId", snapshot)
-          .addKeyValue("segment", file.segment())
-          .addKeyValue("attempt", file.attempt())
+          .addKeyValue("file", file.getFileName())
           .log("stray segment file deleted");
     }
   }

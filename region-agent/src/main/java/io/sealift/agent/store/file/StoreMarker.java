@@ -1,6 +1,7 @@
-package io.sealift.agent.store;
+package io.sealift.agent.store.file;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import io.sealift.agent.store.StoreException;
 import io.sealift.copy.ClusterId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.IdSource;

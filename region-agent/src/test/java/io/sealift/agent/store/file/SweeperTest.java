@@ -1,11 +1,14 @@
-package io.sealift.agent.store;
+package io.sealift.agent.store.file;
 
-import static io.sealift.agent.store.RegionStoreTest.ATTEMPT;
-import static io.sealift.agent.store.RegionStoreTest.SNAPSHOT;
+import static io.sealift.agent.store.SegmentStoreContract.ATTEMPT;
+import static io.sealift.agent.store.SegmentStoreContract.SNAPSHOT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.sealift.agent.store.AttemptFile;
+import io.sealift.agent.store.NamedFiles;
+import io.sealift.agent.store.StoreException;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.AttemptId;
 import io.sealift.copy.FailureCode;
@@ -33,8 +36,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SweeperTest {
   @TempDir Path directory;
 
-  private SegmentStore newStore() throws Exception {
-    return new SegmentStore(directory);
+  private FileStore newStore() throws Exception {
+    return new FileStore(directory);
   }
 
   @Test
@@ -42,7 +45,7 @@ class SweeperTest {
     Path mount = Files.createDirectory(directory.resolve("small"));
     assumeTrue(mountSmall(mount), "needs the right to mount a tmpfs");
     try {
-      SegmentStore store = new SegmentStore(mount);
+      FileStore store = new FileStore(mount);
       store.prepare(SNAPSHOT);
       assertThatThrownBy(() -> fill(store))
           .isInstanceOfSatisfying(
@@ -53,7 +56,7 @@ class SweeperTest {
     }
   }
 
-  private static void fill(SegmentStore store) throws StoreException {
+  private static void fill(FileStore store) throws StoreException {
     try (AttemptFile file = store.create(SNAPSHOT, 0, ATTEMPT)) {
       for (int i = 0; i < 64; i++) {
         file.write(ByteBuffer.wrap(new byte[64 << 10]), i * (64L << 10));
@@ -103,7 +106,7 @@ class SweeperTest {
   }
 
   /** What every manifest names. */
-  private record Named(Set<SegmentFileName> files, boolean certain) implements Sweeper.NamedFiles {
+  private record Named(Set<SegmentFileName> files, boolean certain) implements NamedFiles {
     @Override
     public Set<SegmentFileName> in(byte[] manifest) {
       return files;
@@ -117,7 +120,7 @@ class SweeperTest {
 
   @Test
   void theSweeperDeletesStrayFilesIfItIsCertainAndReportsUncommittedSnapshots() throws Exception {
-    SegmentStore store = newStore();
+    FileStore store = newStore();
     SnapshotId open = new SnapshotId("s-open");
     SegmentFileName named = new SegmentFileName(0, ATTEMPT);
     SegmentFileName stray = new SegmentFileName(0, new AttemptId("a-stray"));
@@ -130,38 +133,61 @@ class SweeperTest {
     List<SnapshotId> reported = new ArrayList<>();
     Clock later = Clock.offset(Clock.systemUTC(), Duration.ofHours(1));
 
-    Sweeper.NamedFiles doubtful = new Named(Set.of(named), false);
+    NamedFiles doubtful = new Named(Set.of(named), false);
     new Sweeper(store, doubtful, ids -> {}, Duration.ofMinutes(10), later).run();
-    assertThat(store.filesWrittenBefore(SNAPSHOT, later.instant())).hasSize(2);
+    assertThat(store.files(SNAPSHOT, 0)).hasSize(2);
 
-    Sweeper.NamedFiles certain = new Named(Set.of(named), true);
+    NamedFiles certain = new Named(Set.of(named), true);
     new Sweeper(store, certain, reported::addAll, Duration.ofMinutes(10), later).run();
 
     assertThat(reported).containsExactly(open);
-    assertThat(store.filesWrittenBefore(SNAPSHOT, later.instant())).containsExactly(named);
-    assertThat(store.filesWrittenBefore(open, later.instant()))
-        .containsExactlyInAnyOrder(named, stray);
+    assertThat(store.files(SNAPSHOT, 0)).containsExactly(named);
+    assertThat(store.files(open, 0)).containsExactlyInAnyOrder(named, stray);
+  }
+
+  @Test
+  void theSweeperDeletesOldUnfinishedFilesOnlyInCommittedSnapshots() throws Exception {
+    FileStore store = newStore();
+    SnapshotId open = new SnapshotId("s-open");
+    store.prepare(open);
+    store.prepare(SNAPSHOT);
+    store.commit(SNAPSHOT, new byte[] {1});
+    Path left = Files.createFile(directory.resolve("snapshots/s-1/00000000-a-1.seg.part"));
+    Clock later = Clock.offset(Clock.systemUTC(), Duration.ofHours(1));
+
+    try (AttemptFile slow = store.create(open, 0, ATTEMPT)) {
+      new Sweeper(
+              store,
+              new Named(Set.of(new SegmentFileName(0, ATTEMPT)), true),
+              ids -> {},
+              Duration.ofMinutes(10),
+              later)
+          .run();
+      slow.complete();
+    }
+
+    assertThat(left).doesNotExist();
+    assertThat(store.files(open, 0)).hasSize(1);
   }
 
   @Test
   void theSweeperLeavesYoungFilesAlone() throws Exception {
-    SegmentStore store = newStore();
+    FileStore store = newStore();
     store.prepare(SNAPSHOT);
     write(store, SNAPSHOT, new SegmentFileName(0, ATTEMPT));
     store.commit(SNAPSHOT, new byte[] {1});
 
-    Sweeper.NamedFiles none = new Named(Set.of(), true);
+    NamedFiles none = new Named(Set.of(), true);
     new Sweeper(store, none, ids -> {}, Duration.ofMinutes(10), InstantSource.system()).run();
 
-    assertThat(store.filesWrittenBefore(SNAPSHOT, Instant.parse("2999-01-01T00:00:00Z")))
-        .hasSize(1);
+    assertThat(store.files(SNAPSHOT, 0)).hasSize(1);
   }
 
   /** Reading thousands of images every few seconds would keep a processor busy. */
   @ParameterizedTest
   @ValueSource(longs = {0, -5, 5})
   void theSweeperReadsAnUnchangedSnapshotOnceWhereverTheClockJumps(long hours) throws Exception {
-    SegmentStore store = newStore();
+    FileStore store = newStore();
     SegmentFileName kept = new SegmentFileName(0, ATTEMPT);
     SegmentFileName stray = new SegmentFileName(1, new AttemptId("a-stray"));
     store.prepare(SNAPSHOT);
@@ -169,8 +195,8 @@ class SweeperTest {
     store.commit(SNAPSHOT, new byte[] {1});
     AtomicInteger read = new AtomicInteger();
     AtomicReference<Duration> ahead = new AtomicReference<>(Duration.ofHours(10));
-    Sweeper.NamedFiles counting =
-        new Sweeper.NamedFiles() {
+    NamedFiles counting =
+        new NamedFiles() {
           @Override
           public Set<SegmentFileName> in(byte[] manifest) {
             read.incrementAndGet();
@@ -197,12 +223,13 @@ class SweeperTest {
     write(store, SNAPSHOT, stray);
     ahead.updateAndGet(before -> before.plusHours(hours));
     sweeper.run();
-    assertThat(store.filesWrittenBefore(SNAPSHOT, Instant.MAX)).containsExactly(kept);
+    assertThat(store.files(SNAPSHOT, 0)).containsExactly(kept);
+    assertThat(store.files(SNAPSHOT, 1)).isEmpty();
   }
 
   @Test
   void cleanSnapshotsTakeTurnsAlsoWhileTheStoreGetsNewOnes() throws Exception {
-    SegmentStore store = newStore();
+    FileStore store = newStore();
     List<SnapshotId> all = new ArrayList<>();
     for (int i = 0; i < Sweeper.CLEAN_PER_SWEEP + 10; i++) {
       all.add(new SnapshotId("s-" + i));
@@ -224,7 +251,7 @@ class SweeperTest {
     assertThat(files(store, all)).isZero();
   }
 
-  private static int files(SegmentStore store, List<SnapshotId> snapshots) throws StoreException {
+  private static int files(FileStore store, List<SnapshotId> snapshots) throws StoreException {
     int files = 0;
     for (SnapshotId snapshot : snapshots) {
       files += store.files(snapshot, 0).size();
@@ -234,7 +261,7 @@ class SweeperTest {
 
   @Test
   void theSweeperReportsNewAndOpenSnapshotsEachTime() throws Exception {
-    SegmentStore store = newStore();
+    FileStore store = newStore();
     store.prepare(SNAPSHOT);
     List<SnapshotId> reported = new ArrayList<>();
     Clock later = Clock.offset(Clock.systemUTC(), Duration.ofHours(1));
@@ -254,14 +281,14 @@ class SweeperTest {
 
   @Test
   void aManifestThatCannotBeReadKeepsNothingElseFromBeingSwept() throws Exception {
-    SegmentStore store = newStore();
+    FileStore store = newStore();
     SnapshotId open = new SnapshotId("s-open");
     store.prepare(open);
     store.prepare(SNAPSHOT);
     store.commit(SNAPSHOT, new byte[] {1});
     List<SnapshotId> reported = new ArrayList<>();
-    Sweeper.NamedFiles damaged =
-        new Sweeper.NamedFiles() {
+    NamedFiles damaged =
+        new NamedFiles() {
           @Override
           public Set<SegmentFileName> in(byte[] manifest) throws StoreException {
             throw new StoreException(FailureCode.STORE_FAILED, "cannot read a manifest");
@@ -279,7 +306,7 @@ class SweeperTest {
     assertThat(reported).containsExactly(open);
   }
 
-  private static void write(SegmentStore store, SnapshotId snapshot, SegmentFileName name)
+  private static void write(FileStore store, SnapshotId snapshot, SegmentFileName name)
       throws StoreException {
     try (AttemptFile file = store.create(snapshot, name.segment(), name.attempt())) {
       file.write(ByteBuffer.wrap(new byte[] {7}), 0);

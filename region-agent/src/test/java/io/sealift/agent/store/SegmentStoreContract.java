@@ -7,27 +7,79 @@ import io.sealift.copy.AttemptId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.SegmentFileName;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Instant;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-class RegionStoreTest {
-  static final SnapshotId SNAPSHOT = new SnapshotId("s-1");
-  static final AttemptId ATTEMPT = new AttemptId("a-1");
-  private static final Instant FUTURE = Instant.parse("2999-01-01T00:00:00Z");
-  @TempDir Path directory;
+/** The promises of every store. */
+public abstract class SegmentStoreContract {
+  public static final SnapshotId SNAPSHOT = new SnapshotId("s-1");
+  public static final AttemptId ATTEMPT = new AttemptId("a-1");
   private SegmentStore store;
+
+  /** Opens the store of this test as one more agent. The store is empty at first. */
+  protected abstract SegmentStore open() throws StoreException;
 
   @BeforeEach
   void makeStore() throws Exception {
-    store = new SegmentStore(directory);
+    store = open();
+  }
+
+  @Test
+  void aFileIsVisibleToAllAgentsOnlyWhenItIsComplete() throws Exception {
+    SegmentStore other = open();
+    SegmentFileName name = new SegmentFileName(0, ATTEMPT);
+    store.prepare(SNAPSHOT);
+    try (AttemptFile file = store.create(SNAPSHOT, 0, ATTEMPT)) {
+      file.write(ByteBuffer.wrap(new byte[10]), 0);
+      assertThat(other.files(SNAPSHOT, 0)).isEmpty();
+      assertThatThrownBy(() -> other.open(SNAPSHOT, name))
+          .isInstanceOfSatisfying(
+              StoreException.class,
+              e -> assertThat(e.code()).isEqualTo(FailureCode.SOURCE_CORRUPT));
+
+      file.complete();
+    }
+    assertThat(other.files(SNAPSHOT, 0)).containsExactly(name);
+    assertThat(other.files(SNAPSHOT, 1)).isEmpty();
+  }
+
+  @Test
+  void aFileOfADeletedSnapshotCannotBeCompleted() throws Exception {
+    store.prepare(SNAPSHOT);
+    try (AttemptFile file = store.create(SNAPSHOT, 0, ATTEMPT)) {
+      open().delete(SNAPSHOT);
+      assertThatThrownBy(file::complete).isInstanceOf(StoreException.class);
+    }
+    assertThat(store.snapshots()).isEmpty();
+    assertThat(store.files(SNAPSHOT, 0)).isEmpty();
+  }
+
+  @Test
+  void onlyRetainedFilesAndTheManifestStay() throws Exception {
+    SegmentFileName named = new SegmentFileName(0, ATTEMPT);
+    store.prepare(SNAPSHOT);
+    write(0, ATTEMPT, "x", "y");
+    write(0, new AttemptId("a-2"), "x", "y");
+    store.commit(SNAPSHOT, bytes("manifest"));
+
+    store.retain(SNAPSHOT, Set.of(named));
+
+    assertThat(store.files(SNAPSHOT, 0)).containsExactly(named);
+    assertThat(store.manifest(SNAPSHOT)).contains(bytes("manifest"));
+  }
+
+  @Test
+  void aSnapshotIsFinishedByItsCommit() throws Exception {
+    store.prepare(SNAPSHOT);
+    store.requireUnfinished(SNAPSHOT);
+    store.commit(SNAPSHOT, bytes("manifest"));
+
+    assertThat(open().isCommitted(SNAPSHOT)).isTrue();
+    assertThatThrownBy(() -> store.requireUnfinished(SNAPSHOT)).hasMessageContaining("finished");
   }
 
   @Test
@@ -49,14 +101,18 @@ class RegionStoreTest {
     try (AttemptFile file = store.create(SNAPSHOT, 0, ATTEMPT)) {
       file.write(ByteBuffer.wrap(new byte[10]), 0);
     }
-    assertThat(store.filesWrittenBefore(SNAPSHOT, FUTURE)).isEmpty();
+    assertThat(store.files(SNAPSHOT, 0)).isEmpty();
   }
 
   @Test
   void anAttemptNeverOverwritesAFile() throws Exception {
     store.prepare(SNAPSHOT);
     write(0, ATTEMPT, "x", "y");
-    assertThatThrownBy(() -> store.create(SNAPSHOT, 0, ATTEMPT)).isInstanceOf(StoreException.class);
+    assertThatThrownBy(() -> write(0, ATTEMPT, "other", "bytes"))
+        .isInstanceOf(StoreException.class);
+    try (StoredFile file = store.open(SNAPSHOT, new SegmentFileName(0, ATTEMPT))) {
+      assertThat(file.lengthBytes()).isEqualTo(2);
+    }
   }
 
   @Test
@@ -71,8 +127,7 @@ class RegionStoreTest {
     store.prepare(SNAPSHOT);
     write(0, ATTEMPT, "x", "y");
     store.prepare(SNAPSHOT);
-    assertThat(store.filesWrittenBefore(SNAPSHOT, FUTURE))
-        .containsExactly(new SegmentFileName(0, ATTEMPT));
+    assertThat(store.files(SNAPSHOT, 0)).containsExactly(new SegmentFileName(0, ATTEMPT));
   }
 
   @Test
@@ -175,19 +230,5 @@ class RegionStoreTest {
 
   private static byte[] bytes(String text) {
     return text.getBytes(StandardCharsets.UTF_8);
-  }
-
-  @Test
-  void aDiskErrorIsNoDamageWhileTheStoreTakesNoWrites(@TempDir Path parent) throws Exception {
-    SegmentStore working = new SegmentStore(parent.resolve("store"));
-    StoreException error =
-        StoreException.ofSegment("segment 0", new IOException("Input/output error"));
-    working.requireWorking(error);
-
-    Files.move(parent.resolve("store"), parent.resolve("away"));
-
-    assertThatThrownBy(() -> working.requireWorking(error))
-        .isInstanceOfSatisfying(
-            StoreException.class, refused -> assertThat(refused.isDamage()).isFalse());
   }
 }

@@ -1,16 +1,19 @@
-package io.sealift.agent.store;
+package io.sealift.agent.store.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sealift.agent.importexport.ExportedFile;
 import io.sealift.agent.importexport.ImportExportDirectory;
+import io.sealift.agent.store.AttemptFile;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.AgentId;
+import io.sealift.copy.AttemptId;
 import io.sealift.copy.RandomIdSource;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -66,7 +69,7 @@ class PowerCutTest {
 
   @Test
   void aSnapshotWhosePreparerDiedIsDurableOncePrepared() throws Exception {
-    SegmentStore store = new SegmentStore(disk);
+    FileStore store = new FileStore(disk);
     Files.createDirectory(disk.resolve("snapshots/s-1"));
 
     store.prepare(SNAPSHOT);
@@ -77,7 +80,7 @@ class PowerCutTest {
 
   @Test
   void aManifestWhoseWriterDiedIsDurableOnceItIsReported() throws Exception {
-    SegmentStore store = new SegmentStore(disk);
+    FileStore store = new FileStore(disk);
     store.prepare(SNAPSHOT);
     Path manifest = disk.resolve("snapshots/s-1/manifest.json");
     Files.writeString(manifest, "first");
@@ -86,6 +89,32 @@ class PowerCutTest {
 
     cutPower();
     assertThat(afterwards.resolve("snapshots/s-1/manifest.json")).exists();
+  }
+
+  @Test
+  void aSegmentFileIsDurableOnceItIsComplete() throws Exception {
+    FileStore store = new FileStore(disk);
+    store.prepare(SNAPSHOT);
+    try (AttemptFile file = store.create(SNAPSHOT, 0, new AttemptId("a-1"))) {
+      file.write(ByteBuffer.wrap(new byte[] {7}), 0);
+      file.complete();
+
+      cutPower();
+    }
+    assertThat(afterwards.resolve("snapshots/s-1/00000000-a-1.seg"))
+        .hasBinaryContent(new byte[] {7});
+  }
+
+  @Test
+  void aSegmentFileWhoseWriterDiedAfterTheRenameIsDurableOnceItIsListed() throws Exception {
+    FileStore store = new FileStore(disk);
+    store.prepare(SNAPSHOT);
+    Files.createFile(disk.resolve("snapshots/s-1/00000000-a-1.seg"));
+
+    assertThat(store.files(SNAPSHOT, 0)).hasSize(1);
+
+    cutPower();
+    assertThat(afterwards.resolve("snapshots/s-1/00000000-a-1.seg")).exists();
   }
 
   @Test

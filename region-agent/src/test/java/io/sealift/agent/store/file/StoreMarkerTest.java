@@ -1,9 +1,11 @@
-package io.sealift.agent.store;
+package io.sealift.agent.store.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sealift.agent.store.StoreAdmission;
 import io.sealift.agent.store.StoreAdmission.Verdict;
+import io.sealift.agent.store.StoreException;
 import io.sealift.copy.ClusterId;
 import io.sealift.copy.RandomIdSource;
 import io.sealift.copy.RegionId;
@@ -68,7 +70,7 @@ class StoreMarkerTest {
   void aStoreThatIsUnmountedUnderItsAgentSaysNothing() throws Exception {
     Path root = directory.resolve("store");
     open(root);
-    SegmentStore store = new SegmentStore(root);
+    FileStore store = new FileStore(root);
     store.prepare(SNAPSHOT);
     store.commit(SNAPSHOT, new byte[] {1});
 

@@ -1,0 +1,14 @@
+package io.sealift.agent.store;
+
+import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.SegmentFileName;
+import java.util.Set;
+
+/** Tells a sweep which files belong to a committed snapshot. */
+public interface NamedFiles {
+  /** Returns the files that the manifest names. */
+  Set<SegmentFileName> in(byte[] manifest) throws StoreException;
+
+  /** Whether the snapshot's manifest is authentic and complete. */
+  boolean areCertain(SnapshotId snapshot);
+}

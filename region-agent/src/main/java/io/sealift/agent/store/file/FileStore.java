@@ -1,0 +1,376 @@
+package io.sealift.agent.store.file;
+
+import io.sealift.agent.store.AttemptFile;
+import io.sealift.agent.store.SegmentStore;
+import io.sealift.agent.store.StoreException;
+import io.sealift.agent.store.StoreSpace;
+import io.sealift.agent.store.StoredFile;
+import io.sealift.copy.AttemptId;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.SnapshotId;
+import io.sealift.copy.StoreId;
+import io.sealift.file.AtomicFile;
+import io.sealift.file.Directories;
+import io.sealift.file.DiskReserve;
+import io.sealift.protocol.SegmentFileName;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.ObjIntConsumer;
+
+/**
+ * A store in a directory.
+ *
+ * <pre>
+ * root/snapshots/&lt;snapshotId&gt;/&lt;segment, 8 digits&gt;-&lt;attemptId&gt;.seg
+ * root/snapshots/&lt;snapshotId&gt;/manifest.json
+ * </pre>
+ */
+public final class FileStore implements SegmentStore {
+  private static final String SNAPSHOTS = "snapshots";
+  private static final String MANIFEST = "manifest.json";
+  private static final int MAX_MANIFEST_BYTES = 32 << 20;
+  private static final int MAX_DELETE_ROUNDS = 100;
+  private final Path snapshots;
+  private final Path root;
+  private final Optional<StoreId> storeId;
+  private final DiskReserve disk;
+  private final HungReads reads = new HungReads();
+
+  /** Opens a store that may fill its disk. Creates the directory if it does not exist. */
+  public FileStore(Path root) throws StoreException {
+    this(root, 0);
+  }
+
+  /**
+   * Opens a store that leaves {@code reserveBytes} free on its disk. Creates the directory if it
+   * does not exist.
+   */
+  public FileStore(Path root, long reserveBytes) throws StoreException {
+    this.root = root;
+    this.snapshots = root.resolve(SNAPSHOTS);
+    try {
+      Directories.create(snapshots);
+      Directories.sync(root);
+      this.storeId = StoreMarker.find(root);
+      this.disk = new DiskReserve(root, reserveBytes);
+    } catch (IOException e) {
+      throw StoreException.of("create the region's store", e);
+    }
+  }
+
+  @Override
+  public boolean isMounted() throws StoreException {
+    try {
+      return StoreMarker.find(root).equals(storeId);
+    } catch (IOException e) {
+      throw StoreException.of("read the region's store", e);
+    }
+  }
+
+  /** Whether the directory has no snapshots. Creates nothing. */
+  public static boolean isEmpty(Path root) {
+    try (DirectoryStream<Path> all = Files.newDirectoryStream(root.resolve(SNAPSHOTS))) {
+      return !all.iterator().hasNext();
+    } catch (IOException e) {
+      return true;
+    }
+  }
+
+  /** The directory with a folder of scratch files for each agent. */
+  public static Path scratch(Path root) {
+    return root.resolve("scratch");
+  }
+
+  @Override
+  public void prepare(SnapshotId snapshot) throws StoreException {
+    requireMounted();
+    try {
+      Files.createDirectories(directory(snapshot));
+      // Also if the directory existed: the agent that created it may have died before this step.
+      Directories.sync(snapshots);
+    } catch (IOException e) {
+      throw StoreException.of("prepare snapshot " + snapshot, e);
+    }
+  }
+
+  @Override
+  public boolean isCommitted(SnapshotId snapshot) {
+    return Files.exists(directory(snapshot).resolve(MANIFEST));
+  }
+
+  @Override
+  public AttemptFile create(SnapshotId snapshot, int segment, AttemptId attempt)
+      throws StoreException {
+    try {
+      return new PartFile(path(snapshot, new SegmentFileName(segment, attempt)), disk);
+    } catch (NoSuchFileException e) {
+      throw notPrepared(snapshot);
+    } catch (IOException e) {
+      throw StoreException.of(
+          "create a file for segment %d of snapshot %s".formatted(segment, snapshot), e);
+    }
+  }
+
+  @Override
+  public StoredFile open(SnapshotId snapshot, SegmentFileName file) throws StoreException {
+    HungReads.Watched segment = reads.segment(snapshot, file.segment());
+    try {
+      return segment.read(() -> new CompleteFile(segment, path(snapshot, file)));
+    } catch (IOException e) {
+      requireMounted();
+      throw StoreException.ofSegment(segment.name(), e);
+    }
+  }
+
+  /** Lists a snapshot's segment files, complete or not, that were last written before a time. */
+  List<Path> writtenBefore(SnapshotId snapshot, Instant time) throws StoreException {
+    List<Path> files = new ArrayList<>();
+    FileTime limit = FileTime.from(time);
+    try {
+      for (Path entry : list(directory(snapshot))) {
+        if (SegmentPath.isOfAttempt(entry) && writtenBefore(entry, limit)) {
+          files.add(entry);
+        }
+      }
+    } catch (IOException e) {
+      throw StoreException.of("list snapshot " + snapshot, e);
+    }
+    return files;
+  }
+
+  /** Lists a directory. Empty if the directory does not exist. */
+  private static List<Path> list(Path directory) throws IOException {
+    List<Path> entries = new ArrayList<>();
+    try (DirectoryStream<Path> stream = Files.newDirectoryStream(directory)) {
+      stream.forEach(entries::add);
+    } catch (NoSuchFileException e) {
+      return List.of();
+    }
+    return entries;
+  }
+
+  private static boolean writtenBefore(Path entry, FileTime limit) throws IOException {
+    try {
+      return Files.getLastModifiedTime(entry).compareTo(limit) < 0;
+    } catch (NoSuchFileException e) {
+      // Another agent deleted the file after it was listed.
+      return false;
+    }
+  }
+
+  @Override
+  public List<SegmentFileName> files(SnapshotId snapshot, int segment) throws StoreException {
+    try {
+      List<SegmentFileName> files =
+          list(directory(snapshot)).stream()
+              .flatMap(entry -> SegmentPath.parse(entry).stream())
+              .filter(file -> file.segment() == segment)
+              .toList();
+      if (!files.isEmpty()) {
+        // A writer may have died between its rename and the sync of the new name.
+        Directories.sync(directory(snapshot));
+      }
+      return files;
+    } catch (IOException e) {
+      throw StoreException.of("list snapshot " + snapshot, e);
+    }
+  }
+
+  /** When a snapshot was last added to the store or removed from it. Empty if that is not known. */
+  Optional<Instant> changedAt() throws StoreException {
+    return changedAt(snapshots);
+  }
+
+  /**
+   * When a file was last added to the snapshot or removed from it. Empty if the snapshot does not
+   * exist.
+   */
+  Optional<Instant> changedAt(SnapshotId snapshot) throws StoreException {
+    return changedAt(directory(snapshot));
+  }
+
+  private static Optional<Instant> changedAt(Path directory) throws StoreException {
+    try {
+      return Optional.of(Files.getLastModifiedTime(directory).toInstant());
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
+    } catch (IOException e) {
+      throw StoreException.of("read the directory " + directory.getFileName(), e);
+    }
+  }
+
+  @Override
+  public void retain(SnapshotId snapshot, Set<SegmentFileName> files) throws StoreException {
+    for (Path file : writtenBefore(snapshot, Instant.MAX)) {
+      if (SegmentPath.parse(file).filter(files::contains).isEmpty()) {
+        deleteFile(snapshot, file);
+      }
+    }
+  }
+
+  void deleteFile(SnapshotId snapshot, Path file) throws StoreException {
+    try {
+      Files.deleteIfExists(file);
+    } catch (IOException e) {
+      throw StoreException.of("delete a file of snapshot " + snapshot, e);
+    }
+  }
+
+  @Override
+  public byte[] commit(SnapshotId snapshot, byte[] manifest) throws StoreException {
+    Path directory = directory(snapshot);
+    try {
+      boolean first = AtomicFile.create(directory.resolve(MANIFEST), manifest);
+      requireMounted();
+      return first ? manifest : manifest(snapshot).orElseThrow(() -> notPrepared(snapshot));
+    } catch (NoSuchFileException e) {
+      throw notPrepared(snapshot);
+    } catch (IOException e) {
+      throw StoreException.of("commit snapshot " + snapshot, e);
+    }
+  }
+
+  @Override
+  public Optional<byte[]> manifest(SnapshotId snapshot) throws StoreException {
+    Path path = directory(snapshot).resolve(MANIFEST);
+    try {
+      return Optional.of(reads.manifest(snapshot).read(() -> readManifest(path)));
+    } catch (NoSuchFileException e) {
+      requireMounted();
+      return Optional.empty();
+    } catch (IOException e) {
+      throw StoreException.of("read the manifest of snapshot " + snapshot, e);
+    }
+  }
+
+  /** A file above the limit is cut, so its reader finds it damaged. */
+  private static byte[] readManifest(Path path) throws IOException {
+    try (InputStream file = Files.newInputStream(path)) {
+      return file.readNBytes(MAX_MANIFEST_BYTES);
+    }
+  }
+
+  /**
+   * Looks for reads that hang. Call it once a second; it never waits for the disk. While such a
+   * read lasts, reads of the snapshot's manifest or segments fail at once: with {@code
+   * SOURCE_CORRUPT} if the store works, and otherwise, if there are several, with {@code STALLED}.
+   *
+   * @param limit after which an attempt is given up, at least 2 s. A read is damage after half of
+   *     it
+   * @param suspect gets the snapshot and segment of such a read, once. Must not block
+   */
+  public void watch(Duration limit, ObjIntConsumer<SnapshotId> suspect) {
+    reads.watch(limit, this::probe, suspect);
+  }
+
+  @Override
+  public void requireWorking(StoreException problem) throws StoreException {
+    if (problem.isDiskError()) {
+      // The marker alone proves nothing, because the system caches it.
+      requireMounted();
+      StoreCheck.requireWrites(root);
+    }
+  }
+
+  private void probe() throws IOException, StoreException {
+    requireMounted();
+    StoreCheck.write(root);
+  }
+
+  @Override
+  public void delete(SnapshotId snapshot, Runnable progress) throws StoreException {
+    Path directory = directory(snapshot);
+    try {
+      Files.deleteIfExists(directory.resolve(MANIFEST));
+      if (Files.exists(directory)) {
+        // Sync before any segment is deleted: a power cut must not bring back a manifest without
+        // its files.
+        Directories.sync(directory);
+      }
+      // A late attempt may add a file after the directory was listed, so repeat this until the
+      // directory is gone.
+      for (int round = 0; round < MAX_DELETE_ROUNDS && Files.exists(directory); round++) {
+        for (Path entry : list(directory)) {
+          Files.deleteIfExists(entry);
+          progress.run();
+        }
+        removeIfEmpty(directory);
+      }
+      if (Files.exists(directory)) {
+        throw new StoreException(
+            FailureCode.STORE_FAILED,
+            "cannot delete snapshot %s: files keep appearing in it".formatted(snapshot));
+      }
+      Directories.sync(snapshots);
+    } catch (IOException e) {
+      throw StoreException.of("delete snapshot " + snapshot, e);
+    }
+    // Otherwise the files would stay in the real store, forgotten.
+    requireMounted();
+  }
+
+  private static void removeIfEmpty(Path directory) throws IOException {
+    try {
+      Files.deleteIfExists(directory);
+    } catch (DirectoryNotEmptyException e) {
+      // The next round deletes the new files.
+      return;
+    }
+  }
+
+  @Override
+  public List<SnapshotId> snapshots() throws StoreException {
+    List<SnapshotId> found = new ArrayList<>();
+    try {
+      for (Path entry : list(snapshots)) {
+        String name = entry.getFileName().toString();
+        if (name.matches("s-[a-z0-9]{1,32}")) {
+          found.add(new SnapshotId(name));
+        }
+      }
+    } catch (IOException e) {
+      throw StoreException.of("list the region's store", e);
+    }
+    // Otherwise all snapshots would seem lost.
+    requireMounted();
+    return found;
+  }
+
+  @Override
+  public StoreSpace space() throws StoreException {
+    try {
+      StoreSpace space = new StoreSpace(disk.freeBytes(), disk.totalBytes());
+      // Otherwise, it is the space of the disk that hides the store.
+      requireMounted();
+      return space;
+    } catch (IOException e) {
+      throw StoreException.of("read the free space of the region's store", e);
+    }
+  }
+
+  private static StoreException notPrepared(SnapshotId snapshot) {
+    return new StoreException(
+        FailureCode.STORE_FAILED,
+        "cannot write snapshot %s: it is not prepared, or deleted".formatted(snapshot));
+  }
+
+  private Path directory(SnapshotId snapshot) {
+    return snapshots.resolve(snapshot.value());
+  }
+
+  private Path path(SnapshotId snapshot, SegmentFileName file) {
+    return directory(snapshot).resolve(SegmentPath.of(file));
+  }
+}

@@ -1,0 +1,94 @@
+package io.sealift.agent.store.file;
+
+import io.sealift.agent.store.AttemptFile;
+import io.sealift.agent.store.StoreException;
+import io.sealift.file.Directories;
+import io.sealift.file.DiskReserve;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Writes a segment file under a temporary name, and renames it after the sync. */
+final class PartFile implements AttemptFile {
+  private static final Logger LOGGER = LoggerFactory.getLogger(PartFile.class);
+
+  /**
+   * How much is written between two checks of the free space. Each attempt may exceed the reserve
+   * by this much.
+   */
+  private static final long UNCHECKED_BYTES = 8 << 20;
+
+  private final Path path;
+  private final Path part;
+  private final DiskReserve disk;
+  private final FileChannel channel;
+  private boolean closed;
+  private long uncheckedBytes;
+
+  PartFile(Path path, DiskReserve disk) throws IOException {
+    this.path = path;
+    this.part = SegmentPath.partOf(path);
+    this.disk = disk;
+    disk.require();
+    this.channel =
+        FileChannel.open(part, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE));
+  }
+
+  @Override
+  public void write(ByteBuffer bytes, long position) throws StoreException {
+    long at = position;
+    uncheckedBytes += bytes.remaining();
+    try {
+      if (uncheckedBytes >= UNCHECKED_BYTES) {
+        disk.require();
+        uncheckedBytes = 0;
+      }
+      while (bytes.hasRemaining()) {
+        at += channel.write(bytes, at);
+      }
+    } catch (IOException e) {
+      throw StoreException.of("write segment file " + path.getFileName(), e);
+    }
+  }
+
+  @Override
+  public void complete() throws StoreException {
+    // A failed fsync is never tried again: the kernel may have dropped the pages and would then
+    // report success.
+    try {
+      channel.force(true);
+      channel.close();
+      // Another upload of the segment may report the file from now on, so no failure deletes it.
+      Files.move(part, path);
+      closed = true;
+      Directories.sync(path.resolveSibling(""));
+    } catch (IOException e) {
+      throw StoreException.of("make segment file " + path.getFileName() + " durable", e);
+    }
+  }
+
+  @Override
+  public void close() {
+    if (closed) {
+      return;
+    }
+    closed = true;
+    try {
+      channel.close();
+      Files.deleteIfExists(part);
+    } catch (IOException e) {
+      // The file is deleted when its snapshot is committed or deleted.
+      LOGGER
+          .atWarn()
+          .addKeyValue("file", path.getFileName())
+          .setCause(e)
+          .log("attempt file left behind");
+    }
+  }
+}

@@ -1,0 +1,49 @@
+package io.sealift.agent.store.file;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.sealift.agent.store.SegmentStore;
+import io.sealift.agent.store.SegmentStoreContract;
+import io.sealift.agent.store.StoreException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class FileStoreTest extends SegmentStoreContract {
+  @TempDir Path directory;
+
+  @Override
+  protected SegmentStore open() throws StoreException {
+    return new FileStore(directory);
+  }
+
+  @Test
+  void theFileOfAKilledAttemptIsNotRetained() throws Exception {
+    SegmentStore store = open();
+    store.prepare(SNAPSHOT);
+    Path left = Files.createFile(directory.resolve("snapshots/s-1/00000000-a-2.seg.part"));
+    store.commit(SNAPSHOT, new byte[] {1});
+
+    store.retain(SNAPSHOT, Set.of());
+
+    assertThat(left).doesNotExist();
+  }
+
+  @Test
+  void aDiskErrorIsNoDamageWhileTheStoreTakesNoWrites(@TempDir Path parent) throws Exception {
+    SegmentStore working = new FileStore(parent.resolve("store"));
+    StoreException error =
+        StoreException.ofSegment("segment 0", new IOException("Input/output error"));
+    working.requireWorking(error);
+
+    Files.move(parent.resolve("store"), parent.resolve("away"));
+
+    assertThatThrownBy(() -> working.requireWorking(error))
+        .isInstanceOfSatisfying(
+            StoreException.class, refused -> assertThat(refused.isDamage()).isFalse());
+  }
+}
