@@ -44,6 +44,7 @@
     <awaitility.version>4.3.0</awaitility.version>
     <bouncycastle.version>2.73.11</bouncycastle.version>
     <bouncycastle-provider.version>2.73.12.1</bouncycastle-provider.version>
+    <caffeine.version>3.2.0</caffeine.version>
     <errorprone.version>2.42.0</errorprone.version>
     <jackson.version>2.21.10</jackson.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -183,6 +184,12 @@
         <groupId>com.dynatrace.hash4j</groupId>
         <artifactId>hash4j</artifactId>
         <version>${hash4j.version}</version>
+      </dependency>
+      <dependency>
+        <!-- The version that Kafka's server brings. -->
+        <groupId>com.github.ben-manes.caffeine</groupId>
+        <artifactId>caffeine</artifactId>
+        <version>${caffeine.version}</version>
       </dependency>
       <dependency>
         <!-- The version that kafka-clients brings. -->

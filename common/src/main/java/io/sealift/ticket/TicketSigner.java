@@ -1,5 +1,7 @@
 package io.sealift.ticket;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.sealift.protocol.DirectiveMessage;
 import io.sealift.protocol.JsonMessageCodec;
 import java.nio.charset.StandardCharsets;
@@ -7,10 +9,6 @@ import java.security.KeyPair;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Base64;
-import java.util.Collections;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Signs tickets with a key pair that exists only while the process runs. The text of a ticket is
@@ -30,14 +28,8 @@ public final class TicketSigner {
 
   // A signature takes longer than the rest of a task, and the tasks of one snapshot contain the
   // same tickets.
-  private final Map<TransferTicket, String> signed =
-      Collections.synchronizedMap(
-          new LinkedHashMap<>(16, 0.75f, true) {
-            @Override
-            protected boolean removeEldestEntry(Map.Entry<TransferTicket, String> eldest) {
-              return size() > MAX_KEPT;
-            }
-          });
+  private final Cache<TransferTicket, String> signed =
+      Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_KEPT).build();
 
   /**
    * Creates a signer with a new key pair.
@@ -78,13 +70,7 @@ public final class TicketSigner {
 
   /** Returns the signed ticket as URL-safe text. The result is always the same for a ticket. */
   public String sign(TransferTicket ticket) {
-    @Nullable String known = signed.get(ticket);
-    if (known != null) {
-      return known;
-    }
-    String text = signAnew(ticket);
-    signed.put(ticket, text);
-    return text;
+    return signed.get(ticket, this::signAnew);
   }
 
   private String signAnew(TransferTicket ticket) {

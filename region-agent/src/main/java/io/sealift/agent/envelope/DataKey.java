@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -52,6 +53,11 @@ public final class DataKey implements AutoCloseable {
   public synchronized <T> T withBytes(Function<byte[], T> wrap) {
     requireOpen();
     return wrap.apply(bytes);
+  }
+
+  /** Returns a copy, which the caller must close. Empty if this key is closed. */
+  public synchronized Optional<DataKey> copy() {
+    return closed ? Optional.empty() : Optional.of(new DataKey(bytes.clone()));
   }
 
   /** Derives 32 bytes for one purpose. The caller must wipe them. */

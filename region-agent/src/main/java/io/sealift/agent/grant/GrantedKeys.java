@@ -28,7 +28,7 @@ public record GrantedKeys(
   public KeyCache.Lease grant(
       SourceSnapshot source, String ticket, TraceParent trace, StopSignal stop)
       throws FailureException {
-    return cache.renew(source, () -> request(source, ticket, trace, stop));
+    return new KeyCache.Lease(cache.renew(source, () -> request(source, ticket, trace, stop)));
   }
 
   private DataKey request(SourceSnapshot source, String ticket, TraceParent trace, StopSignal stop)

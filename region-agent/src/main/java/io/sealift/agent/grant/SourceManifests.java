@@ -1,5 +1,6 @@
 package io.sealift.agent.grant;
 
+import com.github.benmanes.caffeine.cache.AsyncCache;
 import io.sealift.agent.envelope.EnvelopeException;
 import io.sealift.agent.envelope.Manifest;
 import io.sealift.agent.envelope.ManifestCodec;
@@ -13,10 +14,7 @@ import io.sealift.copy.TraceParent;
 import io.sealift.protocol.SourceSnapshot;
 import io.sealift.signature.Hashes;
 import java.nio.charset.StandardCharsets;
-import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -27,8 +25,10 @@ import org.jspecify.annotations.Nullable;
 public final class SourceManifests {
   private final SourceAgents agents;
   private final SourceClient client;
-  private final ManifestCache known = new ManifestCache();
-  private final ConcurrentMap<SnapshotId, CountDownLatch> requested = new ConcurrentHashMap<>();
+
+  // Holds futures, so that an attempt can be stopped while it waits for another one's request.
+  private final AsyncCache<SnapshotId, Manifest> known =
+      ManifestCache.<Manifest>limited(manifest -> manifest).buildAsync();
 
   public SourceManifests(SourceAgents agents, SourceClient client) {
     this.agents = agents;
@@ -44,40 +44,29 @@ public final class SourceManifests {
   public Manifest get(
       SourceSnapshot source, String digest, String ticket, TraceParent trace, StopSignal stop)
       throws FailureException {
-    SnapshotId snapshot = source.snapshotId();
-    Optional<Manifest> manifest = known.verified(snapshot);
-    if (manifest.isPresent()) {
-      return manifest.get();
-    }
-    CountDownLatch own = new CountDownLatch(1);
-    @Nullable CountDownLatch other = requested.putIfAbsent(snapshot, own);
-    if (other != null) {
-      await(other, stop);
-      manifest = known.verified(snapshot);
-      if (manifest.isPresent()) {
-        return manifest.get();
-      }
-      // The other attempt failed, maybe only because its job was paused.
-    }
+    CompletableFuture<Manifest> own = new CompletableFuture<>();
+    @Nullable CompletableFuture<Manifest> other =
+        known.asMap().putIfAbsent(source.snapshotId(), own);
+    @Nullable Manifest manifest = other == null ? null : await(other, stop);
     try {
-      Manifest requestedNow = request(source, digest, ticket, trace, stop);
-      known.keepVerified(requestedNow);
-      return requestedNow;
+      if (manifest == null) {
+        // Also after another attempt failed, maybe only because its job was paused.
+        manifest = request(source, digest, ticket, trace, stop);
+      }
+      return manifest;
     } finally {
-      requested.remove(snapshot, own);
-      own.countDown();
+      // After a failure, this removes the entry.
+      own.complete(manifest);
     }
   }
 
-  private static void await(CountDownLatch other, StopSignal stop) throws FailureException {
-    try {
-      do {
-        stop.check();
-      } while (!other.await(StopSignal.CHECK_MILLIS, TimeUnit.MILLISECONDS));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new FailureException(FailureCode.AGENT_STOPPING, "cannot go on: the agent stops", e);
+  private static @Nullable Manifest await(CompletableFuture<Manifest> other, StopSignal stop)
+      throws FailureException {
+    while (!other.isDone()) {
+      stop.check();
+      other.copy().completeOnTimeout(null, StopSignal.CHECK_MILLIS, TimeUnit.MILLISECONDS).join();
     }
+    return other.join();
   }
 
   private Manifest request(

@@ -1,166 +1,116 @@
 package io.sealift.agent.kms;
 
+import com.github.benmanes.caffeine.cache.AsyncCache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.Expiry;
 import io.sealift.agent.envelope.DataKey;
 import io.sealift.copy.FailureException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.HashMap;
-import java.util.Iterator;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps data keys for a few minutes, so that not every segment or request needs a key service. A
- * key is wiped when it has expired and is no longer in use. Safe for use by many threads.
+ * Keeps data keys for five minutes, so that not every segment or request needs a key service. Each
+ * caller gets a copy and must close it. The cache wipes its own copy when it drops the key. Safe
+ * for use by many threads.
  *
  * @param <N> the name of a key
  */
 public final class KeyCache<N> implements AutoCloseable {
   private static final Duration KEPT = Duration.ofMinutes(5);
-  private static final Duration LONGEST_WAIT = Duration.ofSeconds(5);
+  private static final int MAX_KEYS = 10_000;
 
-  /** Returns a new copy of a data key. The cache closes it. */
+  /** A source that hangs must not stop all users of the key. */
+  private static final int LONGEST_WAIT_SECONDS = 5;
+
+  /** Returns a new copy of a data key. */
   @FunctionalInterface
-  public interface Source {
-    DataKey get() throws FailureException;
+  public interface Source<E extends FailureException> {
+    DataKey get() throws E;
   }
 
-  /** The use of one key. Closing it ends the use. */
-  public static final class Lease implements AutoCloseable {
-    private final Entry entry;
-    private boolean closed;
-
-    private Lease(Entry entry) {
-      this.entry = entry;
-    }
-
-    /** The key. The user must not close it. */
-    public DataKey dataKey() {
-      return entry.dataKey;
-    }
-
+  /** The caller's copy of a key. */
+  public record Lease(DataKey dataKey) implements AutoCloseable {
     @Override
     public void close() {
-      if (!closed) {
-        closed = true;
-        entry.release();
-      }
+      dataKey.close();
     }
   }
 
-  private static final class Entry {
-    private final DataKey dataKey;
-    private final Instant expires;
-    private int uses;
-    private boolean dropped;
+  // Holds futures, so that no lock is held while a source works. Tests check the wiping here.
+  final AsyncCache<N, DataKey> keys;
 
-    Entry(DataKey dataKey, Instant expires) {
-      this.dataKey = dataKey;
-      this.expires = expires;
-    }
-
-    synchronized Lease lease() {
-      uses++;
-      return new Lease(this);
-    }
-
-    synchronized void release() {
-      uses--;
-      wipeIfDone();
-    }
-
-    synchronized void drop() {
-      dropped = true;
-      wipeIfDone();
-    }
-
-    private void wipeIfDone() {
-      if (dropped && uses == 0) {
-        dataKey.close();
-      }
-    }
-  }
-
-  private final InstantSource clock;
-
-  // Guarded by itself. An entry in the map is not dropped.
-  private final Map<N, Entry> entries = new HashMap<>();
-  private final Map<N, CountDownLatch> leasing = new ConcurrentHashMap<>();
-
+  /** Counts the five minutes from the answer of the source. */
   public KeyCache(InstantSource clock) {
-    this.clock = clock;
+    this(clock, Expiry.writing((name, key) -> KEPT));
+  }
+
+  private KeyCache(InstantSource clock, Expiry<N, DataKey> expiry) {
+    Instant start = clock.instant();
+    this.keys =
+        Caffeine.newBuilder()
+            .ticker(() -> Duration.between(start, clock.instant()).toNanos())
+            .maximumSize(MAX_KEYS)
+            .expireAfter(expiry)
+            .executor(Runnable::run)
+            .removalListener((name, key, cause) -> Objects.requireNonNull(key).close())
+            .buildAsync();
+  }
+
+  /** Counts the five minutes from the last use. */
+  static <N> KeyCache<N> whileUsed(InstantSource clock) {
+    return new KeyCache<>(clock, Expiry.accessing((name, key) -> KEPT));
+  }
+
+  public Lease lease(N name, Source<FailureException> source) throws FailureException {
+    return new Lease(get(name, source));
   }
 
   /**
    * Returns a key from the cache, or else from the source. If another thread is getting the same
    * key, waits up to five seconds for it, because each use of the source is audited.
    */
-  public Lease lease(N name, Source source) throws FailureException {
-    dropExpired();
-    CountDownLatch done = new CountDownLatch(1);
-    @Nullable CountDownLatch earlier = leasing.putIfAbsent(name, done);
+  public <E extends FailureException> DataKey get(N name, Source<E> source) throws E {
+    CompletableFuture<DataKey> own = new CompletableFuture<>();
+    @Nullable CompletableFuture<DataKey> other = keys.asMap().putIfAbsent(name, own);
+    if (other != null) {
+      Optional<DataKey> known =
+          other
+              .thenApply(key -> Optional.ofNullable(key).flatMap(DataKey::copy))
+              .completeOnTimeout(Optional.empty(), LONGEST_WAIT_SECONDS, TimeUnit.SECONDS)
+              .join();
+      return known.isPresent() ? known.get() : renew(name, source);
+    }
     try {
-      if (earlier != null) {
-        await(earlier);
-      }
-      synchronized (entries) {
-        @Nullable Entry known = entries.get(name);
-        if (known != null) {
-          return known.lease();
-        }
-      }
-      return renew(name, source);
+      DataKey key = source.get();
+      own.complete(key.copy().orElseThrow());
+      return key;
     } finally {
-      leasing.remove(name, done);
-      done.countDown();
+      // After a failure, this removes the entry.
+      own.complete(null);
     }
   }
 
-  // The wait is limited, so that one source that hangs does not stop all users of the key.
-  private static void await(CountDownLatch earlier) {
-    try {
-      var unused = earlier.await(LONGEST_WAIT.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  /** Returns a key from the source. */
-  public Lease renew(N name, Source source) throws FailureException {
-    Entry entry = new Entry(source.get(), clock.instant().plus(KEPT));
-    Lease lease = entry.lease();
-    synchronized (entries) {
-      @Nullable Entry older = entries.put(name, entry);
-      if (older != null) {
-        older.drop();
-      }
-    }
-    return lease;
+  /** Returns a key from the source. The cached key is wiped first. */
+  public <E extends FailureException> DataKey renew(N name, Source<E> source) throws E {
+    keys.synchronous().invalidate(name);
+    DataKey key = source.get();
+    keys.put(name, CompletableFuture.completedFuture(key.copy().orElseThrow()));
+    return key;
   }
 
   /** Wipes expired keys. Must be called regularly, so that no key stays in memory much longer. */
   public void dropExpired() {
-    drop(clock.instant());
-  }
-
-  private void drop(Instant now) {
-    synchronized (entries) {
-      for (Iterator<Entry> each = entries.values().iterator(); each.hasNext(); ) {
-        Entry entry = each.next();
-        if (!entry.expires.isAfter(now)) {
-          each.remove();
-          entry.drop();
-        }
-      }
-    }
+    keys.synchronous().cleanUp();
   }
 
   @Override
   public void close() {
-    drop(Instant.MAX);
+    keys.synchronous().invalidateAll();
   }
 }

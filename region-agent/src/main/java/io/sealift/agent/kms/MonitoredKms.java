@@ -158,6 +158,11 @@ public final class MonitoredKms implements Kms {
   }
 
   @Override
+  public boolean isUsable(KeyId keyId, int version) {
+    return kms.isUsable(keyId, version);
+  }
+
+  @Override
   public List<KeyDescription> list() throws KmsException {
     return repeated("list", kms::list);
   }

@@ -1,12 +1,12 @@
 package io.sealift.agent.snapshot;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.sealift.agent.envelope.Manifest;
 import io.sealift.copy.SnapshotId;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.time.Duration;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
 
 /**
  * The manifests that were used last. Manifests never change and snapshot ids are never reused. So a
@@ -16,42 +16,37 @@ public final class ManifestCache {
   /** The largest disk has 32,768 segments. Each needs about 230 bytes. */
   private static final int MAX_SEGMENTS = 50_000;
 
-  private record Entry(Manifest manifest, boolean isVerified) {
-    int size() {
-      return 1 + manifest.segments().size();
-    }
+  private record Entry(Manifest manifest, boolean isVerified) {}
+
+  private final Cache<SnapshotId, Entry> entries = limited(Entry::manifest).build();
+
+  /** The limits of a cache whose values each hold one manifest. */
+  public static <V> Caffeine<SnapshotId, V> limited(Function<V, Manifest> manifest) {
+    return Caffeine.newBuilder()
+        .executor(Runnable::run)
+        // Otherwise, the much used manifest of a finished copy could keep a new one out.
+        .expireAfterAccess(Duration.ofMinutes(1))
+        .maximumWeight(MAX_SEGMENTS)
+        .weigher((snapshot, value) -> 1 + manifest.apply(value).segments().size());
   }
 
-  private final Map<SnapshotId, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
-  private long size;
-
   /** Returns a manifest that may not be authenticated. */
-  synchronized Optional<Manifest> claims(SnapshotId snapshot) {
-    return Optional.ofNullable(entries.get(snapshot)).map(Entry::manifest);
+  Optional<Manifest> claims(SnapshotId snapshot) {
+    return Optional.ofNullable(entries.getIfPresent(snapshot)).map(Entry::manifest);
   }
 
   /** Returns a manifest that was authenticated before. */
-  public synchronized Optional<Manifest> verified(SnapshotId snapshot) {
-    return Optional.ofNullable(entries.get(snapshot))
+  Optional<Manifest> verified(SnapshotId snapshot) {
+    return Optional.ofNullable(entries.getIfPresent(snapshot))
         .filter(Entry::isVerified)
         .map(Entry::manifest);
   }
 
-  synchronized void keepClaims(Manifest manifest) {
-    keep(new Entry(manifest, false));
+  void keepClaims(Manifest manifest) {
+    entries.put(manifest.snapshotId(), new Entry(manifest, false));
   }
 
-  public synchronized void keepVerified(Manifest manifest) {
-    keep(new Entry(manifest, true));
-  }
-
-  private void keep(Entry entry) {
-    @Nullable Entry before = entries.put(entry.manifest().snapshotId(), entry);
-    size += entry.size() - (before == null ? 0 : before.size());
-    Iterator<Entry> eldest = entries.values().iterator();
-    while (size > MAX_SEGMENTS && entries.size() > 1) {
-      size -= eldest.next().size();
-      eldest.remove();
-    }
+  void keepVerified(Manifest manifest) {
+    entries.put(manifest.snapshotId(), new Entry(manifest, true));
   }
 }

@@ -1,8 +1,8 @@
 package io.sealift.agent.transfer;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.sealift.copy.SnapshotId;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -13,20 +13,18 @@ import java.util.Optional;
 public final class BrokenTransfers {
   private static final int MAX_REASONS = 1000;
 
-  private final Map<Segment, String> reasons = new LinkedHashMap<>();
+  private final Cache<Segment, String> reasons =
+      Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_REASONS).build();
 
   private record Segment(SnapshotId snapshot, int number) {}
 
-  /** Stores the reason. If there are too many, drops the oldest one. */
-  public synchronized void note(SnapshotId snapshot, int segment, String reason) {
+  /** Stores the reason. If there are too many, drops one. */
+  public void note(SnapshotId snapshot, int segment, String reason) {
     reasons.put(new Segment(snapshot, segment), reason);
-    if (reasons.size() > MAX_REASONS) {
-      reasons.remove(reasons.keySet().iterator().next());
-    }
   }
 
   /** Returns and removes the reason, if the last transfer of the segment was interrupted. */
-  public synchronized Optional<String> take(SnapshotId snapshot, int segment) {
-    return Optional.ofNullable(reasons.remove(new Segment(snapshot, segment)));
+  public Optional<String> take(SnapshotId snapshot, int segment) {
+    return Optional.ofNullable(reasons.asMap().remove(new Segment(snapshot, segment)));
   }
 }

@@ -72,6 +72,11 @@ final class FailingKms implements Kms {
   }
 
   @Override
+  public boolean isUsable(KeyId keyId, int version) {
+    return kms.isUsable(keyId, version);
+  }
+
+  @Override
   public List<KeyDescription> list() throws KmsException {
     return answering().list();
   }

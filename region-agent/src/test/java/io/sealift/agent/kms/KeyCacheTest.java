@@ -4,85 +4,112 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.agent.envelope.DataKey;
+import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
 class KeyCacheTest {
-  private Instant now = Instant.EPOCH;
-  private final KeyCache<String> cache = new KeyCache<>(() -> now);
+  private final ManualTime clock = new ManualTime(Instant.EPOCH);
+  private final KeyCache<String> cache = new KeyCache<>(clock);
   private int made;
 
-  private KeyCache.Lease lease() throws FailureException {
-    return cache.lease("s-1", this::make);
+  private DataKey get() throws FailureException {
+    return cache.get("s-1", this::make);
   }
 
   private DataKey make() {
-    made++;
-    return DataKey.takeOwnershipOf(new byte[DataKey.LENGTH]);
+    byte[] bytes = new byte[DataKey.LENGTH];
+    bytes[0] = (byte) ++made;
+    return DataKey.takeOwnershipOf(bytes);
   }
 
-  private static void assertWiped(DataKey key) {
-    assertThatThrownBy(() -> key.withBytes(bytes -> bytes.length)).hasMessage("data key is closed");
+  private static int numberOf(DataKey key) {
+    return key.withBytes(bytes -> (int) bytes[0]);
+  }
+
+  private DataKey cachedCopy() {
+    return Objects.requireNonNull(cache.keys.getIfPresent("s-1")).join();
   }
 
   @Test
   void aKeyIsMadeOnceInFiveMinutes() throws Exception {
-    lease().close();
-    now = now.plusSeconds(299);
-    lease().close();
-    assertThat(made).isEqualTo(1);
+    get().close();
+    clock.advance(Duration.ofSeconds(299));
+    assertThat(numberOf(get())).isEqualTo(1);
 
-    now = now.plusSeconds(1);
-    lease().close();
-    assertThat(made).isEqualTo(2);
+    clock.advance(Duration.ofSeconds(1));
+    assertThat(numberOf(get())).isEqualTo(2);
   }
 
   @Test
   void threadsThatMissAKeyTogetherGetItOnce() throws Exception {
-    FutureTask<KeyCache.Lease> second = new FutureTask<>(this::lease);
+    FutureTask<DataKey> second = new FutureTask<>(this::get);
     Thread thread = new Thread(second);
 
-    KeyCache.Lease first =
-        cache.lease(
+    cache
+        .get(
             "s-1",
             () -> {
               thread.start();
-              while (!second.isDone() && thread.getState() != Thread.State.TIMED_WAITING) {
+              while (!second.isDone() && thread.getState() != Thread.State.WAITING) {
                 Thread.onSpinWait();
               }
               return make();
-            });
+            })
+        .close();
 
-    assertThat(second.get().dataKey()).isSameAs(first.dataKey());
-    assertThat(made).isEqualTo(1);
+    assertThat(numberOf(second.get())).isEqualTo(1);
   }
 
   @Test
-  void anExpiredKeyIsWipedAfterItsLastUse() throws Exception {
-    KeyCache.Lease one = lease();
-    KeyCache.Lease other = lease();
-    now = now.plusSeconds(300);
+  void aFailureIsNotKept() throws Exception {
+    assertThatThrownBy(
+            () ->
+                cache.get(
+                    "s-1",
+                    () -> {
+                      throw new KmsException(FailureCode.KEY_DISABLED, "no");
+                    }))
+        .hasMessage("no");
+
+    get().close();
+    assertThat(numberOf(get())).isEqualTo(1);
+  }
+
+  @Test
+  void anExpiredKeyIsWipedAndTheCallersCopyStays() throws Exception {
+    DataKey mine = get();
+    DataKey cached = cachedCopy();
+    clock.advance(Duration.ofSeconds(302));
+
     cache.dropExpired();
-    one.close();
-    one.close();
-    int length = other.dataKey().withBytes(bytes -> bytes.length);
-    assertThat(length).isEqualTo(DataKey.LENGTH);
 
-    other.close();
-
-    assertWiped(other.dataKey());
+    assertThat(cached.copy()).isEmpty();
+    assertThat(numberOf(mine)).isEqualTo(1);
   }
 
   @Test
-  void aRenewedKeyReplacesTheOlderOne() throws Exception {
-    KeyCache.Lease older = lease();
-    older.close();
+  void aRenewedKeyReplacesAndWipesTheOlderOne() throws Exception {
+    get().close();
+    DataKey older = cachedCopy();
 
-    KeyCache.Lease renewed = cache.renew("s-1", this::make);
+    cache.renew("s-1", this::make).close();
 
-    assertWiped(older.dataKey());
-    assertThat(lease().dataKey()).isSameAs(renewed.dataKey());
+    assertThat(older.copy()).isEmpty();
+    assertThat(numberOf(get())).isEqualTo(2);
+  }
+
+  @Test
+  void closingWipesAllKeys() throws Exception {
+    get().close();
+    DataKey cached = cachedCopy();
+
+    cache.close();
+
+    assertThat(cached.copy()).isEmpty();
   }
 }

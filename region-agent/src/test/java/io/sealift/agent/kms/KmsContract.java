@@ -10,9 +10,6 @@ import io.sealift.copy.FailureCode;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RandomIdSource;
-import io.sealift.copy.RegionId;
-import io.sealift.copy.SealId;
-import io.sealift.copy.SnapshotId;
 import io.sealift.copy.TaskId;
 import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.KeyState;
@@ -23,30 +20,28 @@ import io.sealift.protocol.TaskMessage.KeyAction;
 import io.sealift.protocol.WrappedKey;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Base64;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What every key service promises. Its region is {@link #REGION}; its clock stands at {@link #NOW}.
+ * The promises of a catalogue, and of the wrapper that obeys it. Its clock stands at {@link #NOW}.
  */
-public abstract class KmsContract {
-  protected static final RegionId REGION = new RegionId("region-a");
+public abstract class KmsContract extends KeyWrapperContract {
   protected static final Instant NOW = Instant.parse("2026-01-02T03:04:05Z");
-  protected static final AccountId OWNER = new AccountId("owner");
-  protected static final AccountId STRANGER = new AccountId("stranger");
+
   protected static final KeyId KEY = new KeyId("key-1");
   protected static final KeyReference CUSTOMER = KeyReference.of(KEY);
-  protected static final EncryptionContext CONTEXT =
-      new EncryptionContext(REGION, new SnapshotId("s-1"), new SealId("c-1"));
 
   /** A new and empty key service. */
   protected abstract Kms kms();
+
+  @Override
+  protected KeyWrapper wrapper() {
+    return kms();
+  }
 
   @ParameterizedTest
   @ValueSource(strings = {"alias/sealift/storage", "alias/acs/ecs"})
@@ -69,16 +64,6 @@ public abstract class KmsContract {
   }
 
   @Test
-  void theStorageKeyAndTheServiceKeyAreTwoKeys() throws KmsException {
-    Kms kms = kms();
-
-    KeyId storage = wrapOnce(kms, KeyReference.STORAGE, OWNER).keyId();
-    KeyId service = wrapOnce(kms, KeyReference.SERVICE, OWNER).keyId();
-
-    assertThat(storage).isNotEqualTo(service);
-  }
-
-  @Test
   void aGeneratedDataKeyUnwrapsToItself() throws KmsException {
     Kms kms = kms();
     create(kms, KEY, OWNER);
@@ -87,75 +72,6 @@ public abstract class KmsContract {
         DataKey unwrapped = kms.unwrap(pair.wrapped(), CONTEXT)) {
       assertThat(bytesOf(unwrapped)).isEqualTo(bytesOf(pair.dataKey())).hasSize(32);
       assertThat(pair.wrapped().keyId()).isEqualTo(KEY);
-    }
-  }
-
-  @Test
-  void aGivenDataKeyUnwrapsToItself() throws KmsException {
-    Kms kms = kms();
-    try (DataKey dataKey = DataKey.takeOwnershipOf(new byte[32])) {
-      WrappedKey wrapped = kms.wrap(KeyReference.STORAGE, OWNER, CONTEXT, dataKey);
-      try (DataKey unwrapped = kms.unwrap(wrapped, CONTEXT)) {
-        assertThat(bytesOf(unwrapped)).isEqualTo(new byte[32]);
-      }
-    }
-  }
-
-  @Test
-  void noTwoWrapsAreAlikeAndNoneHoldsTheDataKey() throws KmsException {
-    Kms kms = kms();
-    try (DataKeyPair pair = kms.generateDataKey(KeyReference.STORAGE, OWNER, CONTEXT)) {
-      WrappedKey again = kms.wrap(KeyReference.STORAGE, OWNER, CONTEXT, pair.dataKey());
-
-      assertThat(again.blob()).isNotEqualTo(pair.wrapped().blob());
-      assertThat(HexFormat.of().formatHex(Base64.getDecoder().decode(again.blob())))
-          .doesNotContain(HexFormat.of().formatHex(bytesOf(pair.dataKey())));
-    }
-  }
-
-  @Test
-  void aWrappedKeyOpensOnlyInItsContext() throws KmsException {
-    Kms kms = kms();
-    WrappedKey wrapped = wrapOnce(kms, KeyReference.STORAGE, OWNER);
-
-    for (EncryptionContext other :
-        List.of(
-            new EncryptionContext(REGION, new SnapshotId("s-2"), CONTEXT.sealId()),
-            new EncryptionContext(REGION, CONTEXT.snapshotId(), new SealId("c-2")),
-            new EncryptionContext(
-                new RegionId("region-b"), CONTEXT.snapshotId(), CONTEXT.sealId()))) {
-      assertRefused(FailureCode.KEY_NOT_FOUND, () -> kms.unwrap(wrapped, other));
-    }
-  }
-
-  @Test
-  void anotherRegionsContextIsNotWrapped() {
-    EncryptionContext foreign =
-        new EncryptionContext(new RegionId("region-b"), CONTEXT.snapshotId(), CONTEXT.sealId());
-
-    assertRefused(
-        FailureCode.KEY_NOT_FOUND,
-        () -> kms().generateDataKey(KeyReference.STORAGE, OWNER, foreign));
-  }
-
-  @Test
-  void aWrappedKeyWithAnyByteAlteredDoesNotOpen() throws KmsException {
-    Kms kms = kms();
-    WrappedKey wrapped = wrapOnce(kms, KeyReference.STORAGE, OWNER);
-    byte[] blob = Base64.getDecoder().decode(wrapped.blob());
-
-    for (int at = 0; at < blob.length; at++) {
-      byte[] altered = blob.clone();
-      altered[at] ^= 1;
-      String text = Base64.getEncoder().encodeToString(altered);
-      assertRefused(
-          FailureCode.KEY_NOT_FOUND,
-          () -> kms.unwrap(new WrappedKey(wrapped.keyId(), wrapped.keyVersion(), text), CONTEXT));
-    }
-    for (String text : List.of("AA==", "!", wrapped.blob().substring(4), wrapped.blob() + "AAAA")) {
-      assertRefused(
-          FailureCode.KEY_NOT_FOUND,
-          () -> kms.unwrap(new WrappedKey(wrapped.keyId(), wrapped.keyVersion(), text), CONTEXT));
     }
   }
 
@@ -222,6 +138,17 @@ public abstract class KmsContract {
 
     assertThat(change(kms, KeyAction.ENABLE, OWNER).state()).isEqualTo(KeyState.ENABLED);
     kms.unwrap(wrapped, CONTEXT).close();
+  }
+
+  @Test
+  void onlyAnExistingVersionOfAnEnabledKeyIsUsable() throws KmsException {
+    Kms kms = kms();
+    assertThat(kms.isUsable(KEY, 1)).isFalse();
+    create(kms, KEY, OWNER);
+    assertThat(kms.isUsable(KEY, 1)).isTrue();
+    assertThat(kms.isUsable(KEY, 2)).isFalse();
+    change(kms, KeyAction.DISABLE, OWNER);
+    assertThat(kms.isUsable(KEY, 1)).isFalse();
   }
 
   @Test
@@ -367,23 +294,6 @@ public abstract class KmsContract {
   protected static KeyDescription change(Kms kms, KeyAction action, AccountId account)
       throws KmsException {
     return kms.change(task(action, KEY, account, "my key", Optional.empty()));
-  }
-
-  protected static WrappedKey wrapOnce(Kms kms, KeyReference key, AccountId caller)
-      throws KmsException {
-    try (DataKeyPair pair = kms.generateDataKey(key, caller, CONTEXT)) {
-      return pair.wrapped();
-    }
-  }
-
-  protected static byte[] bytesOf(DataKey dataKey) {
-    return dataKey.withBytes(byte[]::clone);
-  }
-
-  protected static void assertRefused(FailureCode code, ThrowingCallable call) {
-    assertThatThrownBy(call)
-        .isInstanceOfSatisfying(
-            KmsException.class, refusal -> assertThat(refusal.code()).isEqualTo(code));
   }
 
   protected static List<KeyDescription> customerKeys(Kms kms) throws KmsException {

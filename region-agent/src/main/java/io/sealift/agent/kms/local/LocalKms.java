@@ -209,6 +209,17 @@ public final class LocalKms implements Kms {
   }
 
   @Override
+  public boolean isUsable(KeyId keyId, int version) {
+    try {
+      KeyRing.Entry entry = keyRing.current().require(keyId);
+      entry.key().requireEnabled();
+      return entry.has(version);
+    } catch (KmsException e) {
+      return false;
+    }
+  }
+
+  @Override
   public List<KeyDescription> list() throws KmsException {
     return keyRing.current().keys().stream().map(entry -> entry.key().describe(region)).toList();
   }

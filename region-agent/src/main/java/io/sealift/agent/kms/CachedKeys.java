@@ -1,0 +1,74 @@
+package io.sealift.agent.kms;
+
+import io.sealift.agent.envelope.DataKey;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.CopyJobId;
+import io.sealift.copy.KeyReference;
+import io.sealift.protocol.WrappedKey;
+import java.time.InstantSource;
+
+/**
+ * Unwraps a data key once for each job, however many segments need it. Work without a job shares a
+ * key only with the same account and purpose. So the audit log has a record for each of them.
+ *
+ * <p>The catalogue is asked before each use. So a disabled or deleted key stops all agents at their
+ * next segment, as it would without a cache. Safe for use by many threads.
+ */
+public final class CachedKeys implements KeyWrapper {
+  private record Name(WrappedKey wrapped, EncryptionContext context, String user) {}
+
+  private final KeyWrapper wrapper;
+  private final KeyCatalog catalog;
+  private final KeyCache<Name> cache;
+  private final String user;
+
+  public CachedKeys(KeyWrapper wrapper, KeyCatalog catalog, InstantSource clock) {
+    this(wrapper, catalog, KeyCache.whileUsed(clock), "");
+  }
+
+  private CachedKeys(KeyWrapper wrapper, KeyCatalog catalog, KeyCache<Name> cache, String user) {
+    this.wrapper = wrapper;
+    this.catalog = catalog;
+    this.cache = cache;
+    this.user = user;
+  }
+
+  /** The cache of this wrapper and of all that {@link #on} returns. Its owner must close it. */
+  public KeyCache<?> cache() {
+    return cache;
+  }
+
+  @Override
+  public KeyWrapper on(KeyWork work) {
+    String other = work.job().map(CopyJobId::value).orElse(work.purpose() + " " + work.account());
+    return new CachedKeys(wrapper.on(work), catalog, cache, other);
+  }
+
+  @Override
+  public KeyWrapper uncached() {
+    return wrapper;
+  }
+
+  @Override
+  public DataKeyPair generateDataKey(KeyReference key, AccountId caller, EncryptionContext context)
+      throws KmsException {
+    return wrapper.generateDataKey(key, caller, context);
+  }
+
+  @Override
+  public WrappedKey wrap(
+      KeyReference key, AccountId caller, EncryptionContext context, DataKey dataKey)
+      throws KmsException {
+    return wrapper.wrap(key, caller, context, dataKey);
+  }
+
+  @Override
+  public DataKey unwrap(WrappedKey wrapped, EncryptionContext context) throws KmsException {
+    Name name = new Name(wrapped, context, user);
+    KeyCache.Source<KmsException> source = () -> wrapper.unwrap(wrapped, context);
+    // The key service itself refuses, so that the refusal is exact and recorded.
+    return catalog.isUsable(wrapped.keyId(), wrapped.keyVersion())
+        ? cache.get(name, source)
+        : cache.renew(name, source);
+  }
+}

@@ -1,0 +1,51 @@
+package io.sealift.agent.kms;
+
+import io.sealift.copy.AccountId;
+import io.sealift.copy.KeyId;
+import io.sealift.protocol.KeyDescription;
+import io.sealift.protocol.KeyUse;
+import io.sealift.protocol.TaskMessage;
+import java.util.List;
+
+/**
+ * Manages the keys of one region, with their owners and states. {@code KmsContract} tests these
+ * rules:
+ *
+ * <ul>
+ *   <li>The region's default key and service key are created with the key ring. They have no owner.
+ *       Every account can use them, and none can change them.
+ *   <li>A successful change is durable, and all agents of the region see it at their next call.
+ * </ul>
+ *
+ * Safe for use by many threads.
+ */
+public interface KeyCatalog {
+  /** Returns the same catalogue. Its records, if it keeps any, name this work. */
+  KeyCatalog on(KeyWork work);
+
+  /**
+   * Whether this version of the key exists and is enabled now. False if that is not known. Must be
+   * cheap, because it is asked before each use of a cached data key.
+   */
+  boolean isUsable(KeyId keyId, int version);
+
+  /**
+   * Creates a customer key or changes its state, and returns its new description. Creating a key
+   * that already exists for the same account changes nothing. Repeating a task changes nothing
+   * either, however late it comes.
+   */
+  KeyDescription change(TaskMessage.ChangeKey task) throws KmsException;
+
+  /**
+   * Encrypts a caller's own bytes, at most 6 KiB, with the newest version of one of the caller's
+   * keys.
+   */
+  KeyUse.Sealed seal(KeyId keyId, AccountId caller, byte[] plain, String context)
+      throws KmsException;
+
+  /** Decrypts the result of {@link #seal} for the same caller and context. */
+  byte[] open(KeyUse.Sealed sealed, AccountId caller, String context) throws KmsException;
+
+  /** Describes all keys, in the order of their ids. */
+  List<KeyDescription> list() throws KmsException;
+}

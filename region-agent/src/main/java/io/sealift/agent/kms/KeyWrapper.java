@@ -1,0 +1,40 @@
+package io.sealift.agent.kms;
+
+import io.sealift.agent.envelope.DataKey;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.KeyReference;
+import io.sealift.protocol.WrappedKey;
+
+/**
+ * Wraps and unwraps data keys with the keys of one region, which never leave the key service.
+ * {@code KeyWrapperContract} and {@code KmsContract} test these rules:
+ *
+ * <ul>
+ *   <li>Only an enabled key wraps or unwraps. A customer key wraps only for its owner; other
+ *       accounts get {@code KEY_FOREIGN}. Unwrapping does not check the account: whether a caller
+ *       may read the snapshot was decided before.
+ *   <li>A wrapped key opens only with the context that it was wrapped in. Otherwise the call fails
+ *       with {@code KEY_NOT_FOUND}, without telling which part did not match.
+ * </ul>
+ *
+ * Safe for use by many threads.
+ */
+public interface KeyWrapper {
+  /** Returns the same wrapper. Its records, if it keeps any, name this work. */
+  KeyWrapper on(KeyWork work);
+
+  /** Returns the same wrapper without a cache: each call asks the key service and is recorded. */
+  default KeyWrapper uncached() {
+    return this;
+  }
+
+  /** Creates a data key and wraps it. The caller must close the pair. */
+  DataKeyPair generateDataKey(KeyReference key, AccountId caller, EncryptionContext context)
+      throws KmsException;
+
+  WrappedKey wrap(KeyReference key, AccountId caller, EncryptionContext context, DataKey dataKey)
+      throws KmsException;
+
+  /** Unwraps a data key. The caller must close it. */
+  DataKey unwrap(WrappedKey wrapped, EncryptionContext context) throws KmsException;
+}

@@ -1,0 +1,128 @@
+package io.sealift.agent.kms;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.sealift.agent.envelope.DataKey;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.KeyId;
+import io.sealift.copy.KeyReference;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.SealId;
+import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.WrappedKey;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Test;
+
+/** The promises of every wrapper, also without a catalogue. Its region is {@link #REGION}. */
+public abstract class KeyWrapperContract {
+  protected static final RegionId REGION = new RegionId("region-a");
+  protected static final AccountId OWNER = new AccountId("owner");
+  protected static final AccountId STRANGER = new AccountId("stranger");
+  protected static final EncryptionContext CONTEXT =
+      new EncryptionContext(REGION, new SnapshotId("s-1"), new SealId("c-1"));
+
+  /** A wrapper with the region's own two keys. */
+  protected abstract KeyWrapper wrapper();
+
+  @Test
+  void theStorageKeyAndTheServiceKeyAreTwoKeys() throws KmsException {
+    KeyWrapper kms = wrapper();
+
+    KeyId storage = wrapOnce(kms, KeyReference.STORAGE, OWNER).keyId();
+    KeyId service = wrapOnce(kms, KeyReference.SERVICE, OWNER).keyId();
+
+    assertThat(storage).isNotEqualTo(service);
+  }
+
+  @Test
+  void aGivenDataKeyUnwrapsToItself() throws KmsException {
+    KeyWrapper kms = wrapper();
+    try (DataKey dataKey = DataKey.takeOwnershipOf(new byte[32])) {
+      WrappedKey wrapped = kms.wrap(KeyReference.STORAGE, OWNER, CONTEXT, dataKey);
+      try (DataKey unwrapped = kms.unwrap(wrapped, CONTEXT)) {
+        assertThat(bytesOf(unwrapped)).isEqualTo(new byte[32]);
+      }
+    }
+  }
+
+  @Test
+  void noTwoWrapsAreAlikeAndNoneHoldsTheDataKey() throws KmsException {
+    KeyWrapper kms = wrapper();
+    try (DataKeyPair pair = kms.generateDataKey(KeyReference.STORAGE, OWNER, CONTEXT)) {
+      WrappedKey again = kms.wrap(KeyReference.STORAGE, OWNER, CONTEXT, pair.dataKey());
+
+      assertThat(again.blob()).isNotEqualTo(pair.wrapped().blob());
+      assertThat(HexFormat.of().formatHex(Base64.getDecoder().decode(again.blob())))
+          .doesNotContain(HexFormat.of().formatHex(bytesOf(pair.dataKey())));
+    }
+  }
+
+  @Test
+  void aWrappedKeyOpensOnlyInItsContext() throws KmsException {
+    KeyWrapper kms = wrapper();
+    WrappedKey wrapped = wrapOnce(kms, KeyReference.STORAGE, OWNER);
+    kms.unwrap(wrapped, CONTEXT).close();
+
+    for (EncryptionContext other :
+        List.of(
+            new EncryptionContext(REGION, new SnapshotId("s-2"), CONTEXT.sealId()),
+            new EncryptionContext(REGION, CONTEXT.snapshotId(), new SealId("c-2")),
+            new EncryptionContext(
+                new RegionId("region-b"), CONTEXT.snapshotId(), CONTEXT.sealId()))) {
+      assertRefused(FailureCode.KEY_NOT_FOUND, () -> kms.unwrap(wrapped, other));
+    }
+  }
+
+  @Test
+  void anotherRegionsContextIsNotWrapped() {
+    EncryptionContext foreign =
+        new EncryptionContext(new RegionId("region-b"), CONTEXT.snapshotId(), CONTEXT.sealId());
+
+    assertRefused(
+        FailureCode.KEY_NOT_FOUND,
+        () -> wrapper().generateDataKey(KeyReference.STORAGE, OWNER, foreign));
+  }
+
+  @Test
+  void aWrappedKeyWithAnyByteAlteredDoesNotOpen() throws KmsException {
+    KeyWrapper kms = wrapper();
+    WrappedKey wrapped = wrapOnce(kms, KeyReference.STORAGE, OWNER);
+    byte[] blob = Base64.getDecoder().decode(wrapped.blob());
+
+    for (int at = 0; at < blob.length; at++) {
+      byte[] altered = blob.clone();
+      altered[at] ^= 1;
+      String text = Base64.getEncoder().encodeToString(altered);
+      assertRefused(
+          FailureCode.KEY_NOT_FOUND,
+          () -> kms.unwrap(new WrappedKey(wrapped.keyId(), wrapped.keyVersion(), text), CONTEXT));
+    }
+    for (String text : List.of("AA==", "!", wrapped.blob().substring(4), wrapped.blob() + "AAAA")) {
+      assertRefused(
+          FailureCode.KEY_NOT_FOUND,
+          () -> kms.unwrap(new WrappedKey(wrapped.keyId(), wrapped.keyVersion(), text), CONTEXT));
+    }
+  }
+
+  protected static WrappedKey wrapOnce(KeyWrapper kms, KeyReference key, AccountId caller)
+      throws KmsException {
+    try (DataKeyPair pair = kms.generateDataKey(key, caller, CONTEXT)) {
+      return pair.wrapped();
+    }
+  }
+
+  protected static byte[] bytesOf(DataKey dataKey) {
+    return dataKey.withBytes(byte[]::clone);
+  }
+
+  protected static void assertRefused(FailureCode code, ThrowingCallable call) {
+    assertThatThrownBy(call)
+        .isInstanceOfSatisfying(
+            KmsException.class, refusal -> assertThat(refusal.code()).isEqualTo(code));
+  }
+}
