@@ -1,11 +1,13 @@
 package io.sealift.benchmark;
 
 import io.sealift.benchmark.image.ImageKind;
+import io.sealift.benchmark.measure.Case;
 import io.sealift.benchmark.peer.Peer;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -13,6 +15,8 @@ import picocli.CommandLine.Option;
 final class BenchOptions {
   private static final String VERSIONS = "versions";
   private static final String SCALE = "scale";
+  private static final Set<Peer> QUICK_PEERS =
+      Set.of(Peer.SOCAT, Peer.OPENSSL, Peer.QEMU_LUKS, Peer.RCLONE, Peer.RESTIC);
 
   /** Where the images are stored. */
   enum Place {
@@ -23,8 +27,8 @@ final class BenchOptions {
   @Option(
       names = "--quick",
       description =
-          "Copy one image of 1 GiB in memory, and compare only with programs that have a"
-              + " required ratio. Takes less than 5 minutes.")
+          "Use one image of 1 GiB in memory, and fewer rounds and programs. Takes less than 5"
+              + " minutes.")
   boolean quick;
 
   @Option(names = "--json", paramLabel = "FILE", description = "Write all results to this file.")
@@ -73,7 +77,9 @@ final class BenchOptions {
   @Option(
       names = "--rounds",
       paramLabel = "N",
-      description = "Number of measured rounds. Default: 5. Slow cases run only in some of them.")
+      description =
+          "Number of measured rounds. Default: 5, or 3 with --quick. Slow cases run only in some of"
+              + " them.")
   int rounds;
 
   @Option(
@@ -111,12 +117,22 @@ final class BenchOptions {
     return kinds.isEmpty() ? !quick || kind == ImageKind.RANDOM : kinds.contains(kind);
   }
 
-  /** Returns the programs to compare with. A quick run uses only programs with a required ratio. */
+  /** Whether to measure a copy beside a scrub. A quick run does that only on request. */
+  boolean wantsScrub() {
+    return only.isEmpty() ? !quick : only.contains("scrub");
+  }
+
+  /** Returns the programs to compare with. A quick run uses only some of them. */
   List<Peer> peers() {
     return Arrays.stream(Peer.values())
-        .filter(peer -> !quick || !only.isEmpty() || Requirements.concern(peer))
+        .filter(peer -> !quick || !only.isEmpty() || QUICK_PEERS.contains(peer))
         .filter(peer -> wantsCase(peer.label()))
         .toList();
+  }
+
+  /** Returns the cases to run. */
+  List<Case> chosen(List<Case> cases) {
+    return cases.stream().filter(each -> wantsCase(each.name())).toList();
   }
 
   /** Whether to run the case with this name. */

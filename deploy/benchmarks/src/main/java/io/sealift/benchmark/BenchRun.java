@@ -2,15 +2,17 @@ package io.sealift.benchmark;
 
 import io.sealift.benchmark.image.ImageKind;
 import io.sealift.benchmark.image.ImageMaker;
+import io.sealift.benchmark.image.TestImage;
 import io.sealift.benchmark.measure.Group;
 import io.sealift.benchmark.measure.Rounds;
-import io.sealift.benchmark.peer.Durable;
+import io.sealift.benchmark.measure.WorkDirectory;
 import io.sealift.benchmark.peer.Programs;
 import io.sealift.benchmark.product.BenchCluster;
 import io.sealift.benchmark.scale.ScaleRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -24,54 +26,54 @@ final class BenchRun {
   /** Space for the image, two copies of it, and some reserve. */
   private static final long SPACE_FACTOR = 4;
 
+  private static final String SENT = "bytes sent";
+  private static final int ROUNDS = 5;
+  private static final int QUICK_ROUNDS = 3;
+  private static final Duration WARM_UP = Duration.ofMinutes(2);
+  private static final Duration QUICK_WARM_UP = Duration.ofSeconds(8);
+
   private final BenchOptions options;
   private final Consumer<String> progress;
   private final Consumer<Group> done;
-  private static final int ROUNDS = 5;
-
   private final Rounds rounds;
+  private final List<Group> groups = new ArrayList<>();
 
   BenchRun(BenchOptions options, Consumer<String> progress, Consumer<Group> done) {
     this.options = options;
     this.progress = progress;
     this.done = done;
-    int count = options.rounds > 0 ? options.rounds : ROUNDS;
-    this.rounds = new Rounds(count, progress);
+    int count = options.rounds > 0 ? options.rounds : options.quick ? QUICK_ROUNDS : ROUNDS;
+    this.rounds = new Rounds(count, options.quick ? QUICK_WARM_UP : WARM_UP, progress);
   }
 
   List<Group> measure() throws IOException, InterruptedException, TimeoutException {
-    List<Group> groups = new ArrayList<>();
+
     List<Integer> sizes =
         !options.sizes.isEmpty() ? options.sizes : options.quick ? List.of(1) : List.of(1, 4);
     boolean inMemory =
         options.wants(BenchOptions.Place.MEMORY) && Files.isWritable(options.memoryDirectory);
     Path disk = options.directory.toAbsolutePath();
     if (options.wantsImages() && inMemory) {
-      measureIn(BenchOptions.Place.MEMORY, options.memoryDirectory, sizes, groups);
+      measureIn(BenchOptions.Place.MEMORY, options.memoryDirectory, sizes);
     }
     if (options.wantsImages() && (options.wants(BenchOptions.Place.DISK) || !inMemory)) {
-      measureIn(BenchOptions.Place.DISK, disk, sizes, groups);
+      measureIn(BenchOptions.Place.DISK, disk, sizes);
     }
     if (options.wantsVersions()) {
-      Group versions =
-          new VersionRun(options, rounds, progress)
-              .measure(inMemory ? options.memoryDirectory : disk);
-      groups.add(versions);
-      done.accept(versions);
+      new VersionRun(options, rounds, progress)
+          .measure(inMemory ? options.memoryDirectory : disk, inMemory, this::add);
     }
     if (options.wantsScale()) {
-      Group scale = new ScaleRun(options.quick, progress).measure(disk);
-      groups.add(scale);
-      done.accept(scale);
+      add(new ScaleRun(options.quick, progress).measure(disk));
     }
     return groups;
   }
 
-  private void measureIn(
-      BenchOptions.Place place, Path parent, List<Integer> sizes, List<Group> groups)
+  private void measureIn(BenchOptions.Place place, Path parent, List<Integer> sizes)
       throws IOException, InterruptedException, TimeoutException {
-    Path work = Files.createTempDirectory(parent, "sealift-bench");
-    try (BenchCluster cluster = BenchCluster.start(work.resolve("cluster"))) {
+    try (WorkDirectory directory = new WorkDirectory(parent);
+        BenchCluster cluster = BenchCluster.start(directory.path().resolve("cluster"))) {
+      Path work = directory.path();
       ImageRun run = new ImageRun(options, rounds, place, work, cluster);
       for (int size : sizes) {
         if (work.toFile().getUsableSpace() < SPACE_FACTOR * size * GIB) {
@@ -83,18 +85,22 @@ final class BenchRun {
           if (options.wants(kind) && (kind != ImageKind.EXT4 || Programs.has("mkfs.ext4"))) {
             progress.accept(
                 "%s image of %d GiB".formatted(kind.name().toLowerCase(Locale.ROOT), size));
-            run.measure(
-                kind,
-                kind.make(maker, size * GIB),
-                group -> {
-                  groups.add(group);
-                  done.accept(group);
-                });
+            run.measure(kind, kind.make(maker, size * GIB), this::add);
           }
         }
       }
-    } finally {
-      Durable.delete(work);
+      if (place == BenchOptions.Place.MEMORY && options.wantsCase(SENT)) {
+        ImageMaker maker = new ImageMaker(work);
+        TestImage older = maker.small();
+        new UserRun(options, rounds, cluster, work, List.of())
+            .sentBytes(older, maker.newVersionOf(older))
+            .report(SENT + " for a new version of 128 MiB", this::add);
+      }
     }
+  }
+
+  private void add(Group group) {
+    groups.add(group);
+    done.accept(group);
   }
 }

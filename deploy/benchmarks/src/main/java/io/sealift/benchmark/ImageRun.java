@@ -3,15 +3,13 @@ package io.sealift.benchmark;
 import io.sealift.benchmark.image.ImageKind;
 import io.sealift.benchmark.image.ImageMaker;
 import io.sealift.benchmark.image.TestImage;
-import io.sealift.benchmark.limit.CipherLimit;
 import io.sealift.benchmark.limit.FileWriteLimit;
-import io.sealift.benchmark.limit.LoopbackLimit;
+import io.sealift.benchmark.limit.Floor;
 import io.sealift.benchmark.limit.MemoryCopyLimit;
 import io.sealift.benchmark.measure.Case;
 import io.sealift.benchmark.measure.FirstTouch;
 import io.sealift.benchmark.measure.Group;
 import io.sealift.benchmark.measure.Outcome;
-import io.sealift.benchmark.measure.Requirement;
 import io.sealift.benchmark.measure.Rounds;
 import io.sealift.benchmark.peer.Peer;
 import io.sealift.benchmark.peer.Peers;
@@ -19,7 +17,6 @@ import io.sealift.benchmark.product.AgentCopy;
 import io.sealift.benchmark.product.AgentPair;
 import io.sealift.benchmark.product.ApiCopy;
 import io.sealift.benchmark.product.BenchCluster;
-import io.sealift.benchmark.product.ImportsAndExports;
 import io.sealift.benchmark.product.ScrubbedCopy;
 import io.sealift.benchmark.product.SourceImage;
 import io.sealift.benchmark.product.TaskTopic;
@@ -28,7 +25,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -37,9 +33,8 @@ import java.util.function.Consumer;
 
 /**
  * Measures copies of one image after the other, in one place. Each image has these groups of cases:
- * agents and other programs, the machine's limits, and whole jobs of the cluster with one program
- * to compare with. The cluster is stopped during the first two groups, because even an idle cluster
- * polls for tasks.
+ * agents and other programs, the machine's limits, whole jobs, and commands. The cluster is stopped
+ * during the first two groups, because even an idle cluster polls for tasks.
  */
 final class ImageRun {
   private static final long GIB = 1L << 30;
@@ -67,121 +62,130 @@ final class ImageRun {
   /** Measures copies of this image, and then deletes the image's file. */
   void measure(ImageKind kind, TestImage image, Consumer<Group> done)
       throws IOException, InterruptedException, TimeoutException {
-    Path copies = Files.createDirectories(work.resolve("copies"));
+    String title =
+        "%s image of %d GiB, in %s: "
+            .formatted(
+                image.kind(), image.sizeBytes() / GIB, place.name().toLowerCase(Locale.ROOT));
+    boolean isRandom = kind == ImageKind.RANDOM;
+    boolean hasGoals = isRandom && place == BenchOptions.Place.MEMORY;
     try (SourceImage source = SourceImage.importInto(cluster, image)) {
       cluster.stop();
-      try (AgentPair agents = AgentPair.start(cluster, work.resolve("agents"));
-          TaskTopic topic = new TaskTopic(agents)) {
-        List<Case> cases = new ArrayList<>();
-        for (CopyMode mode : MODES) {
-          cases.add(new AgentCopy(source, topic, mode));
-        }
-        List<Outcome> missing = addPeers(cases, options.peers(), image, copies);
-        group(kind, image, "agents", cases, missing).ifPresent(done);
-      }
-      if (kind == ImageKind.RANDOM) {
-        group(kind, image, "limits", limits(image), List.of()).ifPresent(done);
-      }
+      List<Outcome> copies = agents(image, source);
+      // After the agents, because the limits would distort the JIT compiler's profiles of copies.
+      List<Outcome> limits = isRandom ? limits(image) : List.of();
+      withFloors(limits).report(title + "limits", done);
+      agentRatios(new Ratios(copies, limits), hasGoals).report(title + "agents", done);
       cluster.resume();
-      wholeJobs(kind, image, source, copies).ifPresent(done);
-      if (kind == ImageKind.RANDOM) {
-        besideScrub(image, source).ifPresent(done);
+      wholeJobs(image, source, limits, hasGoals).report(title + "whole jobs", done);
+      new UserRun(options, rounds, cluster, work, limits)
+          .commands(image, source, memory(image))
+          .report(title + "new processes", done);
+      if (isRandom && options.wantsScrub()) {
+        Ratios scrub = new Ratios(besideScrub(image, source), limits);
+        scrub.require(hasGoals ? Requirements.speeds() : List.of());
+        scrub.report(title + "beside a scrub", done);
       }
     }
     Files.deleteIfExists(image.file());
   }
 
-  private Optional<Group> wholeJobs(
-      ImageKind kind, TestImage image, SourceImage source, Path copies)
+  private List<Outcome> agents(TestImage image, SourceImage source)
+      throws IOException, InterruptedException, TimeoutException {
+    Path copies = Files.createDirectories(work.resolve("copies"));
+    try (AgentPair agents = AgentPair.start(cluster, work.resolve("agents"));
+        TaskTopic topic = new TaskTopic(agents)) {
+      List<Case> cases = new ArrayList<>();
+      List<Outcome> missing = new ArrayList<>();
+      MODES.forEach(mode -> cases.add(new AgentCopy(source, topic, mode)));
+      for (Peer peer : options.peers()) {
+        if (peer.missing().isPresent()) {
+          missing.add(new Outcome.NotMeasured(peer.label(), peer.missing().get()));
+        } else {
+          cases.add(Peers.copy(peer, image, copies));
+        }
+      }
+      List<Outcome> outcomes = new ArrayList<>(measure(options.chosen(cases), image));
+      outcomes.addAll(missing);
+      return outcomes;
+    }
+  }
+
+  private static Ratios agentRatios(Ratios ratios, boolean hasGoals) {
+    for (CopyMode mode : MODES) {
+      ratios.toFloor(
+          AgentCopy.nameOf(mode),
+          floorOf(mode),
+          Optional.of(Requirements.AGENTS_TO_FLOOR).filter(any -> hasGoals));
+    }
+    ratios.toTime(AgentCopy.nameOf(CopyMode.VERBATIM), Peer.SOCAT.label(), Optional.empty());
+    ratios.toTime(AgentCopy.nameOf(CopyMode.RESEALED), Peer.OPENSSL.label(), Optional.empty());
+    ratios.require(hasGoals ? Requirements.speeds() : List.of());
+    return ratios;
+  }
+
+  private Ratios wholeJobs(
+      TestImage image, SourceImage source, List<Outcome> limits, boolean hasGoals)
       throws IOException, InterruptedException {
     TestImage small = new ImageMaker(work).small();
     try (SourceImage smallSource = SourceImage.forWarmUps(cluster, small)) {
-      List<Case> cases = new ArrayList<>();
-      for (CopyMode mode : MODES) {
-        cases.add(new ApiCopy(source, smallSource, mode));
-      }
-      cases.add(ImportsAndExports.importOf(cluster, image, small));
-      cases.add(ImportsAndExports.exportOf(source, smallSource, work.resolve("exported.raw")));
-      if (kind == ImageKind.RANDOM) {
-        cases.add(
-            new LoopbackLimit(LoopbackLimit.Sender.SENDFILE, image.file(), image.sizeBytes()));
-      }
-      List<Outcome> missing = addPeers(cases, List.of(Peer.OPENSSL), image, copies);
-      return group(kind, image, "whole jobs", cases, missing);
+      List<Case> cases =
+          MODES.stream().<Case>map(mode -> new ApiCopy(source, smallSource, mode)).toList();
+      Ratios ratios = new Ratios(measure(options.chosen(cases), image), limits);
+      Optional<Double> most =
+          Optional.of(Requirements.JOB_TO_FLOOR)
+              .filter(any -> hasGoals && image.sizeBytes() >= Requirements.JOB_BYTES);
+      MODES.forEach(mode -> ratios.toFloor(ApiCopy.nameOf(mode), floorOf(mode), most));
+      return ratios;
     } finally {
       Files.deleteIfExists(small.file());
     }
   }
 
-  private Optional<Group> besideScrub(TestImage image, SourceImage source)
+  private static Floor floorOf(CopyMode mode) {
+    return mode == CopyMode.VERBATIM ? Floor.VERBATIM : Floor.RESEALED;
+  }
+
+  private List<Outcome> besideScrub(TestImage image, SourceImage source)
       throws IOException, InterruptedException {
     TestImage small = new ImageMaker(work).small();
     try (SourceImage smallSource = SourceImage.forWarmUps(cluster, small)) {
       ApiCopy copy = new ApiCopy(source, smallSource, CopyMode.RESEALED);
-      return group(
-          ImageKind.RANDOM,
-          image,
-          "beside a scrub",
+      return measure(
           List.of(new ScrubbedCopy(source, copy, false), new ScrubbedCopy(source, copy, true)),
-          List.of());
+          image);
     } finally {
       Files.deleteIfExists(small.file());
     }
   }
 
-  /** Adds the installed programs, and returns the others. */
-  private static List<Outcome> addPeers(
-      List<Case> cases, List<Peer> peers, TestImage image, Path copies) throws IOException {
-    List<Outcome> missing = new ArrayList<>();
-    for (Peer peer : peers) {
-      if (peer.missing().isPresent()) {
-        missing.add(new Outcome.NotMeasured(peer.label(), peer.missing().get()));
-      } else {
-        cases.add(Peers.copy(peer, image, copies));
-      }
-    }
-    return missing;
-  }
-
-  private Optional<Group> group(
-      ImageKind kind, TestImage image, String what, List<Case> all, List<Outcome> missing)
-      throws InterruptedException {
-    List<Case> cases = all.stream().filter(each -> options.wantsCase(each.name())).toList();
-    if (cases.isEmpty()) {
-      return Optional.empty();
-    }
-    Optional<FirstTouch> memory =
-        place == BenchOptions.Place.MEMORY
-            ? Optional.of(new FirstTouch(work, image.sizeBytes()))
-            : Optional.empty();
-    List<Outcome> outcomes = new ArrayList<>(rounds.measure(cases, image.sizeBytes(), memory));
-    outcomes.addAll(missing);
-    List<Requirement> requirements =
-        kind == ImageKind.RANDOM && memory.isPresent() ? Requirements.speeds() : List.of();
-    String where = place.name().toLowerCase(Locale.ROOT);
-    return Optional.of(
-        new Group(
-            "%s image of %d GiB, in %s: %s"
-                .formatted(image.kind(), image.sizeBytes() / GIB, where, what),
-            outcomes,
-            requirements));
-  }
-
-  /**
-   * The machine's limits. They are a separate group, because they would distort the JIT compiler's
-   * profiles of copies.
-   */
-  private List<Case> limits(TestImage image) {
-    List<Case> cases = new ArrayList<>();
+  private List<Outcome> limits(TestImage image) throws InterruptedException {
     long bytes = image.sizeBytes();
-    for (LoopbackLimit.Sender sender : LoopbackLimit.Sender.values()) {
-      cases.add(new LoopbackLimit(sender, image.file(), bytes));
+    List<Case> cases = new ArrayList<>(Floor.parts(image, work));
+    if (place == BenchOptions.Place.DISK) {
+      cases.add(new FileWriteLimit(FileWriteLimit.Mode.BUFFERED, work, bytes));
+      cases.add(new FileWriteLimit(FileWriteLimit.Mode.DIRECT, work, bytes));
     }
-    Arrays.stream(FileWriteLimit.Mode.values())
-        .filter(mode -> mode != FileWriteLimit.Mode.DIRECT || place == BenchOptions.Place.DISK)
-        .forEach(mode -> cases.add(new FileWriteLimit(mode, work, bytes)));
     cases.add(new MemoryCopyLimit(bytes));
-    cases.add(new CipherLimit(bytes));
-    return cases;
+    return measure(cases, image);
+  }
+
+  /** Adds the floors to their parts. */
+  static Ratios withFloors(List<Outcome> limits) {
+    Ratios ratios = new Ratios(limits, limits);
+    for (Floor floor : Floor.values()) {
+      String name = "floor, " + floor.name().toLowerCase(Locale.ROOT);
+      floor.in(limits).ifPresent(cpu -> ratios.add(name, cpu, "cpu s/GiB", Optional.empty()));
+    }
+    return ratios;
+  }
+
+  private List<Outcome> measure(List<Case> cases, TestImage image) throws InterruptedException {
+    return rounds.measure(cases, image.sizeBytes(), memory(image));
+  }
+
+  private Optional<FirstTouch> memory(TestImage image) {
+    return place == BenchOptions.Place.MEMORY
+        ? Optional.of(new FirstTouch(work, image.sizeBytes()))
+        : Optional.empty();
   }
 }

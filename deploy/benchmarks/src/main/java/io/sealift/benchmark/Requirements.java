@@ -1,46 +1,42 @@
 package io.sealift.benchmark;
 
-import io.sealift.benchmark.limit.LoopbackLimit;
 import io.sealift.benchmark.measure.Requirement;
 import io.sealift.benchmark.peer.Peer;
 import io.sealift.benchmark.product.AgentCopy;
-import io.sealift.benchmark.product.ApiCopy;
-import io.sealift.benchmark.product.ImportsAndExports;
 import io.sealift.benchmark.product.ScrubbedCopy;
 import io.sealift.benchmark.version.DebianVersion;
 import io.sealift.protocol.CopyMode;
 import java.util.List;
-import java.util.Optional;
 
 /** What Sealift must reach. */
 final class Requirements {
+  /** Processor time of a copy between agents, divided by its floor. */
+  static final double AGENTS_TO_FLOOR = 1.3;
+
+  /** The same for a whole job with at least {@link #JOB_BYTES}. */
+  static final double JOB_TO_FLOOR = 1.5;
+
+  static final long JOB_BYTES = 4L << 30;
+
+  /** The same for an import or export, less the processor time of one with 1 MB. */
+  static final double USER_TO_FLOOR = 1.8;
+
+  /** Time of an import or export of 1 MB, divided by the time of {@code sealift status}. */
+  static final double TINY_TO_STATUS = 3;
+
+  /** The share by which the bytes that an import or export sends may differ from a copy's. */
+  static final double SENT_DIFFERENCE = 0.1;
+
   private Requirements() {}
 
   /** For an image of random bytes in a memory file system. */
   static List<Requirement> speeds() {
-    String verbatim = AgentCopy.nameOf(CopyMode.VERBATIM);
     String resealed = AgentCopy.nameOf(CopyMode.RESEALED);
     return List.of(
-        new Requirement.Speed(verbatim, Peer.SOCAT.label(), 0.9, Optional.of(1.1)),
-        new Requirement.Speed(resealed, Peer.OPENSSL.label(), 1.5, Optional.of(2.5)),
-        new Requirement.Speed(resealed, Peer.QEMU_LUKS.label(), 4, Optional.empty()),
-        new Requirement.Speed(resealed, Peer.RCLONE.label(), 6, Optional.empty()),
-        new Requirement.Speed(resealed, Peer.RESTIC.label(), 10, Optional.empty()),
-        new Requirement.Speed(
-            ApiCopy.nameOf(CopyMode.RESEALED), Peer.OPENSSL.label(), 1, Optional.of(2.0)),
-        new Requirement.Speed(
-            ApiCopy.nameOf(CopyMode.RESEALED),
-            LoopbackLimit.nameOf(LoopbackLimit.Sender.SENDFILE),
-            0.5,
-            Optional.empty()),
-        new Requirement.Speed(
-            ImportsAndExports.IMPORT, Peer.OPENSSL.label(), 1.5, Optional.empty()),
-        new Requirement.Speed(
-            ImportsAndExports.EXPORT, Peer.OPENSSL.label(), 1.5, Optional.empty()),
-        new Requirement.Speed(
-            ScrubbedCopy.nameOf(true), ScrubbedCopy.nameOf(false), 0.8, Optional.empty()),
-        new Requirement.Limit(ImportsAndExports.IMPORT, false, 0.8),
-        new Requirement.Limit(ImportsAndExports.EXPORT, false, 0.8));
+        new Requirement.Speed(resealed, Peer.QEMU_LUKS.label(), 4),
+        new Requirement.Speed(resealed, Peer.RCLONE.label(), 6),
+        new Requirement.Speed(resealed, Peer.RESTIC.label(), 10),
+        new Requirement.Speed(ScrubbedCopy.nameOf(true), ScrubbedCopy.nameOf(false), 0.8));
   }
 
   /** For versions of a Debian disk, over a link of 100 Mbit/s. */
@@ -50,14 +46,6 @@ final class Requirements {
         new Requirement.Sent(first, 0.45),
         new Requirement.Sent(DebianVersion.ADDED.copiedBy(VersionRun.PRODUCT), 0.07),
         new Requirement.Sent(DebianVersion.REBUILT.copiedBy(VersionRun.PRODUCT), 0.1),
-        new Requirement.Speed(
-            DebianVersion.SLIGHTLY.copiedBy(VersionRun.PRODUCT), first, 5, Optional.empty()));
-  }
-
-  /** Whether there is a required ratio to this program. */
-  static boolean concern(Peer peer) {
-    return speeds().stream()
-        .anyMatch(
-            each -> each instanceof Requirement.Speed speed && speed.peer().equals(peer.label()));
+        new Requirement.Speed(DebianVersion.SLIGHTLY.copiedBy(VersionRun.PRODUCT), first, 5));
   }
 }

@@ -1,11 +1,14 @@
 package io.sealift.benchmark;
 
+import io.sealift.benchmark.image.ImageMaker;
 import io.sealift.benchmark.image.TestImage;
+import io.sealift.benchmark.limit.Floor;
 import io.sealift.benchmark.measure.Case;
+import io.sealift.benchmark.measure.FirstTouch;
 import io.sealift.benchmark.measure.Group;
 import io.sealift.benchmark.measure.Outcome;
 import io.sealift.benchmark.measure.Rounds;
-import io.sealift.benchmark.peer.Durable;
+import io.sealift.benchmark.measure.WorkDirectory;
 import io.sealift.benchmark.product.ApiCopy;
 import io.sealift.benchmark.product.BenchCluster;
 import io.sealift.benchmark.product.SourceImage;
@@ -30,6 +33,7 @@ final class VersionRun {
   /** Our name in the table. */
   static final String PRODUCT = "Sealift";
 
+  private static final long GIB = 1L << 30;
   private static final long LINK = 12_500_000;
   private static final long NEEDED_SPACE = 10L << 30;
 
@@ -44,21 +48,33 @@ final class VersionRun {
   }
 
   /** Measures all versions, with all files in a new folder of this directory. */
-  Group measure(Path parent) throws IOException, InterruptedException, TimeoutException {
-    Path work = Files.createTempDirectory(parent, "sealift-bench");
-    try {
+  void measure(Path parent, boolean inMemory, Consumer<Group> done)
+      throws IOException, InterruptedException, TimeoutException {
+    try (WorkDirectory directory = new WorkDirectory(parent)) {
+      Path work = directory.path();
       Path kept = options.debianDisks;
       Path disks =
           Files.createDirectories(kept == null ? work.resolve("disks") : kept.toAbsolutePath());
       Optional<String> obstacle = createDisks(disks);
       if (obstacle.isPresent()) {
-        return group(List.of(new Outcome.NotMeasured("all versions", obstacle.get())));
+        done.accept(group(List.of(new Outcome.NotMeasured("all versions", obstacle.get()))));
+        return;
       }
+      Optional<FirstTouch> memory = Optional.of(new FirstTouch(work, GIB)).filter(any -> inMemory);
+      TestImage random = new ImageMaker(work).random(GIB);
+      List<Outcome> limits = rounds.measure(Floor.parts(random, work), GIB, memory);
+      Files.delete(random.file());
+      ImageRun.withFloors(limits).report("limits for the Debian disk", done);
       try (BenchCluster cluster = BenchCluster.start(work.resolve("cluster"))) {
-        return group(measure(cluster, disks, work.resolve("other")));
+        UserRun user = new UserRun(options, rounds, cluster, work, limits);
+        TestImage rebuilt = DebianVersion.REBUILT.in(disks);
+        try (SourceImage source = SourceImage.importInto(cluster, rebuilt)) {
+          user.commands(rebuilt, source, memory).report("Debian disk: new processes", done);
+        }
+        user.sentBytes(DebianVersion.OLDER.in(disks), rebuilt)
+            .report("bytes sent for the rebuilt Debian disk", done);
+        done.accept(group(measure(cluster, disks, work.resolve("other"))));
       }
-    } finally {
-      Durable.delete(work);
     }
   }
 

@@ -48,12 +48,11 @@ public final class FileWriteLimit implements Case {
 
   @Override
   public String name() {
-    return mode.label;
+    return nameOf(mode);
   }
 
-  @Override
-  public int interval() {
-    return 2;
+  static String nameOf(Mode mode) {
+    return mode.label;
   }
 
   @Override

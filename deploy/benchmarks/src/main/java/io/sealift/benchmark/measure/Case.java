@@ -1,6 +1,7 @@
 package io.sealift.benchmark.measure;
 
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 
 /** Work that can be measured repeatedly. */
@@ -14,6 +15,11 @@ public interface Case extends AutoCloseable {
    * @return the time of the work itself, without preparation and cleanup
    */
   Sample run() throws IOException, InterruptedException, TimeoutException;
+
+  /** The bytes that a run moves, if they are not those of its group. */
+  default Optional<Long> bytes() {
+    return Optional.empty();
+  }
 
   /** Number of warm-ups until the speed is stable. */
   default int warmUps() {

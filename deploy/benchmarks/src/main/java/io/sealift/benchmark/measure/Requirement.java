@@ -19,14 +19,12 @@ public sealed interface Requirement {
    * A ratio between the speeds of two cases.
    *
    * @param least how many times as fast as {@code peer} the {@code product} must be
-   * @param aim a better ratio to aim for
    */
-  record Speed(String product, String peer, double least, Optional<Double> aim)
-      implements Requirement {
+  record Speed(String product, String peer, double least) implements Requirement {
     @Override
     public Optional<Judgement> judge(List<Outcome> outcomes) {
-      return find(outcomes, product)
-          .flatMap(ours -> find(outcomes, peer).map(ours::ratioTo))
+      return Series.find(outcomes, product)
+          .flatMap(ours -> Series.find(outcomes, peer).map(ours::ratioTo))
           .map(ratio -> new Judgement(this, ratio, ratio >= least));
     }
   }
@@ -39,14 +37,14 @@ public sealed interface Requirement {
   record Sent(String product, double most) implements Requirement {
     @Override
     public Optional<Judgement> judge(List<Outcome> outcomes) {
-      return find(outcomes, product)
+      return Series.find(outcomes, product)
           .map(Series::sentShare)
           .map(share -> new Judgement(this, share, share <= most));
     }
   }
 
   /**
-   * A limit for a measured value, or for the speed of a case in GB/s.
+   * A limit for a measured value.
    *
    * @param isMost whether the value must be below the limit, and not above it
    */
@@ -61,19 +59,7 @@ public sealed interface Requirement {
                       ? Stream.of(value.value())
                       : Stream.<Double>empty())
           .findFirst()
-          .or(() -> find(outcomes, product).map(series -> series.rate() / 1e9))
           .map(value -> new Judgement(this, value, isMost ? value <= limit : value >= limit));
     }
-  }
-
-  private static Optional<Series> find(List<Outcome> outcomes, String name) {
-    return outcomes.stream()
-        .filter(outcome -> outcome.name().equals(name))
-        .flatMap(
-            outcome ->
-                outcome instanceof Outcome.Measured measured
-                    ? Optional.of(measured.series()).stream()
-                    : Optional.<Series>empty().stream())
-        .findFirst();
   }
 }

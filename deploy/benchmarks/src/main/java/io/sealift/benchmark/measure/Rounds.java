@@ -1,6 +1,7 @@
 package io.sealift.benchmark.measure;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -17,10 +18,16 @@ import java.util.function.Consumer;
  */
 public final class Rounds {
   private final int rounds;
+  private final Duration warmUpLimit;
   private final Consumer<String> progress;
 
-  /** Creates a run with this number of rounds. Each case warms up before the first round. */
-  public Rounds(int rounds, Consumer<String> progress) {
+  /**
+   * Creates a run with this number of rounds. Each case warms up before the first round.
+   *
+   * @param warmUpLimit after this time, a case starts no further warm-up
+   */
+  public Rounds(int rounds, Duration warmUpLimit, Consumer<String> progress) {
+    this.warmUpLimit = warmUpLimit;
     this.rounds = rounds;
     this.progress = progress;
   }
@@ -36,7 +43,10 @@ public final class Rounds {
     Map<Case, String> failures = new LinkedHashMap<>();
     cases.forEach(each -> samples.put(each, new ArrayList<>()));
     for (Case each : cases) {
-      for (int run = 0; run < each.warmUps() && !failures.containsKey(each); run++) {
+      long end = System.nanoTime() + warmUpLimit.toNanos();
+      for (int run = 0;
+          run < each.warmUps() && !failures.containsKey(each) && System.nanoTime() - end < 0;
+          run++) {
         warmUp(each, failures);
       }
     }
@@ -55,7 +65,7 @@ public final class Rounds {
       outcomes.add(
           failures.containsKey(each) || taken.isEmpty()
               ? new Outcome.NotMeasured(each.name(), failures.getOrDefault(each, "no rounds"))
-              : new Outcome.Measured(new Series(each.name(), bytes, taken)));
+              : new Outcome.Measured(new Series(each.name(), each.bytes().orElse(bytes), taken)));
     }
     return outcomes;
   }

@@ -1,6 +1,7 @@
 package io.sealift.benchmark.measure;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The runs of one case.
@@ -16,6 +17,18 @@ public record Series(String name, long bytes, List<Sample> samples) {
     }
   }
 
+  /** Returns the runs of the case with this name. Empty if it was not measured. */
+  public static Optional<Series> find(List<Outcome> outcomes, String name) {
+    return outcomes.stream()
+        .filter(outcome -> outcome.name().equals(name))
+        .flatMap(
+            outcome ->
+                outcome instanceof Outcome.Measured measured
+                    ? Optional.of(measured.series()).stream()
+                    : Optional.<Series>empty().stream())
+        .findFirst();
+  }
+
   /** The median time in seconds. */
   public double median() {
     return middle(sorted());
@@ -23,8 +36,12 @@ public record Series(String name, long bytes, List<Sample> samples) {
 
   /** The median processor time of all cores, in seconds per GiB. */
   public double cpuSecondsPerGib() {
-    double cpu = middle(samples.stream().mapToDouble(Sample::cpuSeconds).sorted().toArray());
-    return cpu / bytes * (1L << 30);
+    return cpuSeconds() / bytes * (1L << 30);
+  }
+
+  /** The median processor time of all cores, in seconds. */
+  public double cpuSeconds() {
+    return middle(samples.stream().mapToDouble(Sample::cpuSeconds).sorted().toArray());
   }
 
   private static double middle(double[] sorted) {

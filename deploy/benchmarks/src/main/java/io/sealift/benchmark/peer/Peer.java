@@ -42,7 +42,7 @@ public enum Peer {
   int interval() {
     return switch (this) {
       case CP, SOCAT, OPENSSL -> 1;
-      case QEMU_LUKS, RCLONE, RESTIC -> 2;
+      case QEMU_LUKS, RCLONE, RESTIC -> 3;
       case QEMU_NBD, RSYNC, CASYNC -> 4;
     };
   }

@@ -149,12 +149,17 @@ public final class BenchCluster implements AutoCloseable {
     return imported.path("imageId").asText();
   }
 
-  /** Exports an image with the command line. */
-  public void exportImage(String imageId, Path file) throws IOException {
-    line("image", "export", imageId, "--region", SOURCE.value(), "--output", file.toString());
+  /** Returns the id of the newest image with this name. */
+  String imageId(String name) throws IOException, InterruptedException {
+    return client().get("/v1/lookup", Map.of("image", name)).at("/image/imageId").asText();
   }
 
-  private JsonNode line(String... arguments) throws IOException {
+  Path directory() {
+    return plan.directory();
+  }
+
+  /** Runs a command in this process, and returns its JSON. */
+  JsonNode line(String... arguments) throws IOException {
     StringWriter result = new StringWriter();
     StringWriter complaints = new StringWriter();
     CommandLine program =

@@ -46,7 +46,7 @@ public final class JsonReport {
       ObjectNode entry = ratios.addObject().put("product", judgement.requirement().product());
       if (judgement.requirement() instanceof Requirement.Speed wanted) {
         entry.put("peer", wanted.peer()).put("least", wanted.least());
-        wanted.aim().ifPresent(aim -> entry.put("aim", aim));
+
       } else if (judgement.requirement() instanceof Requirement.Sent wanted) {
         entry.put("most", wanted.most());
       } else if (judgement.requirement() instanceof Requirement.Limit wanted) {
@@ -60,7 +60,7 @@ public final class JsonReport {
     entry.put("bytes", series.bytes());
     entry.put("bytesPerSecond", series.rate());
     entry.put("medianSeconds", series.median());
-    entry.put("cpuSecondsPerGib", series.cpuSecondsPerGib());
+    entry.put("cpuSeconds", series.cpuSeconds());
     ArrayNode samples = entry.putArray("samples");
     series
         .samples()

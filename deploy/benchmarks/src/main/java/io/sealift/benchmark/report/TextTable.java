@@ -10,6 +10,7 @@ import java.util.Locale;
 /** Shows a group as text. */
 public final class TextTable {
   private static final double PERCENT = 100;
+  private static final long SMALL_BYTES = 1 << 20;
 
   private TextTable() {}
 
@@ -20,8 +21,8 @@ public final class TextTable {
     if (group.outcomes().stream().anyMatch(Outcome.Measured.class::isInstance)) {
       text.append(
           line(
-              "%-34s %9s %9s %21s %9s %7s",
-              "", "GB/s", "median s", "fastest-slowest s", "cpu s/GiB", "sent"));
+              "%-34s %9s %9s %21s %7s %9s %7s",
+              "", "GB/s", "median s", "fastest-slowest s", "cpu s", "cpu s/GiB", "sent"));
     }
     group.outcomes().forEach(outcome -> text.append(row(outcome)));
     for (Requirement.Judgement judgement : group.judgements()) {
@@ -40,7 +41,7 @@ public final class TextTable {
       return row(measured.series());
     }
     return outcome instanceof Outcome.Value value
-        ? line("%-44s %10.2f %s", value.name(), value.value(), value.unit())
+        ? line("%-52s %8.2f %s", value.name(), value.value(), value.unit())
         : line("%-34s not measured: %s", outcome.name(), ((Outcome.NotMeasured) outcome).reason());
   }
 
@@ -48,11 +49,10 @@ public final class TextTable {
     if (judgement.requirement() instanceof Requirement.Speed speed) {
       return String.format(
           Locale.ROOT,
-          "%6.2f x %-24s at least %.1f x%s",
+          "%6.2f x %-24s at least %.1f x",
           judgement.ratio(),
           speed.peer(),
-          speed.least(),
-          speed.aim().map(aim -> ", aim %.1f x".formatted(aim)).orElse(""));
+          speed.least());
     }
     if (judgement.requirement() instanceof Requirement.Limit limit) {
       return (limit.isMost() ? "at most " : "at least ")
@@ -68,13 +68,16 @@ public final class TextTable {
   }
 
   private static String row(Series series) {
+    // For less than a large image, the fixed costs hide the rates.
+    boolean hasRate = series.bytes() > SMALL_BYTES;
     return line(
-        "%-34s %9.3f %9.3f %21s %9.2f %s",
+        "%-34s %9s %9.3f %21s %7.2f %9s %s",
         series.name(),
-        series.rate() / 1e9,
+        hasRate ? String.format(Locale.ROOT, "%.3f", series.rate() / 1e9) : "",
         series.median(),
         String.format(Locale.ROOT, "%.3f-%.3f", series.fastest(), series.slowest()),
-        series.cpuSecondsPerGib(),
+        series.cpuSeconds(),
+        hasRate ? String.format(Locale.ROOT, "%.2f", series.cpuSecondsPerGib()) : "",
         series.sentShare() > 0
             ? String.format(Locale.ROOT, "%5.1f %%", PERCENT * series.sentShare())
             : "");

@@ -4,14 +4,13 @@ import io.sealift.benchmark.image.ImageMaker;
 import io.sealift.benchmark.measure.Group;
 import io.sealift.benchmark.measure.Outcome;
 import io.sealift.benchmark.measure.Requirement;
-import io.sealift.benchmark.peer.Durable;
+import io.sealift.benchmark.measure.WorkDirectory;
 import io.sealift.benchmark.product.BenchCluster;
 import io.sealift.benchmark.product.SourceImage;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.protocol.CopyMode;
 import io.sealift.standalone.EmbeddedKafka;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,11 +65,8 @@ public final class ScaleRun {
   /** Measures everything, with all files in a new folder of this directory. */
   public Group measure(Path parent) throws IOException, InterruptedException, TimeoutException {
     List<Outcome> outcomes = new ArrayList<>();
-    Path work = Files.createTempDirectory(parent, "sealift-bench");
-    try {
-      measureIn(work, outcomes);
-    } finally {
-      Durable.delete(work);
+    try (WorkDirectory work = new WorkDirectory(parent)) {
+      measureIn(work.path(), outcomes);
     }
     String title =
         "%,d images; 30 regions, %,d agents, %,d waiting targets"

@@ -5,12 +5,10 @@ import static org.assertj.core.api.Assertions.within;
 
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class RequirementTest {
-  private static final Requirement TWICE =
-      new Requirement.Speed("ours", "theirs", 2, Optional.empty());
+  private static final Requirement TWICE = new Requirement.Speed("ours", "theirs", 2);
 
   private static Outcome measured(String name, double... seconds) {
     return new Outcome.Measured(

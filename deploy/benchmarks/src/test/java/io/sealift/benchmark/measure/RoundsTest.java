@@ -3,6 +3,7 @@ package io.sealift.benchmark.measure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +14,8 @@ class RoundsTest {
 
   @Test
   void everyOtherRoundGoesBackwards() throws Exception {
-    new Rounds(3, progress::add).measure(List.of(works("a"), works("b")), 1, Optional.empty());
+    new Rounds(3, Duration.ofDays(1), progress::add)
+        .measure(List.of(works("a"), works("b")), 1, Optional.empty());
 
     assertThat(progress)
         .containsExactly(
@@ -29,7 +31,8 @@ class RoundsTest {
 
   @Test
   void whatTakesLongRunsInFewerRounds() throws Exception {
-    new Rounds(3, progress::add).measure(List.of(works("a", 2), works("b")), 1, Optional.empty());
+    new Rounds(3, Duration.ofDays(1), progress::add)
+        .measure(List.of(works("a", 2), works("b")), 1, Optional.empty());
 
     assertThat(progress)
         .containsExactly(
@@ -45,7 +48,8 @@ class RoundsTest {
   @Test
   void whatFailsIsLeftOutAndSaidToBeSo() throws Exception {
     List<Outcome> outcomes =
-        new Rounds(2, progress::add).measure(List.of(fails("a"), works("b")), 1, Optional.empty());
+        new Rounds(2, Duration.ofDays(1), progress::add)
+            .measure(List.of(fails("a"), works("b")), 1, Optional.empty());
 
     assertThat(outcomes.get(0)).isEqualTo(new Outcome.NotMeasured("a", "failed: no space"));
     assertThat(outcomes.get(1)).isInstanceOf(Outcome.Measured.class);

@@ -1,0 +1,92 @@
+package io.sealift.benchmark;
+
+import io.sealift.benchmark.image.ImageMaker;
+import io.sealift.benchmark.image.TestImage;
+import io.sealift.benchmark.limit.Floor;
+import io.sealift.benchmark.measure.Case;
+import io.sealift.benchmark.measure.FirstTouch;
+import io.sealift.benchmark.measure.Outcome;
+import io.sealift.benchmark.measure.Requirement;
+import io.sealift.benchmark.measure.Rounds;
+import io.sealift.benchmark.product.BenchCluster;
+import io.sealift.benchmark.product.NetworkBytes;
+import io.sealift.benchmark.product.NewProcesses;
+import io.sealift.benchmark.product.SourceImage;
+import io.sealift.protocol.Transfer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Measures imports and exports: their time as new processes, and the bytes that they send.
+ *
+ * @param limits the parts of the floors
+ */
+record UserRun(
+    BenchOptions options, Rounds rounds, BenchCluster cluster, Path work, List<Outcome> limits) {
+  private static final double MIB = 1 << 20;
+
+  /**
+   * Measures the commands with an image, and with one of 1 MB.
+   *
+   * @param memory present in a memory file system, for which the goals hold
+   */
+  Ratios commands(TestImage image, SourceImage source, Optional<FirstTouch> memory)
+      throws IOException, InterruptedException {
+    TestImage tiny = new ImageMaker(work).tiny();
+    TestImage small = new ImageMaker(work).small();
+    try (SourceImage tinySource = SourceImage.forWarmUps(cluster, tiny);
+        SourceImage smallSource = SourceImage.forWarmUps(cluster, small)) {
+      NewProcesses commands = new NewProcesses(cluster, work);
+      List<Case> cases =
+          List.of(
+              commands.status(),
+              commands.importOf(NewProcesses.nameOf(Floor.IMPORT, true), tiny, tinySource, tiny),
+              commands.exportOf(NewProcesses.nameOf(Floor.EXPORT, true), tinySource, tinySource),
+              commands.importOf(NewProcesses.nameOf(Floor.IMPORT, false), image, source, small),
+              commands.exportOf(NewProcesses.nameOf(Floor.EXPORT, false), source, smallSource));
+      Ratios ratios = new Ratios(rounds.measure(wanted(cases), source.dataBytes(), memory), limits);
+      for (Floor way : List.of(Floor.IMPORT, Floor.EXPORT)) {
+        String fixed = NewProcesses.nameOf(way, true);
+        ratios.toTime(fixed, NewProcesses.STATUS, memory.map(any -> Requirements.TINY_TO_STATUS));
+        ratios.toFloor(
+            NewProcesses.nameOf(way, false),
+            fixed,
+            way,
+            memory.map(any -> Requirements.USER_TO_FLOOR));
+      }
+      return ratios;
+    } finally {
+      Files.deleteIfExists(tiny.file());
+      Files.deleteIfExists(small.file());
+    }
+  }
+
+  /** Compares the bytes that an import and an export send with those of a copy. */
+  Ratios sentBytes(TestImage older, TestImage newer)
+      throws IOException, InterruptedException, TimeoutException {
+    Ratios ratios = new Ratios(List.of(), List.of());
+    for (Transfer mode : List.of(Transfer.PLAIN, Transfer.COMPACT)) {
+      NetworkBytes sent = NetworkBytes.of(cluster, older, newer, mode, work);
+      String name = ", " + mode.name().toLowerCase(Locale.ROOT);
+      ratios.add("copy" + name, sent.copied() / MIB, "MiB", Optional.empty());
+      toCopy(ratios, "import" + name, (double) sent.imported() / sent.copied());
+      toCopy(ratios, "export" + name, (double) sent.exported() / sent.copied());
+    }
+    return ratios;
+  }
+
+  /** The cases are only compared with each other, so one chosen case brings all. */
+  private List<Case> wanted(List<Case> cases) {
+    return options.wantsVersions() || !options.chosen(cases).isEmpty() ? cases : List.of();
+  }
+
+  private static void toCopy(Ratios ratios, String name, double ratio) {
+    ratios.add(name, ratio, "x the copy's", Optional.of(1 + Requirements.SENT_DIFFERENCE));
+    ratios.require(List.of(new Requirement.Limit(name, false, 1 - Requirements.SENT_DIFFERENCE)));
+  }
+}

@@ -1,0 +1,51 @@
+package io.sealift.benchmark.product;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.benchmark.image.TestImage;
+import io.sealift.protocol.Transfer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * The bytes that a new version of a disk needs on the network, as the commands report them. The
+ * receiver always has the older version.
+ */
+public record NetworkBytes(long copied, long imported, long exported) {
+  /** Copies, imports and exports the newer disk. Leaves no image and no file. */
+  public static NetworkBytes of(
+      BenchCluster cluster, TestImage older, TestImage newer, Transfer mode, Path directory)
+      throws IOException, InterruptedException, TimeoutException {
+    String transfer = "--transfer=" + mode.name().toLowerCase(Locale.ROOT);
+    String name = "bench-sent";
+    String first = cluster.importImage(BenchCluster.SOURCE, name, older);
+    String firstCopy = copy(cluster, first, "--transfer=plain").path("imageId").asText();
+    JsonNode imported =
+        cluster.line(
+            "image", "import", newer.file().toString(), "-r", "north", "-n", name, transfer);
+    String second = imported.path("imageId").asText();
+    JsonNode copied = copy(cluster, second, transfer);
+    Path file = Files.copy(older.file(), directory.resolve("updated.raw"));
+    JsonNode exported =
+        cluster.line("image", "export", second, "-o", file.toString(), "--force", transfer);
+    if (Files.mismatch(file, newer.file()) >= 0) {
+      throw new IOException("the exported file differs from the imported one");
+    }
+    Files.delete(file);
+    cluster.delete(BenchCluster.TARGET, copied.path("imageId").asText());
+    cluster.delete(BenchCluster.TARGET, firstCopy);
+    cluster.delete(BenchCluster.SOURCE, second);
+    cluster.delete(BenchCluster.SOURCE, first);
+    return new NetworkBytes(
+        copied.path("bytesTransferred").asLong(),
+        imported.path("sentBytes").asLong(),
+        exported.path("receivedBytes").asLong());
+  }
+
+  private static JsonNode copy(BenchCluster cluster, String imageId, String transfer)
+      throws IOException {
+    return cluster.line("image", "copy", imageId, "--to", "south", transfer).at("/targets/0");
+  }
+}
