@@ -31,7 +31,13 @@ java_options() {
       # They encrypt the whole journal, and start the broker of a stopped cluster.
       options+=(-Xmx1g -XX:+UseSerialGC) ;;
     "image import" | "image export")
-      options+=(-Xmx384m -XX:+UseSerialGC) ;;
+      # Only the second compiler uses the processor's instructions for digests. It must leave most other code alone.
+      options+=(-Xmx384m -XX:+UseSerialGC -XX:CompileThresholdScaling=4)
+      options+=(-XX:Tier4InvocationThreshold=60000 -XX:Tier4CompileThreshold=60000)
+      # They print their errors themselves, and to start the log takes as long as a short command.
+      options+=(-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider -Dslf4j.internal.verbosity=WARN)
+      # Otherwise JNA runs ldconfig, to search libraries that nothing needs.
+      options+=(-Djna.platform.library.path=) ;;
     *)
       # These commands end before the second compiler's work would pay, and most of the first one's.
       options+=(-Xmx384m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4) ;;
@@ -49,33 +55,37 @@ java_options() {
     options+=(-XX:SharedArchiveFile="$library/sealift.jsa" -Xshare:auto -Xlog:disable -Xlog:all=error:stderr)
     # Java verified most classes for the archive. It would verify the rest at each start, which takes a tenth of it.
     options+=(-XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote)
+    # To move the archive to a random address takes another tenth. Servers can afford that.
+    if [[ " ${options[*]} " != *" -Xms"* ]]; then options+=(-XX:ArchiveRelocationMode=0); fi
   fi
 }
 
-# Sets path to the class path of a command. Java searches all jars for optional classes and services, which takes a fifth
-# of a short command's time. So commands that only call a cluster have the few jars that they need. The archive fits all
-# class paths that begin with these jars.
+# Sets the array path to Java's options for the class path of a command. Java searches all jars for optional classes and
+# services, which takes a fifth of a short command's time. So commands that only call a cluster have the few jars that
+# they need. The archive fits all class paths that begin with these jars.
 class_path() {
-  local IFS=: jars=("$library"/{sealift,picocli,jackson,slf4j,logback,jna}-*.jar)
+  local IFS=: jars=("$library"/{sealift,picocli,jackson,slf4j,logback,jna}-*.jar) ciphers=("$library"/bcprov-*.jar)
   case "${1-}" in
     image | job | snapshot | key | status | region | agent | account | resource-group | context | login | version)
-      # These encrypt, decrypt and compress blocks. Java's own ciphers are slow at first.
-      case "${2-}" in import | export) jars+=("$library"/{bcprov,hash4j,zstd-jni}-*.jar) ;; esac ;;
+      # These compare and compress blocks.
+      case "${2-}" in import | export) jars+=("$library"/{hash4j,zstd-jni}-*.jar) ;; esac ;;
     *) jars+=("$library/*") ;;
   esac
-  path=${jars[*]}
+  # The ciphers' jar is signed. On the class path, Java would check the signature at each start, and not archive it.
+  path=(-Xbootclasspath/a:"${ciphers[*]}" -cp "${jars[*]}")
 }
 
 # Saves the program's classes for faster starts.
 archive_classes() {
   local archive=$library/sealift.jsa new=$library/.sealift.jsa.$$
   if [ -e "$archive" ] || [ ! -w "$library" ]; then return; fi
-  class_path version
   # Two steps, because only they archive old classes such as picocli's. The heap in the archive needs G1.
-  "$java" -Xshare:off -XX:DumpLoadedClassList="$new.list" -XX:TieredStopAtLevel=1 -cp "$path" \
-    io.sealift.cli.ClassTraining >/dev/null 2>&1 </dev/null &&
-    "$java" -Xshare:dump -XX:SharedClassListFile="$new.list" -XX:SharedArchiveFile="$new" -XX:+UseG1GC \
-      -cp "$path" >/dev/null 2>&1 </dev/null || true
+  class_path init
+  "$java" -Xshare:off -XX:DumpLoadedClassList="$new.list" -XX:TieredStopAtLevel=1 "${path[@]}" \
+    io.sealift.cli.ClassTraining >/dev/null 2>&1 </dev/null || true
+  class_path version
+  "$java" -Xshare:dump -XX:SharedClassListFile="$new.list" -XX:SharedArchiveFile="$new" -XX:+UseG1GC \
+    "${path[@]}" >/dev/null 2>&1 </dev/null || true
   rm -f "$new.list"
   # An empty file means that this Java cannot do it.
   [ -e "$new" ] || : >"$new"
@@ -111,5 +121,5 @@ launch_java() {
   esac
   class_path "${2-}" "${3-}"
   # shellcheck disable=SC2086 # SEALIFT_JAVA_OPTS holds several words.
-  exec "${run[@]}" "$java" "${options[@]}" ${SEALIFT_JAVA_OPTS:-} -cp "$path" "$@"
+  exec "${run[@]}" "$java" "${options[@]}" ${SEALIFT_JAVA_OPTS:-} "${path[@]}" "$@"
 }

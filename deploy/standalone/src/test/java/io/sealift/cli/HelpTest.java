@@ -181,7 +181,7 @@ class HelpTest {
   }
 
   @Test
-  void theCommandsThatTrainTheLauncherEndWell() throws IOException {
+  void theCommandsThatTrainTheLauncherEndWell() throws Exception {
     ClassTraining.main(new String[0]);
   }
 
