@@ -2,80 +2,80 @@ package io.sealift.cipher;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.BitSet;
 
 /**
- * Seals or opens the messages of one upload or one download. A message is its ciphertext and a tag.
+ * Seals and opens the messages of one upload or one download, for one of its two sides.
  *
- * <p>Each transfer has its own key, and the number of a message is its nonce. So no nonce is used
- * twice, and a message that was altered, moved, repeated or left out does not open. Confined to one
- * thread.
+ * <p>Each transfer has its own key. The nonce of a message is its direction and its number. So no
+ * nonce is used twice, and a message that was altered, moved, repeated, reflected or left out does
+ * not open. Confined to one thread.
  */
 public final class TransferCipher implements AutoCloseable {
   public static final int KEY_LENGTH = AeadCipher.KEY_LENGTH;
 
-  /** How much longer a sealed message is than its plain bytes. */
-  public static final int OVERHEAD = AeadCipher.TAG_LENGTH;
-
-  private static final byte[] NO_DATA = {};
+  /** The length of a message's tag, and of a block's proof, in bytes. */
+  public static final int TAG_LENGTH = AeadCipher.TAG_LENGTH;
 
   // The first four bytes of a nonce.
-  private static final int MESSAGES = 0;
-  private static final int FINGERPRINTS = 1;
+  private static final int FROM_CLIENT = 0;
+  private static final int PROOF = 1;
+  private static final int FROM_AGENT = 2;
 
   private final AeadCipher cipher;
-  private final byte[] equalBlocks;
-  private long number;
+  private final int sending;
+  private final int receiving;
+  private long sent;
+  private long received;
+  private byte[] scratch = {};
 
-  /** Starts with message 0. The key must not be used for another transfer. */
-  public TransferCipher(byte[] key) {
-    this(key, new BitSet());
-  }
-
-  /**
-   * Starts a transfer that omits these blocks. Their numbers are the associated data of each
-   * message. Otherwise, a relay could move blocks by naming other ones as equal.
-   */
-  public TransferCipher(byte[] key, BitSet equal) {
-    this.equalBlocks = new byte[equal.cardinality() * Integer.BYTES];
-    ByteBuffer.wrap(equalBlocks).asIntBuffer().put(equal.stream().toArray());
+  private TransferCipher(byte[] key, int sending, int receiving) {
     this.cipher = AeadEngine.best().create(key);
+    this.sending = sending;
+    this.receiving = receiving;
   }
 
-  /** Seals the next message into the first {@code length + OVERHEAD} bytes of {@code sealed}. */
-  public void seal(byte[] plain, int length, byte[] sealed) {
-    begin();
-    cipher.seal(plain, 0, length, sealed, 0);
-    cipher.copyTag(sealed, length);
+  /** The user's side. The key must not be used for another transfer. */
+  public static TransferCipher ofClient(byte[] key) {
+    return new TransferCipher(key, FROM_CLIENT, FROM_AGENT);
+  }
+
+  /** The agent's side. The key must not be used for another transfer. */
+  public static TransferCipher ofAgent(byte[] key) {
+    return new TransferCipher(key, FROM_AGENT, FROM_CLIENT);
+  }
+
+  /** Seals the next message. Writes its ciphertext and then its tag, from {@code offset} on. */
+  public void seal(byte[] associated, byte[] plain, int length, byte[] sealed, int offset) {
+    cipher.begin(nonce(sending, sent++), associated);
+    cipher.seal(plain, 0, length, sealed, offset);
+    cipher.copyTag(sealed, offset + length);
   }
 
   /**
-   * Opens the next message. Returns false if this is another message, or if it was altered.
+   * Opens the other side's next message. Returns false if this is another one, or if it was
+   * altered.
    *
-   * @param sealed starts with the message of {@code length + OVERHEAD} bytes
+   * @param sealed starts with {@code length} bytes of ciphertext and the tag
    */
-  public boolean open(byte[] sealed, int length, byte[] plain) {
-    begin();
-    byte[] tag = Arrays.copyOfRange(sealed, length, length + OVERHEAD);
+  public boolean open(byte[] associated, byte[] sealed, int length, byte[] plain) {
+    cipher.begin(nonce(receiving, received++), associated);
+    byte[] tag = Arrays.copyOfRange(sealed, length, length + TAG_LENGTH);
     return cipher.open(sealed, 0, length, tag, plain, 0);
   }
 
   /**
-   * Computes the fingerprint of a block: the tag that it has under another nonce than all messages.
-   * The ciphertext, which is overwritten in {@code scratch}, never leaves this process.
-   *
-   * @param target receives {@link #OVERHEAD} bytes
+   * Returns the proof of a block: its tag under a nonce that no message has. A tag is linear, so it
+   * tells a holder of the key about the block. Send it only to somebody who may read the block.
    */
-  public void fingerprint(int block, byte[] plain, int length, byte[] scratch, ByteBuffer target) {
-    cipher.begin(nonce(FINGERPRINTS, block), NO_DATA);
+  public byte[] proof(int block, byte[] plain, int length) {
+    if (scratch.length < length) {
+      scratch = new byte[length];
+    }
+    cipher.begin(nonce(PROOF, block), new byte[0]);
     cipher.seal(plain, 0, length, scratch, 0);
-    cipher.copyTag(scratch, 0);
-    target.put(scratch, 0, OVERHEAD);
-  }
-
-  private void begin() {
-    cipher.begin(nonce(MESSAGES, number), equalBlocks);
-    number++;
+    byte[] tag = new byte[TAG_LENGTH];
+    cipher.copyTag(tag, 0);
+    return tag;
   }
 
   private static byte[] nonce(int purpose, long number) {

@@ -86,6 +86,11 @@ public record SnapshotGeometry(long sizeBytes, int blockSizeBytes, long segmentS
     return segmentOffset(segment) / blockSizeBytes;
   }
 
+  /** Position of the block on the disk, in bytes. {@code block} is an index within the segment. */
+  public long blockOffset(int segment, int block) {
+    return segmentOffset(segment) + (long) block * blockSizeBytes;
+  }
+
   /** Length of the block in bytes. {@code block} is an index within the segment. */
   public int blockLength(int segment, int block) {
     if (block < 0 || block >= blocksIn(segment)) {

@@ -10,7 +10,7 @@ import java.util.Arrays;
  * zstd frame, the frame, and zeros up to a multiple of {@value #PADDING} bytes. So the length of a
  * message says less about the content.
  */
-public final class CompressedBytes {
+final class CompressedBytes {
   // At this level, a core compresses about 250 MB/s, and images of Linux systems become 2.5 times
   // smaller.
   private static final int LEVEL = 3;
@@ -19,12 +19,12 @@ public final class CompressedBytes {
   private CompressedBytes() {}
 
   /** The greatest length that this number of bytes may get. */
-  public static long maxLength(int length) {
-    return Zstd.compressBound(length) + Integer.BYTES + PADDING;
+  static int maxLength(int length) {
+    return (int) Zstd.compressBound(length) + Integer.BYTES + PADDING;
   }
 
   /** Compresses the first bytes of the array. */
-  public static byte[] pack(byte[] plain, int length) {
+  static byte[] pack(byte[] plain, int length) {
     int bound = (int) Zstd.compressBound(length);
     byte[] compressed = new byte[Integer.BYTES + bound];
     int size =
@@ -39,7 +39,7 @@ public final class CompressedBytes {
    * Fills the start of {@code plain}. Returns the number of bytes, or -1 if the message is
    * malformed or contains more.
    */
-  public static int unpack(byte[] message, byte[] plain) {
+  static int unpack(byte[] message, byte[] plain) {
     ByteBuffer bytes = ByteBuffer.wrap(message);
     int length = bytes.remaining() < Integer.BYTES ? -1 : bytes.getInt();
     if (length < 0 || length > bytes.remaining()) {

@@ -9,8 +9,8 @@ import java.nio.ByteOrder;
  * data, so about 21 MB for a disk with 10 GiB of data. May be read by many threads once it is
  * filled.
  */
-public final class PageIndex {
-  public static final int BYTES_PER_PAGE = 8;
+final class PageIndex {
+  static final int BYTES_PER_PAGE = 8;
 
   private static final int MAX_PAGES = 40_000_000;
 
@@ -29,9 +29,10 @@ public final class PageIndex {
   private final int places;
   private final int pages;
   private int free;
+  private boolean omitsPages;
 
   /** Creates an index for this number of pages. Of a very large disk, it holds only a part. */
-  public PageIndex(long pages) {
+  PageIndex(long pages) {
     this.pages = (int) Math.min(pages, MAX_PAGES);
     this.free = this.pages;
     // One place in eight stays free, so that a search ends soon.
@@ -40,16 +41,25 @@ public final class PageIndex {
   }
 
   /** The number of pages that it has memory for. */
-  public int pages() {
+  int pages() {
     return pages;
   }
 
-  public boolean isFull() {
+  /** Notes that only some pages of the disk are added. */
+  void omitPages() {
+    omitsPages = true;
+  }
+
+  boolean omitsPages() {
+    return omitsPages;
+  }
+
+  boolean isFull() {
     return free == 0;
   }
 
   /** Adds a page, unless an equal one is there. Pages of zeros are not added. */
-  public void add(long fingerprint, long page) {
+  void add(long fingerprint, long page) {
     if (fingerprint == Pages.ZERO || page > NUMBER_MASK) {
       return;
     }
@@ -63,7 +73,7 @@ public final class PageIndex {
   }
 
   /** Returns the number of a page that probably has this fingerprint, or -1. */
-  public long find(long fingerprint) {
+  long find(long fingerprint) {
     long entry = entry(place(fingerprint));
     return entry == 0 ? -1 : entry & NUMBER_MASK;
   }

@@ -1,14 +1,7 @@
 package io.sealift.agent;
 
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.agent.attempt.AttemptContext;
 import io.sealift.agent.attempt.AttemptMetrics;
-import io.sealift.agent.attempt.AttemptTools;
-import io.sealift.agent.attempt.BlockBuffers;
-import io.sealift.agent.attempt.CopySlots;
-import io.sealift.agent.attempt.LinkSpeeds;
-import io.sealift.agent.attempt.PageIndexes;
 import io.sealift.agent.attempt.Reporter;
 import io.sealift.agent.attempt.RunningAttempts;
 import io.sealift.agent.attempt.TargetDirectives;
@@ -23,14 +16,21 @@ import io.sealift.agent.importexport.ImportExportDirectory;
 import io.sealift.agent.kms.KeyCache;
 import io.sealift.agent.kms.KeyWork;
 import io.sealift.agent.kms.Kms;
+import io.sealift.agent.pull.Links;
+import io.sealift.agent.pull.Sources;
+import io.sealift.agent.server.AnnouncementHandler;
 import io.sealift.agent.server.ControlServer;
+import io.sealift.agent.server.DownloadHandler;
 import io.sealift.agent.server.Futures;
 import io.sealift.agent.server.ManagementPort;
 import io.sealift.agent.server.ManagementServer;
 import io.sealift.agent.server.OwnAddress;
+import io.sealift.agent.server.UploadHandler;
 import io.sealift.agent.server.UserTransfers;
 import io.sealift.agent.snapshot.CommittedSnapshots;
-import io.sealift.agent.snapshot.PackedBlocks;
+import io.sealift.agent.snapshot.OlderSnapshots;
+import io.sealift.agent.snapshot.SealedPart;
+import io.sealift.agent.snapshot.UnfinishedSnapshots;
 import io.sealift.agent.store.SegmentStore;
 import io.sealift.agent.store.StoreAdmission;
 import io.sealift.agent.store.StoreException;
@@ -40,6 +40,7 @@ import io.sealift.agent.store.file.StoreLock;
 import io.sealift.agent.store.file.StoreMarker;
 import io.sealift.agent.store.file.Sweeper;
 import io.sealift.agent.task.AttemptRunner;
+import io.sealift.agent.task.Tasks;
 import io.sealift.agent.transfer.AgentAuthenticator;
 import io.sealift.agent.transfer.AgentSigner;
 import io.sealift.agent.transfer.BlockClient;
@@ -47,7 +48,9 @@ import io.sealift.agent.transfer.BlockServer;
 import io.sealift.agent.transfer.SourceAgents;
 import io.sealift.agent.transfer.TicketGate;
 import io.sealift.copy.AgentName;
+import io.sealift.copy.IdSource;
 import io.sealift.copy.RandomIdSource;
+import io.sealift.delta.PageIndexes;
 import io.sealift.http.BlockConnection;
 import io.sealift.kafka.AgentListener;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
@@ -56,17 +59,12 @@ import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.ReportMessage.DamageSuspected;
 import io.sealift.protocol.ReportMessage.StoreInventory;
 import io.sealift.protocol.SourceSnapshot;
-import io.sealift.telemetry.CertificateGauges;
-import io.sealift.telemetry.MetricNames;
 import io.sealift.telemetry.Telemetry;
 import io.sealift.ticket.SteadyClock;
 import io.sealift.ticket.TicketVerifier;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Base64;
@@ -79,11 +77,11 @@ import org.slf4j.LoggerFactory;
 /** Wires together all parts of an agent except Kafka: store, servers and attempts. */
 final class AgentServices implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(AgentServices.class);
-  private static final int USER_TRANSFERS = 8;
 
   private final RegionAgentSettings settings;
   private final TransferMemory memory;
   private final Clock clock = Clock.systemUTC();
+  private final IdSource ids = new RandomIdSource();
   private final SteadyClock steady = new SteadyClock();
   private final AtomicBoolean stopping = new AtomicBoolean();
   private final StoreLock storeLock;
@@ -100,8 +98,9 @@ final class AgentServices implements AutoCloseable {
   private final ServerCertificate certificate;
   private final SealSelfTest selfTest = SealSelfTest.run();
   private final BlockClient blockClient;
+  private final Links links;
   private final KeyCache<SourceSnapshot> grantedKeys = new KeyCache<>(steady);
-  private final KeyCache<PackedBlocks.KeyUse> usedKeys = new KeyCache<>(steady);
+
   private final AttemptRunner runner;
 
   private final CommittedSnapshots.Suspicions suspicions;
@@ -128,6 +127,7 @@ final class AgentServices implements AutoCloseable {
     this.memory = TransferMemory.ofProcess(settings.limits().slots());
     this.storeLock = StoreLock.acquire(settings.storeDirectory(), settings.agentId());
     this.marker = marker;
+    this.links = new Links(memory);
     this.admission = new StoreAdmission(settings.region(), marker.identity());
     this.store = new FileStore(settings.storeDirectory(), settings.limits().storeReserve());
     this.directives = new TargetDirectives(settings.region());
@@ -142,48 +142,67 @@ final class AgentServices implements AutoCloseable {
     CommittedSnapshots snapshots =
         new CommittedSnapshots(settings.region(), store, kms, suspicions);
     this.exchange = exchange(settings);
-    RandomIdSource ids = new RandomIdSource();
-    AttemptTools tools =
-        new AttemptTools(
-            settings.region(),
-            store,
-            kms,
-            snapshots,
+
+    AttemptMetrics metrics = new AttemptMetrics(telemetry.registry());
+    UnfinishedSnapshots unfinished = new UnfinishedSnapshots(settings.region(), store, kms);
+    Sources others =
+        new Sources(
+            sources,
             new GrantedKeys(sources, client, grantedKeys),
             new SourceManifests(sources, client),
-            sources,
             blockClient,
-            new LinkSpeeds(memory),
-            PageIndexes.ofBytes(memory.pageIndexes()),
-            new BlockBuffers(memory.attempts() + USER_TRANSFERS),
-            new CopySlots(memory.slots(), memory.attempts(), directives::isLimited),
-            new AttemptMetrics(telemetry.registry()),
-            ids,
-            new SecureRandom(),
-            exchange);
+            links);
+    Tasks tasks =
+        new AgentTasks(unfinished, snapshots, others, exchange, metrics)
+            .create(kms, memory, directives, ids);
     var dependencies =
         new AttemptContext.Dependencies(
             settings.agentId(), directives, tickets, reporter, stopping::get);
-    this.runner = new AttemptRunner(tools, dependencies, new RunningAttempts(telemetry.registry()));
+    this.runner =
+        new AttemptRunner(
+            tasks, ids, metrics, dependencies, new RunningAttempts(telemetry.registry()));
     this.sweeper = sweeper(snapshots, reporter);
     TicketGate gate =
         new TicketGate(settings.region(), tickets, new AgentAuthenticator(agents, tickets, steady));
-    this.transfers = new UserTransfers(vertx, gate, grantKeys, tools, dependencies, memory);
+    this.transfers = transfers(gate, unfinished, snapshots, dependencies, metrics);
     this.blockServer =
         new BlockServer(
             vertx,
             gate,
             snapshots::find,
-            new BlockServer.Packing(packed(snapshots, tools), memory.answers()),
+            new BlockServer.Packing(packed(snapshots), memory.answers()),
             transfers::carry,
             telemetry.registry());
-    gauges(telemetry.registry());
+    AgentGauges.register(
+        telemetry.registry(), this::space, certificate, settings.kafka(), selfTest, clock);
     RegionAgentSettings.Ports ports = settings.ports();
     this.blockEndpoint = endpoint(blockServer.listen(settings.bindHost(), ports.block()));
     this.controlServer =
-        new ControlServer(vertx, certificate, gate, tools, transfers, blockEndpoint);
+        new ControlServer(
+            vertx,
+            certificate,
+            new ControlServer.Handlers(gate, snapshots, kms, exchange),
+            transfers,
+            blockEndpoint);
     this.controlEndpoint = endpoint(controlServer.listen(settings.bindHost(), ports.control()));
     this.management = management(telemetry, ready);
+  }
+
+  private UserTransfers transfers(
+      TicketGate gate,
+      UnfinishedSnapshots unfinished,
+      CommittedSnapshots snapshots,
+      AttemptContext.Dependencies dependencies,
+      AttemptMetrics metrics) {
+    OlderSnapshots bases =
+        new OlderSnapshots(snapshots, PageIndexes.ofBytes(memory.searchIndexes()));
+    return new UserTransfers(
+        vertx,
+        gate,
+        new AnnouncementHandler(gate, grantKeys, ids),
+        new UploadHandler(unfinished, bases, dependencies, metrics, ids),
+        new DownloadHandler(snapshots, metrics),
+        memory.userTransfers());
   }
 
   void watch(Duration stallTimeout) {
@@ -211,14 +230,10 @@ final class AgentServices implements AutoCloseable {
         telemetry.registry());
   }
 
-  private BlockServer.PackedSegments packed(CommittedSnapshots snapshots, AttemptTools tools) {
-    return (job, snapshot, segment, bitmap, pages) ->
-        PackedBlocks.answer(
-            snapshots.on(KeyWork.of("compress", Optional.of(job))),
-            usedKeys,
-            snapshot,
-            segment,
-            new PackedBlocks.Request(bitmap, pages, job, tools.salt()));
+  private static BlockServer.PackedSegments packed(CommittedSnapshots snapshots) {
+    return (job, snapshot, segment, bitmap, request) ->
+        new SealedPart(segment, request)
+            .answer(snapshots.on(KeyWork.of("compress", Optional.of(job))), snapshot, job);
   }
 
   private static Optional<ImportExportDirectory> exchange(RegionAgentSettings settings)
@@ -230,29 +245,6 @@ final class AgentServices implements AutoCloseable {
     return Optional.of(
         ImportExportDirectory.open(
             wanted.directory(), settings.storeDirectory(), settings.agentId(), wanted.converter()));
-  }
-
-  private void gauges(MeterRegistry registry) {
-    Gauge.builder(MetricNames.STORE_FREE, this, services -> services.space().freeBytes())
-        .baseUnit("bytes")
-        .register(registry);
-    Gauge.builder(MetricNames.STORE_SIZE, this, services -> services.space().totalBytes())
-        .baseUnit("bytes")
-        .register(registry);
-    CertificateGauges.register(registry, "agent-control", clock, certificate::expiresAt);
-    try {
-      // Read once: Kafka clients keep the certificate that they loaded when they started.
-      settings
-          .kafka()
-          .clientCertificateExpiry()
-          .ifPresent(
-              expiry -> CertificateGauges.register(registry, "kafka-client", clock, () -> expiry));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    Gauge.builder(MetricNames.SEAL_SPEED, selfTest, SealSelfTest::bytesPerSecond)
-        .baseUnit("bytes_per_second")
-        .register(registry);
   }
 
   private Endpoint endpoint(Future<Integer> listening) {
@@ -272,7 +264,6 @@ final class AgentServices implements AutoCloseable {
   private void expire() {
     management.follow();
     grantedKeys.dropExpired();
-    usedKeys.dropExpired();
   }
 
   private void sweep() {
@@ -290,6 +281,10 @@ final class AgentServices implements AutoCloseable {
 
   AttemptRunner runner() {
     return runner;
+  }
+
+  Links links() {
+    return links;
   }
 
   AgentRegistry agents() {
@@ -384,7 +379,7 @@ final class AgentServices implements AutoCloseable {
     Futures.await(Future.join(blockServer.close(), controlServer.close()), "close the ports");
     blockClient.close();
     grantedKeys.close();
-    usedKeys.close();
+
     Futures.await(vertx.close(), "stop the servers");
     storeLock.close();
   }

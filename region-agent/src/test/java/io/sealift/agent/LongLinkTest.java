@@ -3,8 +3,8 @@ package io.sealift.agent;
 import static io.sealift.agent.TestCluster.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.agent.attempt.LongLinks;
 import io.sealift.agent.attempt.ReportFailedException;
+import io.sealift.agent.pull.LongLinks;
 import io.sealift.agent.transfer.FaultProxy;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.FailureCode;
@@ -56,7 +56,7 @@ class LongLinkTest {
     cluster = new TestCluster(directory);
     cluster.transfer = transfer;
     source = cluster.imported(cluster.north, "s-source", GEOMETRY, disk);
-    LongLinks.pretend(cluster.south.services.runner().tools().links(), cluster.north.region);
+    LongLinks.pretend(cluster.south.services.links(), cluster.north.region);
   }
 
   @AfterEach

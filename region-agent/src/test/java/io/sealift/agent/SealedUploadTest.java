@@ -2,15 +2,16 @@ package io.sealift.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.agent.UserCalls.Answer;
+import io.sealift.agent.UserCalls.Message;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.PreparedSnapshot;
 import io.sealift.protocol.SnapshotPlan;
-import java.net.http.HttpRequest;
+import io.sealift.protocol.Transfer;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -28,6 +29,8 @@ class SealedUploadTest {
   private static final SnapshotGeometry GEOMETRY = new SnapshotGeometry(40_000, 4096, 16_384);
   private static final SnapshotId SNAPSHOT = new SnapshotId("s-import");
   private static final byte[] KEY = UserCalls.key(7);
+  private static final String ALTERED_LINE = "a message was altered on its way";
+
   @TempDir Path directory;
   private final byte[] disk = new byte[40_000];
   private TestCluster cluster;
@@ -59,35 +62,35 @@ class SealedUploadTest {
     return new UserCalls(cluster.north);
   }
 
-  private static byte[] text(String text) {
-    return text.getBytes(StandardCharsets.US_ASCII);
+  private static Message list(String bitmap) {
+    return Message.of(UserCalls.BLOCK_LIST, bitmap);
   }
 
-  private static void refused(HttpResponse<byte[]> answer, int status, String line) {
+  private static void refused(Answer answer, int status, String line) {
     assertThat(answer.statusCode()).isEqualTo(status);
-    assertThat(new String(answer.body(), StandardCharsets.UTF_8)).isEqualTo(line + "\n");
+    assertThat(answer.text()).isEqualTo(line + "\n");
   }
 
   @Test
   void aSegmentBehindTheDiskIsRefused() throws Exception {
-    refused(put(3, List.of(text("80"))), 404, "no such segment");
+    refused(put(3, List.of(list("80"))), 404, "no such segment");
   }
 
   @Test
   void aBitmapThatNamesNoBlockOrTooManyIsRefused() throws Exception {
     String line = "the bitmap of blocks must name blocks of the segment";
-    refused(put(0, List.of(text("00"))), 400, line);
-    refused(put(0, List.of(text("08"), new byte[4096])), 400, line);
+    refused(put(0, List.of(list("00"))), 400, line);
+    refused(put(0, List.of(list("08"), Message.block(0, new byte[4096]))), 400, line);
   }
 
   @Test
   void aBodyThatDoesNotFitItsBitmapIsRefusedAndLeavesNothing() throws Exception {
+    refused(put(0, List.of(list("80"), Message.block(0, new byte[4095]))), 409, ALTERED_LINE);
+    refused(put(0, List.of(list("80"), Message.block(1, new byte[4096]))), 409, ALTERED_LINE);
     refused(
-        put(0, List.of(text("80"), new byte[4095])), 400, "the body is shorter than its blocks");
-    refused(
-        put(0, List.of(text("80"), new byte[4096], new byte[1])),
-        400,
-        "the body is longer than its blocks");
+        put(0, List.of(list("c0"), Message.block(0, new byte[4096]))),
+        409,
+        "the request has ended too early");
     leftNothing();
   }
 
@@ -95,12 +98,12 @@ class SealedUploadTest {
     assertThat(cluster.north.segmentFiles(SNAPSHOT.value())).isEmpty();
   }
 
-  private HttpResponse<byte[]> put(int segment, List<byte[]> messages) throws Exception {
+  private Answer put(int segment, List<Message> messages) throws Exception {
     return put("/v1/uploads/s-import/" + segment, UserCalls.seal(KEY, messages));
   }
 
-  private HttpResponse<byte[]> put(String path, byte[] body) throws Exception {
-    return calls().put(path, ticket(), KEY, body);
+  private Answer put(String path, byte[] body) throws Exception {
+    return calls().transfer(path, ticket(), KEY, body);
   }
 
   /** What a listener or an attacker on the way can do to the messages of an upload. */
@@ -132,12 +135,14 @@ class SealedUploadTest {
       @Override
       byte[] on(byte[] body) throws Exception {
         return UserCalls.seal(
-            UserCalls.key(99), List.of(text("c0"), new byte[4096], new byte[4096]));
+            UserCalls.key(99),
+            List.of(
+                list("c0"), Message.block(0, new byte[4096]), Message.block(1, new byte[4096])));
       }
     };
 
-    private static final int BITMAP = 2 + 16;
-    private static final int BLOCK = 4096 + 16;
+    private static final int BITMAP = 2 + UserCalls.OVERHEAD;
+    private static final int BLOCK = 4096 + UserCalls.OVERHEAD;
 
     abstract byte[] on(byte[] body) throws Exception;
   }
@@ -149,12 +154,12 @@ class SealedUploadTest {
     byte[] body =
         UserCalls.seal(
             KEY,
-            List.of(text("c0"), Arrays.copyOf(disk, 4096), Arrays.copyOfRange(disk, 4096, 8192)));
+            List.of(
+                list("c0"),
+                Message.block(0, Arrays.copyOf(disk, 4096)),
+                Message.block(1, Arrays.copyOfRange(disk, 4096, 8192))));
 
-    refused(
-        put("/v1/uploads/s-import/0", attack.on(body.clone())),
-        401,
-        "segment 0 was altered on its way; send it again");
+    refused(put("/v1/uploads/s-import/0", attack.on(body.clone())), 409, ALTERED_LINE);
 
     leftNothing();
     assertThat(put("/v1/uploads/s-import/0", body).statusCode()).isEqualTo(200);
@@ -163,36 +168,32 @@ class SealedUploadTest {
   @Test
   void anAnnouncedTransferStartsOnceAndOnlyAsAnnounced() throws Exception {
     String line = "the transfer is not announced, or has started";
-    byte[] body = UserCalls.seal(KEY, List.of(text("80"), new byte[4096]));
-    HttpResponse<byte[]> first = calls().announce("/v1/uploads/s-import/0", ticket(), KEY);
-    HttpResponse<byte[]> second = calls().announce("/v1/uploads/s-import/0", ticket(), KEY);
+    byte[] body = UserCalls.seal(KEY, List.of(list("80"), Message.block(0, new byte[4096])));
+    HttpResponse<byte[]> first =
+        calls().announce("/v1/uploads/s-import/0", ticket(), KEY, Transfer.FULL);
+    HttpResponse<byte[]> second =
+        calls().announce("/v1/uploads/s-import/0", ticket(), KEY, Transfer.FULL);
 
     assertThat(start(first, "/v1/uploads/s-import/0", body).statusCode()).isEqualTo(200);
     refused(start(first, "/v1/uploads/s-import/0", body), 401, line);
     refused(start(second, "/v1/uploads/s-import/1", body), 401, line);
   }
 
-  private static HttpResponse<byte[]> start(
-      HttpResponse<byte[]> announcement, String path, byte[] body) throws Exception {
-    return UserCalls.send(
-        UserCalls.started(announcement, path)
-            .PUT(HttpRequest.BodyPublishers.ofByteArray(body))
-            .build());
+  private static Answer start(HttpResponse<byte[]> announcement, String path, byte[] body)
+      throws Exception {
+    return UserCalls.run(announcement, path, KEY, body);
   }
 
   @Test
   void aKeyOfAnotherLengthIsRefused() throws Exception {
     refused(
-        calls().announce("/v1/uploads/s-import/0", ticket(), new byte[16]),
+        calls().transfer("/v1/uploads/s-import/0", ticket(), new byte[16], new byte[0]),
         400,
         "key must have 32 bytes");
   }
 
   @Test
   void aLargeBodyThatIsRefusedStillGetsItsAnswer() throws Exception {
-    refused(
-        put("/v1/uploads/s-import/0", new byte[8 << 20]),
-        401,
-        "segment 0 was altered on its way; send it again");
+    refused(put("/v1/uploads/s-import/0", new byte[8 << 20]), 409, ALTERED_LINE);
   }
 }

@@ -1,5 +1,7 @@
 package io.sealift.agent;
 
+import io.sealift.agent.UserCalls.Answer;
+import io.sealift.agent.UserCalls.Message;
 import io.sealift.agent.transfer.FaultProxy;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.AttemptId;
@@ -10,6 +12,7 @@ import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.TaskId;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
+import io.sealift.protocol.BlockBitmap;
 import io.sealift.protocol.CatalogText;
 import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.PreparedSnapshot;
@@ -22,7 +25,6 @@ import io.sealift.protocol.SegmentReceipt;
 import io.sealift.protocol.SnapshotCommit;
 import io.sealift.protocol.SnapshotPlan;
 import io.sealift.protocol.SourceSnapshot;
-import io.sealift.protocol.StrictJson;
 import io.sealift.protocol.TaskHead;
 import io.sealift.protocol.TaskMessage;
 import io.sealift.protocol.Transfer;
@@ -33,7 +35,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -121,12 +122,11 @@ final class TestCluster implements AutoCloseable {
     for (int segment = 0; segment < geometry.segmentCount(); segment++) {
       BitSet blocks = dataBlocks(geometry, segment, disk);
       if (!blocks.isEmpty()) {
-        HttpResponse<byte[]> answer = upload(region, ticket, plan, segment, blocks, disk);
+        Answer answer = upload(region, ticket, plan, segment, blocks, disk);
         if (answer.statusCode() != 200) {
-          throw new AssertionError(
-              answer.statusCode() + " " + new String(answer.body(), StandardCharsets.UTF_8));
+          throw new AssertionError(answer.statusCode() + " " + answer.text());
         }
-        receipts.add(StrictJson.mapper().readValue(answer.body(), SegmentReceipt.class));
+        receipts.add(expect(region.reporter.last(), SegmentSealed.class).receipt());
       }
     }
     commit(region, CopyMode.IMPORTED, plan, prepared, receipts);
@@ -138,19 +138,20 @@ final class TestCluster implements AutoCloseable {
         new TransferTicket.Upload(ACCOUNT, head(region), geometry, prepared, base, RIGHTS, soon()));
   }
 
-  HttpResponse<byte[]> upload(
+  Answer upload(
       TestRegion region, String ticket, SnapshotPlan plan, int segment, BitSet blocks, byte[] disk)
       throws Exception {
     SnapshotGeometry geometry = plan.geometry();
-    List<byte[]> messages = new ArrayList<>();
-    messages.add(bitmap(blocks, geometry.blocksIn(segment)).getBytes(StandardCharsets.US_ASCII));
+    List<Message> messages = new ArrayList<>();
+    messages.add(Message.of(UserCalls.BLOCK_LIST, bitmap(blocks, geometry.blocksIn(segment))));
     for (int block = blocks.nextSetBit(0); block >= 0; block = blocks.nextSetBit(block + 1)) {
       int start = offset(geometry, segment, block);
-      messages.add(Arrays.copyOfRange(disk, start, start + geometry.blockLength(segment, block)));
+      int end = start + geometry.blockLength(segment, block);
+      messages.add(Message.block(block, Arrays.copyOfRange(disk, start, end)));
     }
     byte[] key = UserCalls.key(keys++);
     return new UserCalls(region)
-        .put(
+        .transfer(
             "/v1/uploads/%s/%d".formatted(plan.snapshotId(), segment),
             ticket,
             key,
@@ -162,29 +163,13 @@ final class TestCluster implements AutoCloseable {
       throws Exception {
     byte[] disk = new byte[Math.toIntExact(geometry.sizeBytes())];
     for (int segment = 0; segment < geometry.segmentCount(); segment++) {
-      byte[] key = UserCalls.key(keys);
-      HttpResponse<byte[]> answer = download(region, snapshot, segment);
-      if (answer.statusCode() == 404) {
-        continue;
-      }
-      if (answer.statusCode() != 200) {
+      Answer answer = download(region, snapshot, segment);
+      if (answer.statusCode() != 200 && answer.statusCode() != 404) {
         throw new AssertionError("download answered " + answer.statusCode());
       }
-      int digits = (geometry.blocksIn(segment) + 7) / 8 * 2;
-      byte[] bitmap =
-          HexFormat.of()
-              .parseHex(
-                  new String(
-                      UserCalls.open(key, 0, answer.body(), 0, digits), StandardCharsets.US_ASCII));
-      int at = digits + 16;
-      int number = 1;
-      for (int block = 0; block < geometry.blocksIn(segment); block++) {
-        if ((bitmap[block / 8] >> (7 - block % 8) & 1) == 1) {
-          int length = geometry.blockLength(segment, block);
-          byte[] plain = UserCalls.open(key, number++, answer.body(), at, length);
-          System.arraycopy(plain, 0, disk, offset(geometry, segment, block), length);
-          at += length + 16;
-        }
+      for (Message block : answer.messages().stream().skip(1).toList()) {
+        int start = offset(geometry, segment, block.block());
+        System.arraycopy(block.bytes(), 0, disk, start, block.bytes().length);
       }
     }
     return disk;
@@ -195,14 +180,29 @@ final class TestCluster implements AutoCloseable {
         new TransferTicket.Download(ACCOUNT, region.region, snapshot, RIGHTS, soon()));
   }
 
-  /** The answer contains sealed messages. */
-  HttpResponse<byte[]> download(TestRegion region, SnapshotId snapshot, int segment)
+  /** Asks for the segment's list of blocks, and in a second transfer for these blocks. */
+  Answer download(TestRegion region, SnapshotId snapshot, int segment) throws Exception {
+    Message done = Message.of(UserCalls.DONE, "");
+    Answer list = download(region, snapshot, segment, List.of(done));
+    if (list.statusCode() != 200) {
+      return list;
+    }
+    int[] blocks = BlockBitmap.parse(list.text(), 4 * list.text().length()).stream().toArray();
+    Message all = Message.of(UserCalls.WANT_BLOCKS, list.text());
+    return download(region, snapshot, segment, List.of(all, done), blocks);
+  }
+
+  Answer download(
+      TestRegion region, SnapshotId snapshot, int segment, List<Message> messages, int... blocks)
       throws Exception {
+    byte[] key = UserCalls.key(keys++);
     return new UserCalls(region)
-        .get(
+        .transfer(
             "/v1/downloads/%s/%d".formatted(snapshot, segment),
             downloadTicket(region, snapshot),
-            UserCalls.key(keys++));
+            key,
+            UserCalls.seal(key, messages),
+            blocks);
   }
 
   static HttpRequest.Builder request(TestRegion region, String path, String ticket) {

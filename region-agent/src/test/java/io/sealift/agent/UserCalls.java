@@ -1,31 +1,70 @@
 package io.sealift.agent;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.copy.StopSignal;
+import io.sealift.http.BlockConnection;
+import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.StrictJson;
+import io.sealift.protocol.Transfer;
 import java.io.ByteArrayOutputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
-import java.util.TreeMap;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
  * The transfers of a user, written from docs/agent-http.md alone. It needs nothing that a web page
- * lacks: AES-GCM and HTTP.
+ * lacks: AES-GCM and HTTP. It sends all its messages in advance.
  */
 record UserCalls(TestRegion region) {
-  private static final int TAG_BYTES = 16;
-  private static final HttpClient CLIENT = HttpClient.newHttpClient();
+  static final int BLOCK_LIST = 1;
+  static final int PROOFS = 3;
+  static final int WANT_BLOCKS = 4;
+  static final int BLOCK = 5;
+  static final int WANT_PART = 6;
+  static final int DONE = 8;
+  static final int REFUSAL = 9;
+
+  /** How much longer a frame is than its message. */
+  static final int OVERHEAD = 5 + 16;
+
+  private static final HttpClient CLIENT =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+  /** A message. Only a block has a number. */
+  @SuppressWarnings("ArrayRecordComponent") // Never compared as a record.
+  record Message(int kind, int block, byte[] bytes) {
+    static Message of(int kind, String text) {
+      return new Message(kind, 0, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    static Message block(int number, byte[] bytes) {
+      return new Message(BLOCK, number, bytes);
+    }
+
+    String text() {
+      return new String(bytes, StandardCharsets.UTF_8);
+    }
+  }
+
+  /**
+   * How a transfer ended.
+   *
+   * @param statusCode of a refusal at either port, or 200
+   * @param text the reason of a refusal, or else the last message
+   * @param messages all of the agent's but the refusal
+   */
+  record Answer(int statusCode, String text, List<Message> messages) {}
 
   static byte[] key(long seed) {
     byte[] key = new byte[32];
@@ -34,29 +73,11 @@ record UserCalls(TestRegion region) {
   }
 
   /** Announces a transfer at the control port. */
-  HttpResponse<byte[]> announce(String path, String ticket, byte[] key) throws Exception {
-    String body = "{\"key\":\"%s\"}".formatted(Base64.getEncoder().encodeToString(key));
-    return TestCluster.call(
-        region,
-        TestCluster.request(region, path, ticket)
-            .POST(HttpRequest.BodyPublishers.ofString(body))
-            .build());
-  }
-
-  /** Announces a transfer, and says which blocks the client has. */
-  HttpResponse<byte[]> announce(
-      String path, String ticket, byte[] key, String blocks, Map<Integer, byte[]> held)
+  HttpResponse<byte[]> announce(String path, String ticket, byte[] key, Transfer transfer)
       throws Exception {
-    ByteArrayOutputStream tags = new ByteArrayOutputStream();
-    for (Map.Entry<Integer, byte[]> block : new TreeMap<>(held).entrySet()) {
-      byte[] sealed = cipher(Cipher.ENCRYPT_MODE, key, 1, block.getKey()).doFinal(block.getValue());
-      tags.write(sealed, sealed.length - TAG_BYTES, TAG_BYTES);
-    }
-    Base64.Encoder base64 = Base64.getEncoder();
     String body =
-        "{\"key\":\"%s\",\"held\":{\"blocks\":\"%s\",\"tags\":\"%s\"}}"
-            .formatted(
-                base64.encodeToString(key), blocks, base64.encodeToString(tags.toByteArray()));
+        "{\"key\":\"%s\",\"transfer\":\"%s\"}"
+            .formatted(Base64.getEncoder().encodeToString(key), transfer);
     return TestCluster.call(
         region,
         TestCluster.request(region, path, ticket)
@@ -65,59 +86,129 @@ record UserCalls(TestRegion region) {
   }
 
   /** The request for the block port that an announcement allows. */
-  static HttpRequest.Builder started(HttpResponse<byte[]> announcement, String path)
+  static HttpRequest started(HttpResponse<byte[]> announcement, String path, byte[] body)
       throws Exception {
     JsonNode ready = StrictJson.mapper().readTree(announcement.body());
     return HttpRequest.newBuilder(URI.create("http://" + ready.path("endpoint").asText() + path))
         .timeout(Duration.ofSeconds(30))
-        .header("Authorization", "Sealift-Transfer " + ready.path("transferId").asText());
+        .header("Authorization", "Sealift-Transfer " + ready.path("transferId").asText())
+        .POST(HttpRequest.BodyPublishers.ofByteArray(body))
+        .build();
   }
 
-  static HttpResponse<byte[]> send(HttpRequest request) throws Exception {
-    return CLIENT.send(request, HttpResponse.BodyHandlers.ofByteArray());
+  /** Sends this start of a request's body, and leaves the request open. */
+  static BlockConnection begin(HttpResponse<byte[]> announcement, String path, byte[] start)
+      throws Exception {
+    HttpRequest request = started(announcement, path, start);
+    BlockConnection connection =
+        BlockConnection.open(
+            Endpoint.parse(request.uri().getAuthority()),
+            BlockConnection.Timeouts.DEFAULT,
+            StopSignal.NONE);
+    connection.send(
+        "POST %s HTTP/1.1\r\nHost: agent\r\nAuthorization: %s\r\nTransfer-Encoding: chunked\r\n\r\n"
+            .formatted(path, request.headers().firstValue("Authorization").orElseThrow()),
+        StopSignal.NONE);
+    if (start.length > 0) {
+      connection.sendChunk(ByteBuffer.wrap(start), StopSignal.NONE);
+    }
+    return connection;
   }
 
-  /** Announces an upload and sends these bytes. Returns the first refusal, or the last answer. */
-  HttpResponse<byte[]> put(String path, String ticket, byte[] key, byte[] body) throws Exception {
-    HttpResponse<byte[]> announcement = announce(path, ticket, key);
-    return announcement.statusCode() == 200
-        ? send(
-            started(announcement, path).PUT(HttpRequest.BodyPublishers.ofByteArray(body)).build())
-        : announcement;
+  /** Reads the frames of an answer whose head was read, up to its refusal. */
+  static byte[] untilRefusal(BlockConnection connection) throws Exception {
+    ByteArrayOutputStream frames = new ByteArrayOutputStream();
+    ByteBuffer header = ByteBuffer.allocate(5);
+    while (header.get(0) != REFUSAL) {
+      connection.readFully(header.clear(), StopSignal.NONE);
+      byte[] rest = new byte[header.getInt(1) + 16];
+      connection.readFully(ByteBuffer.wrap(rest), StopSignal.NONE);
+      frames.writeBytes(ByteBuffer.allocate(5).put(header.flip()).array());
+      frames.writeBytes(rest);
+    }
+    return frames.toByteArray();
   }
 
-  /** Announces a download and reads it. Returns the first refusal, or the sealed messages. */
-  HttpResponse<byte[]> get(String path, String ticket, byte[] key) throws Exception {
-    HttpResponse<byte[]> announcement = announce(path, ticket, key);
-    return announcement.statusCode() == 200
-        ? send(started(announcement, path).GET().build())
-        : announcement;
+  /**
+   * Runs an announced transfer.
+   *
+   * @param blocks the numbers of the blocks that the answer may hold
+   */
+  static Answer run(
+      HttpResponse<byte[]> announcement, String path, byte[] key, byte[] body, int... blocks)
+      throws Exception {
+    HttpResponse<byte[]> answer =
+        announcement.statusCode() == 200
+            ? CLIENT.send(
+                started(announcement, path, body), HttpResponse.BodyHandlers.ofByteArray())
+            : announcement;
+    return answer.statusCode() == 200
+        ? open(key, answer.body(), blocks)
+        : new Answer(
+            answer.statusCode(), new String(answer.body(), StandardCharsets.UTF_8), List.of());
   }
 
-  static byte[] seal(byte[] key, List<byte[]> messages, int... equal) throws Exception {
+  /** Announces a transfer that compares nothing, and runs it. */
+  Answer transfer(String path, String ticket, byte[] key, byte[] body, int... blocks)
+      throws Exception {
+    return run(announce(path, ticket, key, Transfer.FULL), path, key, body, blocks);
+  }
+
+  static byte[] seal(byte[] key, List<Message> messages) throws Exception {
     ByteArrayOutputStream sealed = new ByteArrayOutputStream();
     for (int number = 0; number < messages.size(); number++) {
-      sealed.write(
-          cipher(Cipher.ENCRYPT_MODE, key, 0, number, equal).doFinal(messages.get(number)));
+      Message message = messages.get(number);
+      byte[] associated = associated(message.kind(), message.bytes().length, message.block());
+      Cipher cipher = cipher(Cipher.ENCRYPT_MODE, key, 0, number);
+      cipher.updateAAD(associated);
+      sealed.write(associated, 0, 5);
+      sealed.writeBytes(cipher.doFinal(message.bytes()));
     }
     return sealed.toByteArray();
   }
 
-  /** Opens the message that starts here. */
-  static byte[] open(byte[] key, int number, byte[] sealed, int offset, int length, int... equal)
-      throws Exception {
-    return cipher(Cipher.DECRYPT_MODE, key, 0, number, equal)
-        .doFinal(Arrays.copyOfRange(sealed, offset, offset + length + TAG_BYTES));
+  /** Returns the proofs of a segment's first blocks. */
+  static Message proofs(byte[] key, byte[]... blocks) throws Exception {
+    ByteArrayOutputStream tags = new ByteArrayOutputStream();
+    for (int block = 0; block < blocks.length; block++) {
+      tags.write(
+          cipher(Cipher.ENCRYPT_MODE, key, 1, block).doFinal(blocks[block]),
+          blocks[block].length,
+          16);
+    }
+    return new Message(PROOFS, 0, tags.toByteArray());
   }
 
-  private static Cipher cipher(int mode, byte[] key, int purpose, int number, int... equal)
-      throws Exception {
+  /** Opens the agent's frames. */
+  static Answer open(byte[] key, byte[] frames, int... blocks) throws Exception {
+    List<Message> messages = new ArrayList<>();
+    int next = 0;
+    for (ByteBuffer rest = ByteBuffer.wrap(frames); rest.hasRemaining(); ) {
+      int kind = rest.get();
+      byte[] sealed = new byte[rest.getInt() + 16];
+      rest.get(sealed);
+      int block = kind == BLOCK ? blocks[next++] : 0;
+      Cipher cipher = cipher(Cipher.DECRYPT_MODE, key, 2, messages.size());
+      cipher.updateAAD(associated(kind, sealed.length - 16, block));
+      Message message = new Message(kind, block, cipher.doFinal(sealed));
+      if (kind == REFUSAL) {
+        ByteBuffer refusal = ByteBuffer.wrap(message.bytes());
+        return new Answer(
+            refusal.getShort(), StandardCharsets.UTF_8.decode(refusal).toString(), messages);
+      }
+      messages.add(message);
+    }
+    return new Answer(200, messages.get(messages.size() - 1).text(), messages);
+  }
+
+  private static byte[] associated(int kind, int length, int block) {
+    return ByteBuffer.allocate(9).put((byte) kind).putInt(length).putInt(block).array();
+  }
+
+  private static Cipher cipher(int mode, byte[] key, int purpose, int number) throws Exception {
     Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
     byte[] nonce = ByteBuffer.allocate(12).putInt(purpose).putLong(number).array();
     cipher.init(mode, new SecretKeySpec(key, "AES"), new GCMParameterSpec(128, nonce));
-    for (int block : equal) {
-      cipher.updateAAD(ByteBuffer.allocate(4).putInt(block).array());
-    }
     return cipher;
   }
 }

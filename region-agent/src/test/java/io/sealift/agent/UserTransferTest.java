@@ -1,14 +1,17 @@
 package io.sealift.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sealift.agent.UserCalls.Answer;
+import io.sealift.agent.UserCalls.Message;
 import io.sealift.copy.AttemptId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.Right;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
+import io.sealift.copy.StopSignal;
+import io.sealift.http.BlockConnection;
 import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.DirectiveMessage.JobDirectives;
 import io.sealift.protocol.PreparedSnapshot;
@@ -16,13 +19,11 @@ import io.sealift.protocol.ReportMessage.SegmentSealed;
 import io.sealift.protocol.SegmentReceipt;
 import io.sealift.protocol.SnapshotPlan;
 import io.sealift.protocol.TargetDirective;
-import io.sealift.protocol.UploadDigest;
+import io.sealift.protocol.Transfer;
+import io.sealift.signature.Hashes;
 import io.sealift.ticket.TicketVerifier;
 import io.sealift.ticket.TransferTicket;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -30,15 +31,18 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -76,7 +80,7 @@ class UserTransferTest {
     return cluster.uploadTicket(cluster.north, GEOMETRY, prepared);
   }
 
-  private HttpResponse<byte[]> upload(String ticket, int segment, BitSet blocks) throws Exception {
+  private Answer upload(String ticket, int segment, BitSet blocks) throws Exception {
     return cluster.upload(cluster.north, ticket, plan, segment, blocks, disk);
   }
 
@@ -88,9 +92,9 @@ class UserTransferTest {
     return blocks;
   }
 
-  private static void refused(HttpResponse<byte[]> answer, int status, String line) {
+  private static void refused(Answer answer, int status, String line) {
     assertThat(answer.statusCode()).isEqualTo(status);
-    assertThat(new String(answer.body(), StandardCharsets.UTF_8)).isEqualTo(line + "\n");
+    assertThat(answer.text()).isEqualTo(line + "\n");
   }
 
   @Test
@@ -127,14 +131,15 @@ class UserTransferTest {
   void theDigestOfAnUploadedSegmentIsThatOfTheUpload() throws Exception {
     upload(ticket(), 0, blocks(0, 2));
     AttemptId attempt = cluster.north.reporter.published(SegmentSealed.class).get(0).attempt();
-    UploadDigest expected = new UploadDigest("a0");
-    expected.update(Arrays.copyOfRange(disk, 0, 4096), 4096);
-    expected.update(Arrays.copyOfRange(disk, 8192, 12_288), 4096);
+    MessageDigest expected = Hashes.newSha256();
+    expected.update(text("a0"));
+    expected.update(disk, 0, 4096);
+    expected.update(disk, 8192, 4096);
 
     HttpResponse<byte[]> answer = uploaded("0/" + attempt);
 
     assertThat(new String(answer.body(), StandardCharsets.UTF_8))
-        .isEqualTo("{\"sha256\":\"%s\"}".formatted(expected.finish()));
+        .isEqualTo("{\"sha256\":\"%s\"}".formatted(HexFormat.of().formatHex(expected.digest())));
     assertThat(uploaded("1/" + attempt).statusCode()).isEqualTo(422);
     assertThat(uploaded("3/" + attempt).statusCode()).isEqualTo(404);
   }
@@ -148,8 +153,9 @@ class UserTransferTest {
   @Test
   void theDigestOfACommittedSegmentIsThatOfItsUpload() throws Exception {
     cluster.imported(cluster.north, EXPORTED.value(), GEOMETRY, disk);
-    UploadDigest expected = new UploadDigest("f0");
-    expected.update(disk, 16_384);
+    MessageDigest expected = Hashes.newSha256();
+    expected.update(text("f0"));
+    expected.update(disk, 0, 16_384);
     String ticket =
         cluster.signer.sign(
             new TransferTicket.Download(
@@ -167,7 +173,7 @@ class UserTransferTest {
                 .build());
 
     assertThat(new String(answer.body(), StandardCharsets.UTF_8))
-        .isEqualTo("{\"sha256\":\"%s\"}".formatted(expected.finish()));
+        .isEqualTo("{\"sha256\":\"%s\"}".formatted(HexFormat.of().formatHex(expected.digest())));
   }
 
   @Test
@@ -200,30 +206,21 @@ class UserTransferTest {
 
   @Test
   void aRunningUploadEndsWhenTheAccessKeyOfItsTicketIsDisabled() throws Exception {
-    HttpRequest put = started("/v1/uploads/s-import/0", ticket());
-    byte[] body = UserCalls.seal(KEY, List.of(text("f0"), Arrays.copyOf(disk, 4096)));
-    try (Socket socket = new Socket(put.uri().getHost(), put.uri().getPort())) {
-      socket.setSoTimeout(10_000);
-      OutputStream out = socket.getOutputStream();
-      String head =
-          """
-          PUT /v1/uploads/s-import/0 HTTP/1.1\r
-          Host: agent\r
-          Authorization: %s\r
-          Content-Length: 16466\r
-          \r
-          """;
-      out.write(text(head.formatted(put.headers().firstValue("Authorization").orElseThrow())));
-      out.write(body);
-      out.flush();
+    String path = "/v1/uploads/s-import/0";
+    byte[] start =
+        UserCalls.seal(
+            KEY,
+            List.of(
+                Message.of(UserCalls.BLOCK_LIST, "f0"),
+                Message.block(0, Arrays.copyOf(disk, 4096))));
+    try (BlockConnection running = started(path, ticket(), start)) {
       while (!management("/metrics").contains("{path=\"uploaded\"} 4096.0")) {
         assertThat(cluster.north.reporter.published(SegmentSealed.class)).isEmpty();
       }
 
       cluster.north.services.tickets().withdraw(Right.accessKey("ak-1"));
 
-      String answer = new String(socket.getInputStream().readNBytes(12), StandardCharsets.US_ASCII);
-      assertThat(answer).isEqualTo("HTTP/1.1 401");
+      assertThat(UserCalls.open(KEY, UserCalls.untilRefusal(running)).statusCode()).isEqualTo(401);
     }
     assertThat(cluster.north.reporter.published(SegmentSealed.class)).isEmpty();
   }
@@ -232,11 +229,13 @@ class UserTransferTest {
     return text.getBytes(StandardCharsets.US_ASCII);
   }
 
-  /** Announces a transfer, and returns the request that it allows. */
-  private HttpRequest started(String path, String ticket) throws Exception {
-    HttpResponse<byte[]> announcement = new UserCalls(cluster.north).announce(path, ticket, KEY);
-    assertThat(announcement.statusCode()).isEqualTo(200);
-    return UserCalls.started(announcement, path).build();
+  /** Starts a transfer, and waits for the agent's first message. */
+  private BlockConnection started(String path, String ticket, byte[] start) throws Exception {
+    BlockConnection running =
+        UserCalls.begin(
+            new UserCalls(cluster.north).announce(path, ticket, KEY, Transfer.FULL), path, start);
+    assertThat(running.readHead(StopSignal.NONE).status()).isEqualTo(200);
+    return running;
   }
 
   @ParameterizedTest
@@ -249,20 +248,22 @@ class UserTransferTest {
     cluster.imported(cluster.north, EXPORTED.value(), large, content);
     TicketVerifier tickets = cluster.north.services.tickets();
 
-    HttpRequest get =
-        started("/v1/downloads/s-export/0", cluster.downloadTicket(cluster.north, EXPORTED));
-    try (InputStream slow =
-        HttpClient.newHttpClient().send(get, HttpResponse.BodyHandlers.ofInputStream()).body()) {
-      byte[] start = slow.readNBytes(24 + 16 + (512 << 10) + 16);
-      assertThat(UserCalls.open(KEY, 1, start, 24 + 16, 512 << 10))
-          .isEqualTo(Arrays.copyOf(content, 512 << 10));
+    byte[] all = UserCalls.seal(KEY, List.of(Message.of(UserCalls.WANT_BLOCKS, "f".repeat(24))));
+    String ticket = cluster.downloadTicket(cluster.north, EXPORTED);
+    try (BlockConnection slow = started("/v1/downloads/s-export/0", ticket, all)) {
+      while (cluster.north.bytes("downloaded") == 0) {
+        Thread.onSpinWait();
+      }
       if (withItsSigner) {
         tickets.forget("k1");
       } else {
         tickets.withdraw(Right.accessKey("ak-1"));
       }
       // More than sockets and buffers hold is never sent.
-      assertThatThrownBy(slow::readAllBytes).isInstanceOf(IOException.class);
+      Answer answer =
+          UserCalls.open(KEY, UserCalls.untilRefusal(slow), IntStream.range(0, 96).toArray());
+      assertThat(answer.statusCode()).isEqualTo(401);
+      assertThat(answer.messages()).hasSizeBetween(2, 90);
     }
     assertThat(cluster.download(cluster.north, EXPORTED, 0).statusCode()).isEqualTo(401);
   }
@@ -287,16 +288,13 @@ class UserTransferTest {
   }
 
   @Test
-  void aDownloadThatABadBlockBrokeOffIsRefusedOnceByTheBlocksName() throws Exception {
+  void aDownloadEndsBeforeABadBlockAndNamesIt() throws Exception {
     Path segment = importedSegment();
     flip(segment, 2);
 
-    assertThatThrownBy(() -> cluster.download(cluster.north, EXPORTED, 0))
-        .isInstanceOf(IOException.class);
-
-    HttpResponse<byte[]> refusal = cluster.download(cluster.north, EXPORTED, 0);
+    Answer refusal = cluster.download(cluster.north, EXPORTED, 0);
     assertThat(refusal.statusCode()).isEqualTo(422);
-    assertThat(new String(refusal.body(), StandardCharsets.UTF_8))
+    assertThat(refusal.text())
         .contains("\"code\":\"SOURCE_CORRUPT\"")
         .contains("block 2 of segment 0 of snapshot s-export does not open: it was altered");
     flip(segment, 2);
@@ -314,9 +312,9 @@ class UserTransferTest {
   void aDownloadWhoseSegmentIsMissingIsRefusedByItsName() throws Exception {
     Files.delete(importedSegment());
 
-    HttpResponse<byte[]> refusal = cluster.download(cluster.north, EXPORTED, 0);
+    Answer refusal = cluster.download(cluster.north, EXPORTED, 0);
     assertThat(refusal.statusCode()).isEqualTo(422);
-    assertThat(new String(refusal.body(), StandardCharsets.UTF_8))
+    assertThat(refusal.text())
         .contains("\"code\":\"SOURCE_CORRUPT\"")
         .contains("segment 0 of snapshot s-export is missing from the region's store");
   }

@@ -30,7 +30,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -62,8 +61,7 @@ final class ConsoleUploadTest extends WithApi {
         await(vertx.createHttpServer().requestHandler(this::store).listen(0, "127.0.0.1"));
     Endpoint blockPort = new Endpoint("127.0.0.1", blocks.actualPort());
     String ready =
-        StrictJson.mapper()
-            .writeValueAsString(new SegmentTransfer.Ready(blockPort, "t-1", Optional.of("80")));
+        StrictJson.mapper().writeValueAsString(new SegmentTransfer.Ready(blockPort, "t-1"));
     HttpServer control =
         await(
             vertx

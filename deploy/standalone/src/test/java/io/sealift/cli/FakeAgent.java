@@ -4,20 +4,27 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
-import io.sealift.agent.snapshot.DownloadPart;
 import io.sealift.cipher.TransferCipher;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
-import io.sealift.protocol.BlockBitmap;
+import io.sealift.copy.StopSignal;
+import io.sealift.delta.ChannelSource;
+import io.sealift.delta.LinkSpeed;
+import io.sealift.delta.OlderVersion;
+import io.sealift.delta.PageIndexes;
+import io.sealift.delta.Pages;
+import io.sealift.delta.SealedChannel;
+import io.sealift.delta.SegmentSender;
+import io.sealift.disk.Disk;
+import io.sealift.disk.FileDisk;
 import io.sealift.protocol.Endpoint;
-import io.sealift.protocol.MessageFormatException;
 import io.sealift.protocol.SegmentTransfer;
-import io.sealift.protocol.SegmentTransfer.Fingerprints;
 import io.sealift.protocol.StrictJson;
-import io.sealift.protocol.UploadDigest;
-import java.io.ByteArrayOutputStream;
+import io.sealift.protocol.Transfer;
+import java.io.DataInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -26,12 +33,11 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.MessageDigest;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.BitSet;
 import java.util.HexFormat;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -95,8 +101,7 @@ final class FakeAgent implements AutoCloseable {
     server.createContext("/v1/", this::control);
     server.start();
     blockPort.setExecutor(threads);
-    blockPort.createContext("/v1/uploads/", exchange -> answer(exchange, this::upload));
-    blockPort.createContext("/v1/downloads/", exchange -> answer(exchange, this::download));
+    blockPort.createContext("/v1/", this::carry);
     blockPort.start();
   }
 
@@ -124,9 +129,15 @@ final class FakeAgent implements AutoCloseable {
 
   /** How many bytes a download of the disk has. */
   long dataBytes(String snapshotId) {
-    return segments(snapshotId).stream()
-        .mapToLong(segment -> blocks(snapshotId, segment).bytes().length)
-        .sum();
+    try (Disk disk = open(snapshotId)) {
+      long bytes = 0;
+      for (int segment = 0; segment < disk.geometry().segmentCount(); segment++) {
+        bytes += disk.dataBlocks(segment).bytes();
+      }
+      return bytes;
+    } catch (FailureException e) {
+      throw new IllegalStateException(e);
+    }
   }
 
   /** The whole disk as the agent has it. */
@@ -152,13 +163,6 @@ final class FakeAgent implements AutoCloseable {
     String[] steps = exchange.getRequestURI().getPath().split("/", -1);
     String ticket = exchange.getRequestHeaders().getFirst("Authorization");
     boolean permitted = ("Sealift-Ticket ticket-of-" + steps[3]).equals(ticket);
-    if (permitted && steps[4].equals("pages")) {
-      try (exchange) {
-        byte[] body = exchange.getRequestBody().readAllBytes();
-        json(exchange, new OlderPages(plain(older, 0)).find(steps[3], body));
-      }
-      return;
-    }
     if (!exchange.getRequestMethod().equals("POST") || !permitted) {
       Answer refuse = (refused, snapshotId, segment) -> refuse(refused, 401);
       answer(exchange, permitted ? this::tellDigest : refuse);
@@ -168,70 +172,90 @@ final class FakeAgent implements AutoCloseable {
       SegmentTransfer.Start start =
           StrictJson.mapper().readValue(exchange.getRequestBody(), SegmentTransfer.Start.class);
       byte[] key = Base64.getDecoder().decode(start.key().orElseThrow());
-      int segment = Integer.parseInt(steps[4]);
-      BitSet equal = new BitSet();
-      if (start.held().isPresent()) {
-        byte[] own = plain(steps[2].equals("uploads") ? older : steps[3], segment);
-        equal = equal(start.held().get(), key, geometry(steps[3]), segment, own);
-      }
       String id = "transfer-" + announced.incrementAndGet();
       expected.put(
           "Sealift-Transfer " + id,
-          new Expected(new TransferCipher(key, equal), equal, start.part()));
-      Optional<String> bitmap =
-          equal.isEmpty()
-              ? Optional.empty()
-              : Optional.of(BlockBitmap.format(equal, geometry(steps[3]).blocksIn(segment)));
+          new Expected(TransferCipher.ofAgent(key), start.transfer().orElse(Transfer.FULL)));
       Endpoint port = new Endpoint("127.0.0.1", blockPort.getAddress().getPort());
-      json(
-          exchange,
-          StrictJson.mapper().writeValueAsString(new SegmentTransfer.Ready(port, id, bitmap)));
+      json(exchange, StrictJson.mapper().writeValueAsString(new SegmentTransfer.Ready(port, id)));
     }
   }
 
   /** A transfer that was announced. */
-  private record Expected(
-      TransferCipher cipher, BitSet equal, Optional<SegmentTransfer.Part> part) {}
+  private record Expected(TransferCipher cipher, Transfer transfer) {}
 
-  private static BitSet equal(
-      Fingerprints held, byte[] key, SnapshotGeometry geometry, int segment, byte[] own)
-      throws IOException {
-    BitSet equal = new BitSet();
-    byte[] tags = Base64.getDecoder().decode(held.tags());
-    int at = 0;
-    try (TransferCipher cipher = new TransferCipher(key)) {
-      for (int block : blocks(held.blocks(), geometry, segment).stream().toArray()) {
-        int from = block * geometry.blockSizeBytes();
-        int length = geometry.blockLength(segment, block);
-        ByteBuffer tag = ByteBuffer.allocate(TransferCipher.OVERHEAD);
-        byte[] plain = Arrays.copyOfRange(own, from, from + length);
-        cipher.fingerprint(block, plain, length, new byte[length + 16], tag);
-        equal.set(block, tag.flip().equals(ByteBuffer.wrap(tags, at, tag.capacity())));
-        at += tag.capacity();
+  /** Runs an announced transfer at the block port. */
+  private void carry(HttpExchange exchange) throws IOException {
+    String[] steps = exchange.getRequestURI().getPath().split("/", -1);
+    Expected announcement =
+        Objects.requireNonNull(
+            expected.remove(exchange.getRequestHeaders().getFirst("Authorization")));
+    try (exchange;
+        SealedChannel channel =
+            new SealedChannel(new ExchangeWire(exchange), announcement.cipher(), StopSignal.NONE)) {
+      int status = fault.applyAsInt(requests.incrementAndGet());
+      if (status < 0) {
+        return;
       }
-    }
-    return equal;
-  }
-
-  private static BitSet blocks(String bitmap, SnapshotGeometry geometry, int segment)
-      throws IOException {
-    try {
-      return BlockBitmap.parse(bitmap, geometry.blocksIn(segment));
-    } catch (MessageFormatException e) {
+      exchange.sendResponseHeaders(200, 0);
+      int segment = Integer.parseInt(steps[4]);
+      if (status > 0) {
+        channel.refuse(status, refusal);
+      } else if (steps[2].equals("uploads")) {
+        upload(channel, announcement.transfer(), steps[3], segment);
+      } else {
+        Disk disk = open(steps[3]);
+        var unused =
+            new SegmentSender(disk, disk.dataBlocks(segment), Pages.of(new SnapshotId(steps[3])))
+                .serve(channel, (settled, sent) -> {});
+      }
+    } catch (FailureException e) {
       throw new IOException(e);
     }
   }
 
-  private byte[] plain(String snapshotId, int segment) {
-    return segments.getOrDefault(snapshotId + "/" + segment, new byte[1 << 20]);
+  private record ExchangeWire(HttpExchange exchange) implements SealedChannel.Wire {
+    @Override
+    @SuppressWarnings("ByteBufferBackingArray") // The buffer has its own array.
+    public void write(ByteBuffer frame) {
+      try {
+        exchange.getResponseBody().write(frame.array(), 0, frame.position());
+        exchange.getResponseBody().flush();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+
+    @Override
+    public void read(byte[] into, int length) throws FailureException {
+      try {
+        new DataInputStream(exchange.getRequestBody()).readFully(into, 0, length);
+      } catch (IOException e) {
+        throw new FailureException(FailureCode.SOURCE_UNREACHABLE, "the client has left", e);
+      }
+    }
+
+    @Override
+    public boolean hasInput() {
+      return false;
+    }
   }
 
-  private Expected start(HttpExchange exchange) throws IOException {
-    Expected transfer = expected.remove(exchange.getRequestHeaders().getFirst("Authorization"));
-    if (transfer == null) {
-      throw new IOException("the transfer is not announced");
-    }
-    return transfer;
+  private Disk open(String snapshotId) {
+    byte[] bytes = disk(snapshotId);
+    return new FileDisk(
+        new FileDisk.Bytes() {
+          @Override
+          public long sizeBytes() {
+            return bytes.length;
+          }
+
+          @Override
+          public void read(long position, byte[] into, int offset, int length) {
+            System.arraycopy(bytes, (int) position, into, offset, length);
+          }
+        },
+        geometry(snapshotId));
   }
 
   private void refuse(HttpExchange exchange, int status) throws IOException {
@@ -256,47 +280,28 @@ final class FakeAgent implements AutoCloseable {
     }
   }
 
-  private void upload(HttpExchange exchange, String snapshotId, int segment) throws IOException {
+  private void upload(SealedChannel channel, Transfer transfer, String snapshotId, int segment)
+      throws FailureException {
     SnapshotGeometry geometry = geometry(snapshotId);
     byte[] plain = new byte[Math.toIntExact(geometry.segmentLength(segment))];
-    Expected transfer = start(exchange);
-    try (InputStream body = exchange.getRequestBody();
-        TransferCipher cipher = transfer.cipher()) {
-      byte[] bitmap = open(cipher, body, BlockBitmap.textLength(geometry.blocksIn(segment)));
-      String text = new String(bitmap, StandardCharsets.US_ASCII);
-      for (int block : blocks(text, geometry, segment).stream().toArray()) {
-        int from = block * geometry.blockSizeBytes();
-        int length = geometry.blockLength(segment, block);
-        if (transfer.equal().get(block)) {
-          System.arraycopy(plain(older, segment), from, plain, from, length);
-        } else {
-          int sent = ByteBuffer.wrap(body.readNBytes(Integer.BYTES)).getInt();
-          byte[] message = open(cipher, body, sent);
-          byte[] bytes =
-              sent == length ? message : new OlderPages(plain(older, 0)).unpack(message, length);
-          System.arraycopy(bytes, 0, plain, from, length);
-          received.addAndGet(sent);
-        }
-      }
-      if (body.read() >= 0) {
-        throw new IOException("more than the bitmap says");
-      }
-    }
+    ChannelSource source =
+        new ChannelSource(
+            channel, geometry, segment, Pages.of(new SnapshotId(snapshotId)), received::addAndGet);
+    LinkSpeed link = new LinkSpeed();
+    source.receive(
+        older.isEmpty() || transfer == Transfer.FULL
+            ? OlderVersion.none()
+            : OlderVersion.open(older, () -> open(older), geometry, PageIndexes.ofBytes(1 << 20)),
+        (block, bytes, length) ->
+            System.arraycopy(bytes, 0, plain, block * geometry.blockSizeBytes(), length),
+        link,
+        // A busy machine must not look like a slow link.
+        link.way(transfer == Transfer.AUTO ? Transfer.PLAIN : transfer, Long.MAX_VALUE));
     String attempt = "a-" + requests.get();
     if (segments.putIfAbsent(snapshotId + "/" + segment, plain) == null) {
       attempts.put(snapshotId + "/" + segment, attempt);
     }
-    json(exchange, "{\"segment\":%d,\"attempt\":\"%s\"}".formatted(segment, attempt));
-  }
-
-  /** Opens the next message of an upload. */
-  private static byte[] open(TransferCipher cipher, InputStream body, int length)
-      throws IOException {
-    byte[] plain = new byte[length];
-    if (!cipher.open(body.readNBytes(length + TransferCipher.OVERHEAD), length, plain)) {
-      throw new IOException("a message does not open");
-    }
-    return plain;
+    source.done(attempt.getBytes(StandardCharsets.US_ASCII));
   }
 
   private static void json(HttpExchange exchange, String text) throws IOException {
@@ -306,69 +311,12 @@ final class FakeAgent implements AutoCloseable {
 
   private void tellDigest(HttpExchange exchange, String snapshotId, int segment)
       throws IOException {
-    Blocks blocks = blocks(snapshotId, segment);
-    UploadDigest digest = new UploadDigest(blocks.bitmap());
-    digest.update(blocks.bytes(), blocks.bytes().length);
-    json(exchange, "{\"sha256\":\"%s\"}".formatted(digest.finish()));
-  }
-
-  /** What travels of a segment. */
-  @SuppressWarnings("ArrayRecordComponent") // Never compared as a record.
-  private record Blocks(String bitmap, byte[] bytes) {}
-
-  private void download(HttpExchange exchange, String snapshotId, int segment) throws IOException {
-    Blocks blocks = blocks(snapshotId, segment);
-    SnapshotGeometry geometry = geometry(snapshotId);
-    Expected transfer = start(exchange);
-    try (TransferCipher cipher = transfer.cipher()) {
-      ByteArrayOutputStream sealed = new ByteArrayOutputStream();
-      sealed.writeBytes(seal(cipher, blocks.bitmap().getBytes(StandardCharsets.US_ASCII)));
-      BitSet sent = blocks(blocks.bitmap(), geometry, segment);
-      sent.andNot(transfer.equal());
-      DownloadPart part = null;
-      if (transfer.part().isPresent()) {
-        part =
-            new DownloadPart(transfer.part().get(), new SnapshotId(snapshotId), geometry, segment);
-        sent.and(part.blocks());
-      }
-      int size = geometry.blockSizeBytes();
-      for (int block : sent.stream().toArray()) {
-        byte[] plain =
-            Arrays.copyOfRange(plain(snapshotId, segment), block * size, (block + 1) * size);
-        int length = geometry.blockLength(segment, block);
-        if (part != null) {
-          length = part.replace(block, plain, length, cipher, new byte[size]);
-          sealed.writeBytes(ByteBuffer.allocate(Integer.BYTES).putInt(length).array());
-        }
-        sealed.writeBytes(seal(cipher, Arrays.copyOf(plain, length)));
-      }
-      exchange.sendResponseHeaders(200, part == null ? sealed.size() : 0);
-      exchange.getResponseBody().write(sealed.toByteArray());
-    } catch (MessageFormatException e) {
+    try (Disk disk = open(snapshotId)) {
+      String digest = disk.digest(disk.dataBlocks(segment), StopSignal.NONE);
+      json(exchange, "{\"sha256\":\"%s\"}".formatted(digest));
+    } catch (FailureException e) {
       throw new IOException(e);
     }
-  }
-
-  private static byte[] seal(TransferCipher cipher, byte[] plain) {
-    byte[] sealed = new byte[plain.length + TransferCipher.OVERHEAD];
-    cipher.seal(plain, plain.length, sealed);
-    return sealed;
-  }
-
-  private Blocks blocks(String snapshotId, int segment) {
-    SnapshotGeometry geometry = geometry(snapshotId);
-    byte[] plain = segments.getOrDefault(snapshotId + "/" + segment, new byte[0]);
-    byte[] bitmap = new byte[(geometry.blocksIn(segment) + 7) / 8];
-    ByteArrayOutputStream body = new ByteArrayOutputStream();
-    for (int block = 0; block < geometry.blocksIn(segment); block++) {
-      int from = block * geometry.blockSizeBytes();
-      byte[] bytes = Arrays.copyOfRange(plain, from, from + geometry.blockLength(segment, block));
-      if (!Arrays.equals(bytes, new byte[bytes.length])) {
-        bitmap[block / 8] |= (byte) (0x80 >> (block % 8));
-        body.writeBytes(bytes);
-      }
-    }
-    return new Blocks(HexFormat.of().formatHex(bitmap), body.toByteArray());
   }
 
   private SnapshotGeometry geometry(String snapshotId) {

@@ -8,14 +8,12 @@ import io.sealift.cli.disk.TransferOffer;
 import io.sealift.protocol.StrictJson;
 import io.sealift.protocol.Transfer;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -72,67 +70,20 @@ class SlowExportTest extends WithTransfers {
   }
 
   @Test
-  void blocksThatDoNotCompressArriveUnchanged() throws IOException {
+  void blocksThatDoNotCompressCostLittleMore() throws IOException {
     assertThat(received(imported(random(5 * BLOCK, 1)), "--transfer", "compact"))
-        .isEqualTo(5 * BLOCK);
-  }
-
-  @Test
-  void pagesThatChangeAfterTheyWereFoundAreReceived() throws IOException {
-    byte[] old = random(5 * BLOCK, 1);
-    Files.write(output(), old);
-    byte[] disk = imported(Arrays.copyOfRange(old, PAGE, PAGE + 4 * BLOCK));
-    // The first two requests are for equal blocks and for fingerprints.
-    int packed = agent.requests.get() + 3;
-    agent.fault =
-        n -> {
-          try {
-            if (n == packed) {
-              change(output(), 2);
-            }
-            return 0;
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-        };
-
-    assertThat(received(disk, "--transfer", "compact")).isBetween(BLOCK, 2 * BLOCK);
+        .isBetween(5 * BLOCK, 5 * (BLOCK + PAGE));
   }
 
   /** The older file has six of the eight blocks. */
   @ParameterizedTest
-  @CsvSource({"compact, 2", "plain, 32", "full, 128"})
+  @CsvSource({"compact, 0", "plain, 32", "full, 128"})
   void theSettingsOfTheClusterDecideByDefault(String setting, int pages) throws IOException {
     byte[] disk = importedText();
     Files.write(output(), Arrays.copyOf(disk, 6 * BLOCK));
     coordinator.transfer = setting;
 
     assertThat(received(disk) / PAGE).isEqualTo(pages);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"AUTO, 0, 8", "AUTO, 300, 2", "PLAIN, 300, 8"})
-  void aSlowLinkIsNoticedWithinASegment(Transfer transfer, int millisPerBlock, int unchanged)
-      throws Exception {
-    byte[] disk = importedText();
-    TransferOffer offer =
-        TransferOffer.read(StrictJson.mapper().readTree(coordinator.offer("j-t1", "dataSegments")));
-    AtomicLong now = new AtomicLong();
-    try (PartialDisk part = PartialDisk.open(output(), offer.disks().get(0))) {
-      DiskDownload download =
-          new DiskDownload(
-              part,
-              Optional.empty(),
-              1,
-              Duration.ZERO,
-              transfer,
-              () -> now.addAndGet(millisPerBlock * 1_000_000L));
-
-      download.run(0, offer, () -> offer, (done, total) -> {});
-
-      assertThat(download.receivedBytes()).isEqualTo(unchanged * BLOCK + (8 - unchanged) * PAGE);
-      assertThat(output()).hasBinaryContent(disk);
-    }
   }
 
   @Test
@@ -146,7 +97,7 @@ class SlowExportTest extends WithTransfers {
     Path file = directory.resolve("out.raw.part");
     try (PartialDisk part = PartialDisk.open(file, offer.disks().get(0))) {
       DiskDownload download =
-          new DiskDownload(part, Optional.empty(), 1, Duration.ZERO, Transfer.PLAIN, () -> 0);
+          new DiskDownload(part, Optional.empty(), 1, Duration.ZERO, Transfer.PLAIN);
       assertThat(download.isChecking()).isTrue();
 
       download.run(0, offer, () -> offer, (done, total) -> {});

@@ -4,6 +4,8 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.sealift.copy.FailureCode;
+import io.sealift.copy.SnapshotGeometry;
+import io.sealift.protocol.SegmentReceipt;
 import io.sealift.telemetry.MetricNames;
 import java.util.Map;
 
@@ -41,6 +43,19 @@ public final class AttemptMetrics {
 
   public Counter segments(String outcome) {
     return meters.counter(MetricNames.SEGMENTS, "outcome", outcome);
+  }
+
+  /** Counts a segment of an import. */
+  public void imported(SegmentReceipt receipt, SnapshotGeometry geometry) {
+    segments("sealed").increment();
+    written("sealed", receipt, geometry);
+  }
+
+  /** Counts the data of a complete segment under this path, and the rest as zeros. */
+  public void written(String path, SegmentReceipt receipt, SnapshotGeometry geometry) {
+    bytes(path).increment((double) receipt.plainBytes());
+    bytes("zero")
+        .increment((double) (geometry.segmentLength(receipt.segment()) - receipt.plainBytes()));
   }
 
   public Counter failures(FailureCode code) {

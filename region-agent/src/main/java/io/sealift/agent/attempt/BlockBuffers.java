@@ -1,6 +1,5 @@
 package io.sealift.agent.attempt;
 
-import io.sealift.cipher.TransferCipher;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -20,7 +19,7 @@ public final class BlockBuffers {
 
     private Loan(int blockBytes) {
       this.direct = ByteBuffer.allocateDirect(blockBytes);
-      this.cipher = new byte[blockBytes + TransferCipher.OVERHEAD];
+      this.cipher = new byte[blockBytes];
       this.plain = new byte[blockBytes];
     }
 
@@ -29,7 +28,7 @@ public final class BlockBuffers {
       return direct;
     }
 
-    /** For ciphertext to open, or that was just sealed. Has room for a tag. */
+    /** For ciphertext to open. */
     public byte[] cipher() {
       return cipher;
     }

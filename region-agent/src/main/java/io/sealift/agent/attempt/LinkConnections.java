@@ -49,7 +49,7 @@ public final class LinkConnections {
    * @param further one permit for each connection beside the first ones of the attempts. All links
    *     of an agent share them, because each connection needs memory
    */
-  LinkConnections(Semaphore further) {
+  public LinkConnections(Semaphore further) {
     this.further = further;
   }
 

@@ -15,6 +15,7 @@ import java.util.function.Function;
 public final class StageTimer {
   private static final double NANOS_PER_SECOND = TimeUnit.SECONDS.toNanos(1);
 
+  /** What an attempt spends its time on. */
   public enum Stage {
     KEY_SERVICE,
     TURN,
@@ -38,6 +39,11 @@ public final class StageTimer {
 
   private StageTimer(Map<Stage, Counter> seconds) {
     this.seconds = seconds;
+  }
+
+  /** A timer for work that is no copy. Its times go into no metric. */
+  public static StageTimer unreported() {
+    return new StageTimer(Map.of());
   }
 
   static StageTimer start(Map<Stage, Counter> seconds) {

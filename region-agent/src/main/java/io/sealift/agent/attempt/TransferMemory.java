@@ -1,6 +1,7 @@
 package io.sealift.agent.attempt;
 
-import io.sealift.agent.snapshot.PackedBlocks;
+import io.sealift.delta.ChannelSource;
+import io.sealift.delta.PartRequest;
 import io.sealift.protocol.AgentMessage;
 
 /**
@@ -24,16 +25,9 @@ public record TransferMemory(long heapBytes, int wantedSlots) {
   static final int FORMS = 4;
 
   /**
-   * A user's transfer also needs the received block before and after unpacking. Bytes that have
-   * arrived wait in direct memory.
+   * A user's transfer needs as much as an attempt. Bytes that have arrived wait in direct memory.
    */
-  static final int USER_BYTES = ATTEMPT_BYTES + 2 * BLOCK_BYTES;
-
-  /** The searches for pages in older versions that may run at once, for uploads of users. */
-  public static final int PAGE_SEARCHES = 2;
-
-  /** A search reads blocks of the older version, sealed and opened. Its ciphers need two more. */
-  private static final int SEARCH_BYTES = 4 * BLOCK_BYTES;
+  static final int USER_BYTES = ATTEMPT_BYTES + FORMS * ChannelSource.PART_BYTES;
 
   /** Attempts with a rate limit, and one that is ready to start or runs on a long link. */
   private static final int BESIDE_SLOTS = AgentMessage.LIMITED_BESIDE_SLOTS + 1;
@@ -72,8 +66,7 @@ public record TransferMemory(long heapBytes, int wantedSlots) {
 
   /** The number of transfers of users that may run at once. */
   public int userTransfers() {
-    long left = users() - (long) PAGE_SEARCHES * SEARCH_BYTES;
-    return (int) Math.max(1, Math.min(MAX_USER_TRANSFERS, left / USER_BYTES));
+    return (int) Math.max(1, Math.min(MAX_USER_TRANSFERS, users() / USER_BYTES));
   }
 
   /** The wanted slots, or fewer if the heap is too small for them. */
@@ -88,15 +81,15 @@ public record TransferMemory(long heapBytes, int wantedSlots) {
   }
 
   /** The connections of long links beside the first ones of the attempts. */
-  int furtherConnections() {
+  public int furtherConnections() {
     long left = copies() - (long) attempts() * (ATTEMPT_BYTES + FORMS * BLOCK_BYTES);
     return (int) Math.max(0, Math.min(LinkConnections.MAX, left / (FORMS * BLOCK_BYTES)));
   }
 
   /** The most compressed blocks that an attempt requests at once, in bytes. */
-  int partBytes() {
+  public int partBytes() {
     long further = (long) furtherConnections() * FORMS * BLOCK_BYTES;
     long each = (copies() - further) / attempts() - ATTEMPT_BYTES;
-    return (int) Math.max(BLOCK_BYTES, Math.min(PackedBlocks.MAX_PLAIN_BYTES, each / FORMS));
+    return (int) Math.max(BLOCK_BYTES, Math.min(PartRequest.MAX_BYTES, each / FORMS));
   }
 }

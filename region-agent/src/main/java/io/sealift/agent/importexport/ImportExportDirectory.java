@@ -4,6 +4,8 @@ import io.sealift.agent.importexport.Scratch.ScratchFile;
 import io.sealift.agent.store.StoreException;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.AgentId;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.FailureException;
 import io.sealift.disk.image.ImageFormat;
 import io.sealift.disk.image.QemuImg;
 import io.sealift.protocol.BucketFile;
@@ -74,5 +76,13 @@ public record ImportExportDirectory(
   public FoundFile inspect(BucketFile file) throws FileRefusedException {
     requireFormat(file.format());
     return files.inspect(file);
+  }
+
+  /** Returns an agent's directory, or fails if it has none. */
+  public static ImportExportDirectory require(Optional<ImportExportDirectory> directory)
+      throws FailureException {
+    return directory.orElseThrow(
+        () ->
+            new FailureException(FailureCode.FILE_REFUSED, "the agent has no exchange directory"));
   }
 }

@@ -1,12 +1,12 @@
 package io.sealift.agent.pull;
 
 import io.sealift.agent.attempt.AttemptContext;
-import io.sealift.agent.attempt.AttemptTools;
 import io.sealift.agent.attempt.StageTimer;
 import io.sealift.agent.envelope.EnvelopeException;
+import io.sealift.agent.envelope.SealedMessage;
 import io.sealift.agent.envelope.SegmentHead;
 import io.sealift.agent.envelope.SegmentSealer;
-import io.sealift.agent.snapshot.PackedBlocks;
+import io.sealift.agent.snapshot.SealedPart;
 import io.sealift.agent.transfer.BlockClient;
 import io.sealift.agent.transfer.ByteRange;
 import io.sealift.agent.transfer.SegmentBody;
@@ -16,9 +16,13 @@ import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.StopSignal;
+import io.sealift.delta.LinkSpeed;
+import io.sealift.delta.OlderVersion;
+import io.sealift.delta.PartRequest;
 import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.SegmentReceipt;
 import io.sealift.protocol.SourceSnapshot;
+import io.sealift.protocol.Transfer;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -42,8 +46,13 @@ public final class SegmentPull implements AutoCloseable {
   private static final int MAX_FETCHES = 4;
   private static final int MAX_BREAKS = 2;
 
+  /** The segment to pull, and how its user wants it to cross. */
   public record Wanted(
-      SourceSnapshot source, SnapshotGeometry geometry, SegmentReceipt receipt, String ticket) {
+      SourceSnapshot source,
+      SnapshotGeometry geometry,
+      SegmentReceipt receipt,
+      String ticket,
+      Transfer transfer) {
     String name() {
       return "segment %d of snapshot %s in region %s"
           .formatted(receipt.segment(), source.snapshotId(), source.region());
@@ -57,7 +66,7 @@ public final class SegmentPull implements AutoCloseable {
   @SuppressWarnings("ArrayRecordComponent")
   public record PulledHead(byte[] bytes, SegmentHead head) {}
 
-  private final AttemptTools tools;
+  private final Sources sources;
   private final AttemptContext context;
   private final Wanted wanted;
   private final StageTimer timer;
@@ -68,18 +77,18 @@ public final class SegmentPull implements AutoCloseable {
   private @Nullable AgentName serving;
   private long lastReadNanos;
 
-  public SegmentPull(AttemptTools tools, AttemptContext context, Wanted wanted, StageTimer timer) {
-    this(tools, context, wanted, timer, context, new AtomicLong());
+  public SegmentPull(Sources sources, AttemptContext context, Wanted wanted, StageTimer timer) {
+    this(sources, context, wanted, timer, context, new AtomicLong());
   }
 
   private SegmentPull(
-      AttemptTools tools,
+      Sources sources,
       AttemptContext context,
       Wanted wanted,
       StageTimer timer,
       StopSignal stop,
       AtomicLong receivedBytes) {
-    this.tools = tools;
+    this.sources = sources;
     this.context = context;
     this.wanted = wanted;
     this.timer = timer;
@@ -90,12 +99,20 @@ public final class SegmentPull implements AutoCloseable {
 
   /** Returns a pull of the same segment for another thread. Both count their bytes together. */
   SegmentPull another(StopSignal stopAnother) {
-    return new SegmentPull(tools, context, wanted, timer, stopAnother, receivedBytes);
+    return new SegmentPull(sources, context, wanted, timer, stopAnother, receivedBytes);
   }
 
-  /** Requests only the head at first. {@link #need} then names the blocks. */
-  public void headFirst() {
-    needed = List.of(new ByteRange(0, headLength()));
+  Links.Link link() {
+    return sources.links().from(wanted.source().region());
+  }
+
+  /** How the blocks cross, as far as it is known now. */
+  LinkSpeed.Way way() {
+    return link().speed().way(wanted.transfer(), context.rateLimiter().bytesPerSecond());
+  }
+
+  int partBytes() {
+    return sources.links().partBytes();
   }
 
   /** Requests only these blocks from now on, which must be read in ascending order. */
@@ -122,10 +139,7 @@ public final class SegmentPull implements AutoCloseable {
 
   private void received(SegmentBody from, long bytes) {
     receivedBytes.addAndGet(bytes);
-    tools
-        .links()
-        .connections(wanted.source().region())
-        .arrived(bytes, from.roundTripNanos(), System.nanoTime());
+    link().connections().arrived(bytes, from.roundTripNanos(), System.nanoTime());
     timer.lap(StageTimer.Stage.NETWORK);
   }
 
@@ -140,8 +154,14 @@ public final class SegmentPull implements AutoCloseable {
     return SegmentSealer.headLength(wanted.geometry(), wanted.receipt().segment());
   }
 
-  /** Returns the segment's head, checked against the digest in the source's manifest. */
-  public PulledHead head() throws FailureException {
+  /**
+   * Returns the segment's head, checked against the digest in the source's manifest. If all blocks
+   * will follow unchanged, one request gets the whole file.
+   */
+  public PulledHead head(OlderVersion older) throws FailureException {
+    if (older.isPresent() || way() != LinkSpeed.Way.UNCHANGED || link().connections().isLong()) {
+      needed = List.of(new ByteRange(0, headLength()));
+    }
     byte[] bytes = new byte[headLength()];
     Set<Integer> seen = new HashSet<>();
     for (int fetch = 0; fetch < MAX_FETCHES; fetch++) {
@@ -175,30 +195,34 @@ public final class SegmentPull implements AutoCloseable {
   }
 
   /**
-   * Receives a message about these blocks, as {@link PackedBlocks} describes it. Empty if the
-   * source gives none, for example because it is busy. It may still send the blocks unchanged.
-   *
-   * @param pages the pages that are needed, or a request for fingerprints; empty for all pages
+   * Receives the answer to a request, as {@link SealedPart} describes it. Empty if the source gives
+   * none, for example because it is busy. It may still send the blocks unchanged.
    */
-  Optional<byte[]> message(PackedBlocks blocks, String pages) throws FailureException {
+  Optional<byte[]> message(SealedPart part, PartRequest request) throws FailureException {
+    // Since the last lap, the receiver has searched the older version.
+    timer.lap(StageTimer.Stage.COMPARE);
     disconnect();
     BlockClient.PackedPull pull =
         new BlockClient.PackedPull(
             wanted.source().snapshotId(),
             wanted.receipt().segment(),
-            blocks.bitmap(),
-            pages,
+            request.blocks().bitmap(),
+            part.header(),
             wanted.ticket());
     // The length is not known yet, but earlier bytes may still exceed the rate.
     keepRate(0);
     try {
       return Optional.of(
-          tools
+          sources
               .agents()
               .first(
                   wanted.source().region(),
                   stop,
-                  agent -> receive(agent.blockEndpoint(), pull, blocks.maxLength())));
+                  agent ->
+                      receive(
+                          agent.blockEndpoint(),
+                          pull,
+                          request.maxAnswerBytes() + SealedMessage.OVERHEAD)));
     } catch (FailureException e) {
       if (e.code() != FailureCode.UNSUPPORTED
           && e.code() != FailureCode.SOURCE_CORRUPT
@@ -212,7 +236,7 @@ public final class SegmentPull implements AutoCloseable {
 
   private byte[] receive(Endpoint agent, BlockClient.PackedPull pull, long maxLength)
       throws FailureException {
-    try (SegmentBody answer = tools.blocks().pull(agent, pull, stop)) {
+    try (SegmentBody answer = sources.blocks().pull(agent, pull, stop)) {
       timer.lap(StageTimer.Stage.SOURCE);
       if (answer.fileLength() > maxLength) {
         throw new FailureException(FailureCode.UNSUPPORTED, "the source's answer is too long");
@@ -289,7 +313,7 @@ public final class SegmentPull implements AutoCloseable {
         @Nullable AgentName failed = serving;
         if (failed != null) {
           // Another agent may be healthy.
-          tools.agents().failed(failed, e);
+          sources.agents().failed(failed, e);
         }
         if (breaks >= MAX_BREAKS || isSilent || !SourceAgents.mayHelp(e.code())) {
           throw e;
@@ -317,14 +341,14 @@ public final class SegmentPull implements AutoCloseable {
             neededFrom(offset),
             wanted.ticket());
     SegmentBody opened =
-        tools
+        sources
             .agents()
             .first(
                 wanted.source().region(),
                 stop,
                 agent -> {
                   serving = agent.name();
-                  return tools.blocks().pull(agent.blockEndpoint(), pull, stop);
+                  return sources.blocks().pull(agent.blockEndpoint(), pull, stop);
                 });
     body = opened;
     timer.lap(StageTimer.Stage.SOURCE);

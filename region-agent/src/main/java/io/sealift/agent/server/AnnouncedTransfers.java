@@ -6,9 +6,9 @@ import io.sealift.copy.AccountId;
 import io.sealift.copy.StopSignal;
 import io.sealift.copy.TraceParent;
 import io.sealift.protocol.SegmentTransfer;
+import io.sealift.protocol.Transfer;
 import io.sealift.ticket.TransferTicket;
 import java.time.Duration;
-import java.util.BitSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -27,11 +27,10 @@ final class AnnouncedTransfers {
   /**
    * A transfer with an accepted ticket.
    *
-   * @param request method and path of the only request that may start it
+   * @param request the path of the only request that may start it
    * @param standing ends the transfer when its ticket is withdrawn
    * @param key seals the bytes of this transfer
-   * @param equal the blocks that both sides have, and that are not transferred
-   * @param packed whether each uploaded block has a length, because it may be compressed
+   * @param transfer how the blocks of an upload cross
    */
   @SuppressWarnings("ArrayRecordComponent") // Used once and never compared.
   record Announced(
@@ -39,9 +38,7 @@ final class AnnouncedTransfers {
       TransferTicket.OfUser ticket,
       StopSignal standing,
       byte[] key,
-      BitSet equal,
-      Optional<SegmentTransfer.Part> part,
-      boolean packed,
+      Transfer transfer,
       TraceParent trace) {
     // Omits the key, which must not be logged.
     @Override

@@ -9,6 +9,7 @@ import io.sealift.agent.transfer.RefusedException;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.TraceParent;
+import io.sealift.delta.SealedChannel;
 import io.sealift.protocol.ForeignText;
 import io.sealift.protocol.StrictJson;
 import io.sealift.telemetry.TraceScope;
@@ -18,13 +19,11 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import java.util.Map;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Ends one request with JSON or with a refusal. If a response has already started, closes the
- * connection instead.
- */
+/** Ends one request with JSON or with a refusal. */
 final class Answers {
   private static final Logger LOGGER = LoggerFactory.getLogger(Answers.class);
   private static final long DISCARD_MILLIS = 2000;
@@ -32,6 +31,7 @@ final class Answers {
   private final TraceParent trace;
   private final Vertx vertx;
   private final Context context;
+  private Optional<SealedChannel> channel = Optional.empty();
 
   Answers(HttpServerRequest request, TraceParent trace, Vertx vertx) {
     this.request = request;
@@ -42,6 +42,21 @@ final class Answers {
 
   TraceParent trace() {
     return trace;
+  }
+
+  /** Sends refusals through this channel from now on. The response's status is then always 200. */
+  void sealWith(SealedChannel sealed) {
+    channel = Optional.of(sealed);
+  }
+
+  /** Ends a response whose messages went through the channel. */
+  void endSealed() {
+    if (!request.response().closed()) {
+      request
+          .response()
+          .end()
+          .onComplete(ended -> context.runOnContext(afterwards -> discardRest()));
+    }
   }
 
   void json(String body) {
@@ -94,6 +109,7 @@ final class Answers {
     return switch (stopped) {
       case AGENT_STOPPING -> 503;
       case TICKET_REFUSED -> 401;
+      case UNSUPPORTED -> 400;
       default -> 409;
     };
   }
@@ -120,8 +136,12 @@ final class Answers {
 
   private void end(int status, String contentType, String body) {
     HttpServerResponse response = request.response();
-    if (response.headWritten()) {
-      request.connection().close();
+    if (channel.isPresent()) {
+      try {
+        channel.get().refuse(status, body);
+      } catch (FailureException e) {
+        LOGGER.atDebug().addKeyValue("reason", e.getMessage()).log("a refusal may not arrive");
+      }
       return;
     }
     if (response.closed()) {

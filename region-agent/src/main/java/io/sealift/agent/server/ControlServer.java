@@ -1,10 +1,12 @@
 package io.sealift.agent.server;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import io.sealift.agent.attempt.AttemptTools;
 import io.sealift.agent.certificate.ClientCertificates;
 import io.sealift.agent.certificate.ServerCertificate;
 import io.sealift.agent.grant.SourceClient;
+import io.sealift.agent.importexport.ImportExportDirectory;
+import io.sealift.agent.kms.Kms;
+import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.transfer.HttpLimits;
 import io.sealift.agent.transfer.RefusedException;
 import io.sealift.agent.transfer.ShortPath;
@@ -22,8 +24,10 @@ import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.TrustOptions;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -35,15 +39,32 @@ import java.util.function.Consumer;
  */
 public final class ControlServer {
   private final Vertx vertx;
-  private final GrantHandler grants;
-  private final ManifestHandler manifests;
-  private final KeyUseHandler keyUses;
-  private final FileInspectionHandler inspections;
+  private final Handlers handlers;
   private final UserTransfers transfers;
   private final Endpoint blockPort;
   private final HttpServer server;
   private final Traces traces = new Traces();
   private volatile boolean stopping;
+
+  /** Answers the requests of agents and coordinators. */
+  public static final class Handlers {
+    private final GrantHandler grants;
+    private final ManifestHandler manifests;
+    private final KeyUseHandler keyUses;
+    private final FileInspectionHandler inspections;
+
+    /** Creates the handlers of one region. */
+    public Handlers(
+        TicketGate gate,
+        CommittedSnapshots snapshots,
+        Kms kms,
+        Optional<ImportExportDirectory> exchange) {
+      this.grants = new GrantHandler(gate, snapshots);
+      this.manifests = new ManifestHandler(gate, snapshots);
+      this.keyUses = new KeyUseHandler(gate, kms, new SecureRandom());
+      this.inspections = new FileInspectionHandler(gate, exchange);
+    }
+  }
 
   /**
    * Creates the server.
@@ -53,15 +74,11 @@ public final class ControlServer {
   public ControlServer(
       Vertx vertx,
       ServerCertificate certificate,
-      TicketGate gate,
-      AttemptTools tools,
+      Handlers handlers,
       UserTransfers transfers,
       Endpoint blockPort) {
     this.vertx = vertx;
-    this.grants = new GrantHandler(gate, tools.snapshots());
-    this.manifests = new ManifestHandler(gate, tools.snapshots());
-    this.keyUses = new KeyUseHandler(gate, tools.kms(), tools.random());
-    this.inspections = new FileInspectionHandler(gate, tools.exchange());
+    this.handlers = handlers;
     this.transfers = transfers;
     this.blockPort = blockPort;
     this.server =
@@ -103,18 +120,17 @@ public final class ControlServer {
     } else if (request.query() != null) {
       answers.refuse(new RefusedException(400, "a query is not allowed here"));
     } else if (path.equals(SourceClient.GRANTS) && request.method().equals(HttpMethod.POST)) {
-      answer(answers, () -> json(grants.handle(request, answers.trace())));
+      answer(answers, () -> json(handlers.grants.handle(request, answers.trace())));
     } else if (path.startsWith(SourceClient.MANIFESTS) && request.method().equals(HttpMethod.GET)) {
-      answer(answers, () -> manifests.handle(request));
+      answer(answers, () -> handlers.manifests.handle(request));
     } else if (path.equals(KeyUseHandler.PATH) && request.method().equals(HttpMethod.POST)) {
-      answerShort(request, answers, body -> json(keyUses.handle(request, body, answers.trace())));
+      answerShort(
+          request, answers, body -> json(handlers.keyUses.handle(request, body, answers.trace())));
     } else if (path.equals(FileInspectionHandler.PATH)
         && request.method().equals(HttpMethod.POST)) {
-      answerShort(request, answers, body -> json(inspections.handle(request, body)));
+      answerShort(request, answers, body -> json(handlers.inspections.handle(request, body)));
     } else if (AnnouncementHandler.handles(request)) {
       receiveShort(request, answers, body -> transfers.announce(request, body, answers, blockPort));
-    } else if (UserTransfers.searchesPages(request)) {
-      receiveShort(request, answers, body -> transfers.searchPages(request, body, answers));
     } else if (!transfers.digest(request, answers)) {
       answers.refuse(new RefusedException(404, "no such resource"));
     }

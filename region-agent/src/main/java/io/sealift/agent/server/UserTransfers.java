@@ -1,28 +1,25 @@
 package io.sealift.agent.server;
 
 import io.sealift.agent.attempt.AttemptContext;
-import io.sealift.agent.attempt.AttemptTools;
-import io.sealift.agent.attempt.PageIndexes;
-import io.sealift.agent.attempt.TransferMemory;
-import io.sealift.agent.grant.GrantKeyPair;
 import io.sealift.agent.server.AnnouncedTransfers.Announced;
-import io.sealift.agent.transfer.BodyReader;
 import io.sealift.agent.transfer.RefusedException;
 import io.sealift.agent.transfer.TicketGate;
 import io.sealift.cipher.TransferCipher;
 import io.sealift.copy.AttemptId;
+import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotId;
+import io.sealift.copy.StopSignal;
 import io.sealift.copy.TraceParent;
+import io.sealift.delta.SealedChannel;
 import io.sealift.protocol.Endpoint;
+import io.sealift.protocol.SegmentFileName;
 import io.sealift.telemetry.TraceScope;
 import io.sealift.telemetry.Traces;
 import io.sealift.ticket.TransferTicket;
 import io.vertx.core.Vertx;
-import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -35,123 +32,97 @@ import java.util.regex.Pattern;
 public final class UserTransfers implements AutoCloseable {
   private static final Pattern UPLOADED =
       Pattern.compile("/v1/uploads/(s-[a-z0-9]{1,32})/(\\d{1,9})/(a-[a-z0-9]{1,32})");
-  private static final Pattern PAGES = Pattern.compile("/v1/uploads/(s-[a-z0-9]{1,32})/pages");
   private static final Pattern DOWNLOAD_DIGEST =
       Pattern.compile("/v1/downloads/(s-[a-z0-9]{1,32})/(\\d{1,9})/digest");
 
   private final Vertx vertx;
   private final TicketGate gate;
+  private final AnnouncementHandler announcements;
   private final UploadHandler uploads;
-  private final UploadedSegment uploaded;
   private final DownloadHandler downloads;
   private final Traces traces = new Traces();
-  private final AnnouncedTransfers announced = new AnnouncedTransfers(System::nanoTime);
-  private final AnnouncementHandler announcements;
-  private final PageSearch pageSearch;
   private final TransferThreads threads;
 
-  /** A transfer may wait for a search, so searches have their own threads. */
-  private final TransferThreads searchThreads = new TransferThreads(TransferMemory.PAGE_SEARCHES);
+  /** The answer to a request for a digest. */
+  private record Content(String sha256) {}
 
+  /** Runs up to {@code most} transfers at once. */
   public UserTransfers(
       Vertx vertx,
       TicketGate gate,
-      GrantKeyPair keyPair,
-      AttemptTools tools,
-      AttemptContext.Dependencies dependencies,
-      TransferMemory memory) {
+      AnnouncementHandler announcements,
+      UploadHandler uploads,
+      DownloadHandler downloads,
+      int most) {
     this.vertx = vertx;
     this.gate = gate;
-    this.announcements = new AnnouncementHandler(gate, tools, keyPair, announced);
-    this.uploaded = new UploadedSegment(tools);
-    this.uploads = new UploadHandler(tools, dependencies, uploaded);
-    this.downloads = new DownloadHandler(tools);
-    this.pageSearch = new PageSearch(tools, PageIndexes.ofBytes(memory.searchIndexes()));
-    this.threads = new TransferThreads(memory.userTransfers());
+    this.announcements = announcements;
+    this.uploads = uploads;
+    this.downloads = downloads;
+    this.threads = new TransferThreads(most);
   }
 
-  /**
-   * Accepts the announcement of a transfer. A comparison with stored blocks takes as long as a
-   * transfer, so it takes a place of its account.
-   */
+  /** Accepts the announcement of a transfer. */
   void announce(HttpServerRequest request, byte[] body, Answers answers, Endpoint blockPort) {
     vertx
-        .executeBlocking(() -> announcements.read(request, body, answers.trace()), false)
-        .onSuccess(
-            read ->
-                run(
-                    read.held().isPresent() ? placesOf(read.transfer().ticket()) : Runnable::run,
-                    answers,
-                    () -> answers.json(ControlServer.json(announcements.accept(read, blockPort)))))
-        .onFailure(answers::fail);
-  }
-
-  /** Whether a request at the control port asks for pages of an older version. */
-  static boolean searchesPages(HttpServerRequest request) {
-    return request.method().equals(HttpMethod.POST)
-        && PAGES.matcher(String.valueOf(request.path())).matches();
-  }
-
-  /** Finds pages of an upload in the older version of the image. */
-  void searchPages(HttpServerRequest request, byte[] body, Answers answers) {
-    SnapshotId snapshot = new SnapshotId(request.path().split("/", -1)[3]);
-    vertx
         .executeBlocking(
-            () -> pageSearch.read(gate, request, snapshot, body, answers.trace()), false)
-        .onSuccess(
-            wanted ->
-                run(
-                    task -> searchThreads.execute(wanted.ticket().account(), task),
-                    answers,
-                    () -> answers.json(ControlServer.json(pageSearch.find(wanted)))))
+            () ->
+                ControlServer.json(announcements.accept(request, body, answers.trace(), blockPort)),
+            false)
+        .onSuccess(answers::json)
         .onFailure(answers::fail);
   }
 
   /**
-   * Carries the bytes of an announced transfer over the block port. Returns false if the request is
-   * for something else.
+   * Carries the messages of an announced transfer over the block port. Returns false if the request
+   * is for something else.
    */
   public boolean carry(HttpServerRequest request) {
-    Matcher path = AnnouncementHandler.PATH.matcher(String.valueOf(request.path()));
-    if (!path.matches()) {
+    if (!AnnouncementHandler.handles(request)) {
       return false;
     }
-    Optional<Announced> found =
-        announced.start(
-            String.valueOf(request.getHeader(HttpHeaders.AUTHORIZATION)),
-            request.method() + " " + request.path());
+    Optional<Announced> found = announcements.start(request);
     Answers answers =
         new Answers(request, found.map(Announced::trace).orElseGet(traces::begin), vertx);
     if (found.isEmpty()) {
       answers.refuse(new RefusedException(401, "the transfer is not announced, or has started"));
-      return true;
-    }
-    Executor places = placesOf(found.get().ticket());
-    int segment = Integer.parseInt(path.group(3));
-    if (found.get().ticket() instanceof TransferTicket.Upload ticket) {
-      // Start reading on the event loop, before any other thread uses the request.
-      BodyReader body = BodyReader.of(request);
-      if (!run(places, answers, () -> upload(found.get(), ticket, segment, body, answers))) {
-        body.close();
-      }
     } else {
-      run(places, answers, () -> downloads.handle(request.response(), found.get(), segment));
+      carry(request, found.get(), answers);
     }
     return true;
   }
 
-  private void upload(
-      Announced transfer,
-      TransferTicket.Upload ticket,
-      int segment,
-      BodyReader body,
-      Answers answers)
-      throws Exception {
-    try (body;
-        TransferCipher cipher = new TransferCipher(transfer.key(), transfer.equal())) {
-      var upload = new UploadHandler.Upload(ticket, transfer, segment, body, cipher);
-      answers.json(ControlServer.json(uploads.handle(upload)));
-    }
+  private void carry(HttpServerRequest request, Announced transfer, Answers answers) {
+    int segment = Integer.parseInt(request.path().substring(request.path().lastIndexOf('/') + 1));
+    Optional<AttemptContext> attempt =
+        transfer.ticket() instanceof TransferTicket.Upload ticket
+            ? Optional.of(uploads.begin(ticket, transfer.trace()))
+            : Optional.empty();
+    StopSignal stop =
+        () -> {
+          transfer.standing().check();
+          if (attempt.isPresent()) {
+            attempt.get().check();
+          }
+        };
+    RequestWire wire = new RequestWire(request, stop);
+    SealedChannel channel = new SealedChannel(wire, TransferCipher.ofAgent(transfer.key()), stop);
+    answers.sealWith(channel);
+    run(
+        transfer.ticket(),
+        answers,
+        () -> {
+          if (attempt.isPresent()) {
+            uploads.handle(attempt.get(), transfer, segment, channel);
+          } else {
+            downloads.handle(transfer, segment, channel);
+          }
+        },
+        () -> {
+          channel.close();
+          wire.close();
+          answers.endSealed();
+        });
   }
 
   /**
@@ -173,19 +144,26 @@ public final class UserTransfers implements AutoCloseable {
         .onSuccess(
             ticket ->
                 run(
-                    placesOf(ticket),
+                    ticket,
                     answers,
-                    () -> answers.json(ControlServer.json(digest(ticket, named, answers.trace())))))
+                    () ->
+                        answers.json(
+                            ControlServer.json(digest(request, ticket, named, answers.trace()))),
+                    () -> {}))
         .onFailure(answers::fail);
     return true;
   }
 
-  private UploadedSegment.Content digest(
-      TransferTicket.OfUser ticket, Matcher path, TraceParent trace) throws Exception {
+  private Content digest(
+      HttpServerRequest request, TransferTicket.OfUser ticket, Matcher path, TraceParent trace)
+      throws RefusedException, FailureException {
     int segment = Integer.parseInt(path.group(2));
-    return ticket instanceof TransferTicket.Upload upload
-        ? uploaded.content(upload, trace, segment, new AttemptId(path.group(3)))
-        : uploaded.content(ticket.snapshotId(), trace, segment);
+    StopSignal stop = gate.standing(request, ticket);
+    return new Content(
+        ticket instanceof TransferTicket.Upload upload
+            ? uploads.digest(
+                upload, new SegmentFileName(segment, new AttemptId(path.group(3))), trace, stop)
+            : downloads.digest(ticket.snapshotId(), segment, trace, stop));
   }
 
   /** Returns the request's ticket, which must be for this snapshot. */
@@ -201,43 +179,36 @@ public final class UserTransfers implements AutoCloseable {
     return ticket;
   }
 
-  private Executor placesOf(TransferTicket.OfUser ticket) {
-    return task -> threads.execute(ticket.account(), task);
-  }
-
   /** Work on a transfer, on a separate thread. An exception becomes an error response. */
   private interface Work {
     @SuppressWarnings("checkstyle:IllegalThrows")
     void run() throws Exception;
   }
 
-  /** Returns false if the work was refused. */
+  /** Runs work in a place of the ticket's account. {@code end} follows, also after a refusal. */
   // Every exception must end the request. Otherwise the client would wait until its timeout.
   @SuppressWarnings("checkstyle:IllegalCatch")
-  private boolean run(Executor places, Answers answers, Work work) {
+  private void run(TransferTicket.OfUser ticket, Answers answers, Work work, Runnable end) {
     try {
-      TraceScope.over(places, answers.trace())
+      TraceScope.over(task -> threads.execute(ticket.account(), task), answers.trace())
           .execute(
               () -> {
                 try {
                   work.run();
-                } catch (InterruptedException e) {
-                  Thread.currentThread().interrupt();
-                  answers.refuse(new RefusedException(503, "agent is stopping"));
                 } catch (Exception e) {
                   answers.fail(e);
+                } finally {
+                  end.run();
                 }
               });
-      return true;
     } catch (RejectedExecutionException e) {
       answers.refuse(new RefusedException(503, "too many transfers at once"));
-      return false;
+      end.run();
     }
   }
 
   @Override
   public void close() {
     threads.close();
-    searchThreads.close();
   }
 }

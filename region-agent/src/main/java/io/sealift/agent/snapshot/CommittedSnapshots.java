@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,7 +71,7 @@ public final class CommittedSnapshots implements NamedFiles {
   }
 
   /** Has a segment checked, if damage may be why reading it failed. */
-  public void readFailed(SnapshotId snapshot, int segment, FailureException cause) {
+  private void readFailed(SnapshotId snapshot, int segment, FailureException cause) {
     if (cause.code().mayBeDamage() || (cause instanceof StoreException store && store.isDamage())) {
       suspicions.add(snapshot, segment);
     }
@@ -131,7 +132,7 @@ public final class CommittedSnapshots implements NamedFiles {
    * Opens a segment that the snapshot's manifest names. Fails with {@code SOURCE_CORRUPT} if the
    * file is damaged, or is not the one that the manifest names.
    */
-  public StoredSegment segment(OpenedSnapshot opened, SegmentReceipt receipt)
+  private StoredSegment segment(OpenedSnapshot opened, SegmentReceipt receipt)
       throws StoreException {
     Manifest manifest = opened.manifest();
     SnapshotId snapshot = manifest.snapshotId();
@@ -149,6 +150,47 @@ public final class CommittedSnapshots implements NamedFiles {
       segment.close();
       throw e;
     }
+  }
+
+  /** Opens a snapshot as a disk. Where damage may be why a read fails, the segment is checked. */
+  public StoredDisk disk(SnapshotId snapshot) throws StoreException, KmsException {
+    try {
+      return disk(openAgain(snapshot), (segment, cause) -> readFailed(snapshot, segment, cause));
+    } catch (StoreException | KmsException e) {
+      readFailed(snapshot, 0, e);
+      throw e;
+    }
+  }
+
+  /**
+   * Returns the disk of an opened snapshot. Closing the disk closes the snapshot.
+   *
+   * @param failures gets the segment and the cause of a read that has failed
+   */
+  public StoredDisk disk(OpenedSnapshot opened, BiConsumer<Integer, StoreException> failures) {
+    Manifest manifest = opened.manifest();
+    return new StoredDisk(
+        manifest.geometry(),
+        manifest.plainBytes(),
+        new StoredDisk.Segments() {
+          @Override
+          public Optional<StoredSegment> open(int number) throws StoreException {
+            Optional<SegmentReceipt> receipt = manifest.segment(number);
+            return receipt.isEmpty()
+                ? Optional.empty()
+                : Optional.of(segment(opened, receipt.get()));
+          }
+
+          @Override
+          public void failed(int number, StoreException cause) {
+            failures.accept(number, cause);
+          }
+
+          @Override
+          public void close() {
+            opened.close();
+          }
+        });
   }
 
   private StoreException gone(SnapshotId snapshot) {
@@ -243,17 +285,6 @@ public final class CommittedSnapshots implements NamedFiles {
     OpenedSnapshot opened = open(snapshot);
     manifests.keepVerified(opened.manifest());
     return opened;
-  }
-
-  /** Returns the manifest of a snapshot, for a caller that already has its data key. */
-  Manifest manifest(SnapshotId snapshot, DataKey dataKey) throws StoreException {
-    Optional<Manifest> known = manifests.verified(snapshot);
-    if (known.isPresent()) {
-      return known.get();
-    }
-    Manifest manifest = verified(read(snapshot), dataKey);
-    manifests.keepVerified(manifest);
-    return manifest;
   }
 
   /** Returns the key that the snapshot's manifest names. Empty if the manifest cannot be read. */

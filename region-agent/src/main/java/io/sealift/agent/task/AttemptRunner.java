@@ -1,23 +1,19 @@
 package io.sealift.agent.task;
 
 import io.sealift.agent.attempt.AttemptContext;
-import io.sealift.agent.attempt.AttemptTools;
+import io.sealift.agent.attempt.AttemptMetrics;
 import io.sealift.agent.attempt.ReportFailedException;
 import io.sealift.agent.attempt.RunningAttempts;
 import io.sealift.agent.attempt.StopPolicy;
 import io.sealift.agent.kms.KeyWork;
-import io.sealift.agent.kms.KmsException;
 import io.sealift.copy.AttemptId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
-import io.sealift.copy.SnapshotId;
+import io.sealift.copy.IdSource;
 import io.sealift.copy.TraceParent;
 import io.sealift.protocol.ForeignText;
-import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.ReportMessage.AttemptFailed;
 import io.sealift.protocol.ReportMessage.AttemptReport;
-import io.sealift.protocol.ReportMessage.KeyChanged;
-import io.sealift.protocol.ReportMessage.SnapshotsDeleted;
 import io.sealift.protocol.TaskMessage;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -26,7 +22,11 @@ import org.slf4j.LoggerFactory;
 
 /** Runs one attempt at a task and reports its result. Safe for use by many threads. */
 public record AttemptRunner(
-    AttemptTools tools, AttemptContext.Dependencies dependencies, RunningAttempts running) {
+    Tasks tasks,
+    IdSource ids,
+    AttemptMetrics metrics,
+    AttemptContext.Dependencies dependencies,
+    RunningAttempts running) {
   private static final Logger LOGGER = LoggerFactory.getLogger(AttemptRunner.class);
 
   /**
@@ -42,7 +42,7 @@ public record AttemptRunner(
                 && copy.base().filter(running::hangsIn).isPresent()
             ? copy.withoutBase()
             : given;
-    AttemptId attempt = new AttemptId(AttemptId.PREFIX + tools.ids().next());
+    AttemptId attempt = new AttemptId(AttemptId.PREFIX + ids.next());
     AttemptContext context =
         new AttemptContext(dependencies, trace, task.head(), attempt, policyOf(task));
     running.started(
@@ -81,7 +81,7 @@ public record AttemptRunner(
     try {
       context.check();
       running.requireHope(context);
-      return work(context, task);
+      return tasks.run(context, task);
     } catch (FailureException e) {
       return failed(context, e);
     } catch (RuntimeException e) {
@@ -100,66 +100,6 @@ public record AttemptRunner(
     }
   }
 
-  private AttemptReport work(AttemptContext context, TaskMessage task)
-      throws FailureException, ReportFailedException {
-    if (task instanceof TaskMessage.UnknownTask) {
-      throw new FailureException(
-          FailureCode.NO_AGENT,
-          "agent %s does not know this kind of task: upgrade the region's agents"
-              .formatted(context.agentId()));
-    }
-    AttemptTools mine = tools.on(KeyWork.of(task).in(context.trace()));
-    if (task instanceof TaskMessage.CopySegment copy) {
-      return new CopySegment(mine).run(context, copy);
-    }
-    if (task instanceof TaskMessage.PrepareTarget prepare) {
-      return new PrepareTarget(mine).run(context, prepare);
-    }
-    if (task instanceof TaskMessage.CommitTarget commit) {
-      return new CommitTarget(mine).run(context, commit);
-    }
-    if (task instanceof TaskMessage.DeleteSnapshots delete) {
-      return delete(context, delete);
-    }
-    if (task instanceof TaskMessage.VerifySnapshots verify) {
-      return new VerifySnapshots(mine, context, verify).run();
-    }
-    if (task instanceof TaskMessage.ReadFiles read) {
-      return new ReadFiles(mine).run(context, read);
-    }
-    if (task instanceof TaskMessage.WriteFiles write) {
-      return new WriteFiles(mine).run(context, write);
-    }
-    if (task instanceof TaskMessage.ReadManifests read) {
-      return new ReadManifests(mine).run(context, read);
-    }
-    return changeKey(mine, context, (TaskMessage.ChangeKey) task);
-  }
-
-  private SnapshotsDeleted delete(AttemptContext context, TaskMessage.DeleteSnapshots task)
-      throws FailureException {
-    for (SnapshotId snapshot : task.snapshots()) {
-      context.check();
-      if (task.unfinished().contains(snapshot) && tools.store().isCommitted(snapshot)) {
-        LOGGER
-            .atWarn()
-            .addKeyValue("snapshotId", snapshot)
-            .log(
-                "finished snapshot kept: the journal is older than the store, run sealift rebuild");
-      } else {
-        tools.store().delete(snapshot, context::alive);
-      }
-    }
-    return new SnapshotsDeleted(
-        context.head(), context.attempt(), context.agentId(), task.snapshots());
-  }
-
-  private static KeyChanged changeKey(
-      AttemptTools tools, AttemptContext context, TaskMessage.ChangeKey task) throws KmsException {
-    KeyDescription described = tools.kms().change(task);
-    return new KeyChanged(context.head(), context.attempt(), context.agentId(), described);
-  }
-
   private static AttemptFailed failed(AttemptContext context, FailureException cause) {
     String reason = ForeignText.printable(String.valueOf(cause.getMessage()));
     LOGGER
@@ -176,15 +116,14 @@ public record AttemptRunner(
 
   private void count(TaskMessage task, AttemptReport result, long nanos) {
     boolean failed = result instanceof AttemptFailed;
-    tools
-        .metrics()
+    metrics
         .durations(KeyWork.kindOf(task), failed ? "failed" : "done")
         .record(nanos, TimeUnit.NANOSECONDS);
     if (result instanceof AttemptFailed failure) {
-      tools.metrics().failures(failure.code()).increment();
+      metrics.failures(failure.code()).increment();
     }
     if (task instanceof TaskMessage.CopySegment) {
-      tools.metrics().segments(failed ? "failed" : "sealed").increment();
+      metrics.segments(failed ? "failed" : "sealed").increment();
     }
     LOGGER
         .atInfo()

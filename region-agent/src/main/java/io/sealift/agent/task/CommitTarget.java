@@ -1,17 +1,16 @@
 package io.sealift.agent.task;
 
 import io.sealift.agent.attempt.AttemptContext;
-import io.sealift.agent.attempt.AttemptTools;
 import io.sealift.agent.envelope.DataKey;
 import io.sealift.agent.envelope.EnvelopeException;
 import io.sealift.agent.envelope.Lineage;
 import io.sealift.agent.envelope.Manifest;
 import io.sealift.agent.envelope.ManifestCodec;
-import io.sealift.agent.envelope.SealContext;
+import io.sealift.agent.envelope.Salts;
 import io.sealift.agent.envelope.SealedCatalog;
-import io.sealift.agent.kms.EncryptionContext;
 import io.sealift.agent.snapshot.CommittedSnapshots;
-import io.sealift.agent.snapshot.StoredSegment;
+import io.sealift.agent.snapshot.UnfinishedSnapshot;
+import io.sealift.agent.snapshot.UnfinishedSnapshots;
 import io.sealift.agent.store.StoreException;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
@@ -29,9 +28,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Writes the manifests of a target's snapshots, after checking every file that they will name. */
-record CommitTarget(AttemptTools tools) {
+public record CommitTarget(UnfinishedSnapshots unfinished)
+    implements Task<TaskMessage.CommitTarget> {
 
-  TargetCommitted run(AttemptContext context, TaskMessage.CommitTarget task)
+  @Override
+  public TargetCommitted run(AttemptContext context, TaskMessage.CommitTarget task)
       throws FailureException {
     List<byte[]> manifests = new ArrayList<>();
     for (SnapshotCommit commit : task.snapshots()) {
@@ -47,37 +48,33 @@ record CommitTarget(AttemptTools tools) {
 
   private byte[] manifest(AttemptContext context, SnapshotCommit commit) throws FailureException {
     SnapshotId snapshot = commit.plan().snapshotId();
-    SealContext content = new SealContext(commit.prepared().sealId(), commit.plan().geometry());
-    EncryptionContext keyContext =
-        new EncryptionContext(tools.region(), snapshot, content.sealId());
-    try (DataKey dataKey = tools.kms().unwrap(commit.prepared().wrappedKey(), keyContext)) {
+    try (UnfinishedSnapshot opened = unfinished.open(commit.prepared(), commit.plan().geometry())) {
+      DataKey dataKey = opened.dataKey();
       List<SegmentReceipt> receipts = new ArrayList<>();
       for (SegmentFileName name : commit.segments()) {
         context.check();
-        receipts.add(receipt(snapshot, name, dataKey, content));
+        receipts.add(receipt(snapshot, name, opened));
       }
       Optional<Lineage> lineage =
           commit.plan().source().map(source -> new Lineage(source, context.head().jobId()));
       return ManifestCodec.encode(
           new Manifest(
-              tools.region(),
+              unfinished.region(),
               snapshot,
-              content,
+              opened.content(),
               commit.prepared().wrappedKey(),
               receipts,
               lineage,
-              SealedCatalog.seal(commit.catalog(), dataKey, snapshot, tools.salt())),
+              SealedCatalog.seal(commit.catalog(), dataKey, snapshot, Salts.draw())),
           dataKey);
     }
   }
 
-  private SegmentReceipt receipt(
-      SnapshotId snapshot, SegmentFileName name, DataKey dataKey, SealContext content)
+  private static SegmentReceipt receipt(
+      SnapshotId snapshot, SegmentFileName name, UnfinishedSnapshot opened)
       throws FailureException {
-    try (StoredSegment segment =
-        StoredSegment.open(
-            tools.store().open(snapshot, name), dataKey, content, snapshot, name.segment())) {
-      return segment.head().receipt(name.attempt());
+    try {
+      return opened.receipt(name);
     } catch (StoreException e) {
       // The bad data is in this region's store, so another attempt at the target may succeed.
       throw new FailureException(
@@ -90,7 +87,7 @@ record CommitTarget(AttemptTools tools) {
 
   private CommittedSnapshot commit(SnapshotCommit commit, byte[] manifest) throws FailureException {
     SnapshotId snapshot = commit.plan().snapshotId();
-    byte[] inEffect = tools.store().commit(snapshot, manifest);
+    byte[] inEffect = unfinished.store().commit(snapshot, manifest);
     Set<SegmentFileName> named = new HashSet<>(commit.segments());
     Manifest committed;
     try {
@@ -111,7 +108,7 @@ record CommitTarget(AttemptTools tools) {
           FailureCode.INTERNAL,
           "snapshot %s is committed already, with other segments".formatted(snapshot));
     }
-    tools.store().retain(snapshot, named);
+    unfinished.store().retain(snapshot, named);
     return committed.committedAs(inEffect);
   }
 }

@@ -6,8 +6,10 @@ import io.sealift.agent.importexport.BucketFiles.OpenFile;
 import io.sealift.agent.importexport.FileRefusedException;
 import io.sealift.agent.importexport.ImportExportDirectory;
 import io.sealift.agent.importexport.Scratch.ScratchFile;
+import io.sealift.agent.store.StoreException;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
+import io.sealift.disk.FileDisk;
 import io.sealift.disk.image.ConversionException;
 import io.sealift.disk.image.ImageFormat;
 import io.sealift.disk.image.ImageInspector;
@@ -18,7 +20,6 @@ import io.sealift.protocol.FoundFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.util.Arrays;
 
 /**
  * The plain bytes of a disk file that was inspected earlier.
@@ -27,7 +28,7 @@ import java.util.Arrays;
  * inspected again and converted.
  */
 record DiskContent(FoundFile found, FileChannel bytes, ScratchFile converted)
-    implements AutoCloseable {
+    implements FileDisk.Bytes, AutoCloseable {
   private static final long PIECE_BYTES = 4L << 20;
 
   static DiskContent open(
@@ -91,19 +92,23 @@ record DiskContent(FoundFile found, FileChannel bytes, ScratchFile converted)
         FailureCode.FILE_REFUSED, "the file was changed since it was inspected");
   }
 
-  /**
-   * Reads {@code length} bytes of the disk. If the disk is larger than its file, the missing bytes
-   * are zeros.
-   */
-  void read(long position, byte[] into, int length) throws IOException, FailureException {
-    int held = (int) Math.max(0, Math.min(length, found.contentBytes() - position));
-    ByteBuffer target = ByteBuffer.wrap(into, 0, held);
-    while (target.hasRemaining()) {
-      if (bytes.read(target, position + target.position()) < 0) {
-        throw changed();
+  @Override
+  public long sizeBytes() {
+    return found.contentBytes();
+  }
+
+  @Override
+  public void read(long position, byte[] into, int offset, int length) throws FailureException {
+    ByteBuffer target = ByteBuffer.wrap(into, offset, length);
+    try {
+      while (target.hasRemaining()) {
+        if (bytes.read(target, position + length - target.remaining()) < 0) {
+          throw changed();
+        }
       }
+    } catch (IOException e) {
+      throw StoreException.of("read a file of the exchange directory", e);
     }
-    Arrays.fill(into, held, length, (byte) 0);
   }
 
   /** Fails if the file was modified while it was read. */

@@ -1,14 +1,18 @@
 package io.sealift.agent.task;
 
 import io.sealift.agent.attempt.AttemptContext;
-import io.sealift.agent.attempt.AttemptTools;
 import io.sealift.agent.envelope.DataKey;
+import io.sealift.agent.grant.GrantedKeys;
 import io.sealift.agent.kms.DataKeyPair;
 import io.sealift.agent.kms.EncryptionContext;
 import io.sealift.agent.kms.KeyCache;
+import io.sealift.agent.kms.Kms;
 import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.store.SegmentStore;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
+import io.sealift.copy.IdSource;
+import io.sealift.copy.RegionId;
 import io.sealift.copy.SealId;
 import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.PreparedSnapshot;
@@ -24,10 +28,13 @@ import java.util.List;
  * Checks and prepares a target before any data moves: free space, keys on both sides, wrapped data
  * keys and directories. Mistakes in the user's request are refused here.
  */
-record PrepareTarget(AttemptTools tools) {
+public record PrepareTarget(
+    RegionId region, SegmentStore store, Kms kms, GrantedKeys grants, IdSource ids)
+    implements Task<TaskMessage.PrepareTarget> {
   private static final long MEBIBYTE = 1 << 20;
 
-  TargetPrepared run(AttemptContext context, TaskMessage.PrepareTarget task)
+  @Override
+  public TargetPrepared run(AttemptContext context, TaskMessage.PrepareTarget task)
       throws FailureException {
     boolean copies = task.mode() != CopyMode.IMPORTED;
     if (copies && task.grantTickets().size() != task.snapshots().size()) {
@@ -39,7 +46,7 @@ record PrepareTarget(AttemptTools tools) {
     for (int i = 0; i < task.snapshots().size(); i++) {
       context.check();
       SnapshotPlan plan = task.snapshots().get(i);
-      tools.store().requireUnfinished(plan.snapshotId());
+      store.requireUnfinished(plan.snapshotId());
       prepared.add(
           copies
               ? copied(context, task, plan, context.usable(task.grantTickets().get(i)))
@@ -47,19 +54,18 @@ record PrepareTarget(AttemptTools tools) {
     }
     for (PreparedSnapshot snapshot : prepared) {
       context.check();
-      tools.store().prepare(snapshot.snapshotId());
+      store.prepare(snapshot.snapshotId());
     }
     return new TargetPrepared(context.head(), context.attempt(), context.agentId(), prepared);
   }
 
   private void requireSpace(long wantedBytes) throws FailureException {
-    long freeBytes = tools.store().space().freeBytes();
+    long freeBytes = store.space().freeBytes();
     if (freeBytes < wantedBytes) {
       throw new FailureException(
           FailureCode.NO_SPACE,
           "region %s has %d MiB free, the copy needs up to %d MiB"
-              .formatted(
-                  tools.region(), freeBytes / MEBIBYTE, (wantedBytes + MEBIBYTE - 1) / MEBIBYTE));
+              .formatted(region, freeBytes / MEBIBYTE, (wantedBytes + MEBIBYTE - 1) / MEBIBYTE));
     }
   }
 
@@ -74,8 +80,7 @@ record PrepareTarget(AttemptTools tools) {
                         FailureCode.UNSUPPORTED, "a snapshot to copy has no source"));
     // Both modes request the source's key, so that a refusal is found now and not by the first
     // segment.
-    try (KeyCache.Lease lease =
-        tools.grants().grant(source, grantTicket, context.trace(), context)) {
+    try (KeyCache.Lease lease = grants.grant(source, grantTicket, context.trace(), context)) {
       return task.mode() == CopyMode.VERBATIM
           ? rewrapped(task, plan, source.sealId(), lease.dataKey())
           : drawn(task, plan);
@@ -85,16 +90,16 @@ record PrepareTarget(AttemptTools tools) {
   private PreparedSnapshot rewrapped(
       TaskMessage.PrepareTarget task, SnapshotPlan plan, SealId sealId, DataKey dataKey)
       throws KmsException {
-    EncryptionContext keyContext = new EncryptionContext(tools.region(), plan.snapshotId(), sealId);
-    WrappedKey wrapped = tools.kms().wrap(task.key(), task.account(), keyContext, dataKey);
+    EncryptionContext keyContext = new EncryptionContext(region, plan.snapshotId(), sealId);
+    WrappedKey wrapped = kms.wrap(task.key(), task.account(), keyContext, dataKey);
     return proven(plan, wrapped, keyContext);
   }
 
   private PreparedSnapshot drawn(TaskMessage.PrepareTarget task, SnapshotPlan plan)
       throws KmsException {
-    SealId sealId = new SealId(SealId.PREFIX + tools.ids().next());
-    EncryptionContext keyContext = new EncryptionContext(tools.region(), plan.snapshotId(), sealId);
-    try (DataKeyPair pair = tools.kms().generateDataKey(task.key(), task.account(), keyContext)) {
+    SealId sealId = new SealId(SealId.PREFIX + ids.next());
+    EncryptionContext keyContext = new EncryptionContext(region, plan.snapshotId(), sealId);
+    try (DataKeyPair pair = kms.generateDataKey(task.key(), task.account(), keyContext)) {
       return proven(plan, pair.wrapped(), keyContext);
     }
   }
@@ -103,7 +108,7 @@ record PrepareTarget(AttemptTools tools) {
   // needs the image.
   private PreparedSnapshot proven(
       SnapshotPlan plan, WrappedKey wrapped, EncryptionContext keyContext) throws KmsException {
-    tools.kms().unwrap(wrapped, keyContext).close();
+    kms.unwrap(wrapped, keyContext).close();
     return new PreparedSnapshot(plan.snapshotId(), keyContext.sealId(), wrapped);
   }
 }

@@ -1,21 +1,23 @@
 package io.sealift.agent.task;
 
 import io.sealift.agent.attempt.AttemptContext;
-import io.sealift.agent.attempt.AttemptTools;
-import io.sealift.agent.attempt.BlockBuffers;
+import io.sealift.agent.attempt.AttemptMetrics;
 import io.sealift.agent.attempt.ReportFailedException;
-import io.sealift.agent.envelope.DataKey;
-import io.sealift.agent.envelope.SealContext;
-import io.sealift.agent.envelope.SegmentSealer;
+import io.sealift.agent.attempt.StageTimer;
 import io.sealift.agent.importexport.BucketFiles.OpenFile;
 import io.sealift.agent.importexport.FileRefusedException;
 import io.sealift.agent.importexport.ImportExportDirectory;
-import io.sealift.agent.kms.EncryptionContext;
+import io.sealift.agent.snapshot.SealingWriter;
+import io.sealift.agent.snapshot.UnfinishedSnapshot;
+import io.sealift.agent.snapshot.UnfinishedSnapshots;
 import io.sealift.agent.store.AttemptFile;
 import io.sealift.agent.store.StoreException;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotGeometry;
+import io.sealift.disk.Blocks;
+import io.sealift.disk.Disk;
+import io.sealift.disk.FileDisk;
 import io.sealift.protocol.ImportedDisk;
 import io.sealift.protocol.ReadDisk;
 import io.sealift.protocol.ReportMessage.FilesRead;
@@ -23,21 +25,25 @@ import io.sealift.protocol.ReportMessage.SegmentSealed;
 import io.sealift.protocol.SegmentReceipt;
 import io.sealift.protocol.TaskMessage;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Reads the disks of an import from the exchange directory, and seals every segment that holds
  * data. Each segment is reported as soon as it is durable. The final result contains only their
  * number.
  */
-record ReadFiles(AttemptTools tools) {
+public record ReadFiles(
+    UnfinishedSnapshots unfinished,
+    Optional<ImportExportDirectory> directory,
+    AttemptMetrics metrics)
+    implements Task<TaskMessage.ReadFiles> {
 
-  FilesRead run(AttemptContext context, TaskMessage.ReadFiles task)
+  @Override
+  public FilesRead run(AttemptContext context, TaskMessage.ReadFiles task)
       throws FailureException, ReportFailedException {
-    ImportExportDirectory exchange = tools.requireExchange();
+    ImportExportDirectory exchange = ImportExportDirectory.require(directory);
     List<ReadDisk> read = new ArrayList<>();
     long before = 0;
     for (ImportedDisk disk : task.disks()) {
@@ -56,91 +62,50 @@ record ReadFiles(AttemptTools tools) {
     return new FilesRead(context.head(), context.attempt(), context.agentId(), read);
   }
 
-  private int seal(AttemptContext context, ImportedDisk disk, DiskContent content, long before)
-      throws IOException, FailureException, ReportFailedException {
-    SnapshotGeometry geometry = disk.plan().geometry();
-    EncryptionContext keyContext =
-        new EncryptionContext(tools.region(), disk.plan().snapshotId(), disk.prepared().sealId());
+  /** Returns the number of segments that hold data. */
+  private int seal(AttemptContext context, ImportedDisk imported, DiskContent content, long before)
+      throws FailureException, ReportFailedException {
+    SnapshotGeometry geometry = imported.plan().geometry();
     int sealed = 0;
-    try (DataKey dataKey = tools.kms().unwrap(disk.prepared().wrappedKey(), keyContext);
-        BlockBuffers.Loan buffers = tools.buffers().borrow(geometry.blockSizeBytes())) {
-      for (int number = 0; number < geometry.segmentCount(); number++) {
-        Segment segment = new Segment(context, geometry, number, content, buffers);
-        int first = segment.nextData(0);
-        if (first < geometry.blocksIn(number)) {
-          seal(context, disk, dataKey, segment, first);
+    try (Disk disk = new FileDisk(content, geometry);
+        UnfinishedSnapshot target = unfinished.open(imported.prepared(), geometry)) {
+      for (int segment = 0; segment < geometry.segmentCount(); segment++) {
+        context.check();
+        Blocks blocks = disk.dataBlocks(segment);
+        if (!blocks.isEmpty()) {
+          SegmentReceipt receipt = seal(context, disk, blocks, target);
+          context.publish(
+              new SegmentSealed(
+                  context.head(),
+                  context.attempt(),
+                  context.agentId(),
+                  imported.plan().snapshotId(),
+                  receipt));
+          metrics.imported(receipt, geometry);
           sealed++;
         }
-        context.done(before + geometry.segmentOffset(number) + geometry.segmentLength(number));
+        context.done(before + geometry.segmentOffset(segment) + geometry.segmentLength(segment));
       }
     }
     return sealed;
   }
 
-  private void seal(
-      AttemptContext context, ImportedDisk disk, DataKey dataKey, Segment segment, int first)
-      throws IOException, FailureException, ReportFailedException {
-    SealContext content = new SealContext(disk.prepared().sealId(), segment.geometry());
-    // A new salt per attempt: two attempts at one segment never use the same nonce under the same
-    // key.
-    byte[] salt = tools.salt();
-    BlockBuffers.Loan buffers = segment.buffers();
-    try (AttemptFile file =
-            tools.store().create(disk.plan().snapshotId(), segment.number(), context.attempt());
-        SegmentSealer sealer = new SegmentSealer(dataKey, content, segment.number(), salt)) {
-      int block = first;
-      while (block < segment.geometry().blocksIn(segment.number())) {
-        int length = segment.geometry().blockLength(segment.number(), block);
-        long offset = sealer.nextOffset();
-        sealer.seal(block, buffers.plain(), 0, length, buffers.cipher(), 0);
-        file.write(ByteBuffer.wrap(buffers.cipher(), 0, length), offset);
-        block = segment.nextData(block + 1);
-      }
-      file.write(ByteBuffer.wrap(sealer.finishHead()), 0);
+  private static SegmentReceipt seal(
+      AttemptContext context, Disk disk, Blocks blocks, UnfinishedSnapshot target)
+      throws FailureException {
+    try (AttemptFile file = target.create(blocks.segment(), context.attempt());
+        SealingWriter writer = target.writer(blocks, file, StageTimer.unreported())) {
+      disk.copy(
+          blocks,
+          (block, plain, length) -> {
+            context.rateLimiter().acquire(length, context);
+            writer.write(block, plain, length);
+          },
+          context);
+      SegmentReceipt receipt = writer.finish(context.attempt());
       context.check();
       file.complete();
-      SegmentReceipt receipt = sealer.receipt(context.attempt());
-      context.publish(
-          new SegmentSealed(
-              context.head(),
-              context.attempt(),
-              context.agentId(),
-              disk.plan().snapshotId(),
-              receipt));
-      tools.metrics().segments("sealed").increment();
-      tools.metrics().bytes("sealed").increment((double) receipt.plainBytes());
-    }
-  }
-
-  /** One segment of the file that is read. Confined to the attempt's thread. */
-  private record Segment(
-      AttemptContext context,
-      SnapshotGeometry geometry,
-      int number,
-      DiskContent content,
-      BlockBuffers.Loan buffers) {
-    /**
-     * Reads the next block that is not all zeros into the plain buffer.
-     *
-     * @return the block's index, or the number of blocks if all the rest is zero
-     */
-    int nextData(int from) throws IOException, FailureException {
-      for (int block = from; block < geometry.blocksIn(number); block++) {
-        context.check();
-        int length = geometry.blockLength(number, block);
-        context.rateLimiter().acquire(length, context);
-        long position = geometry.segmentOffset(number) + (long) block * geometry.blockSizeBytes();
-        content.read(position, buffers.plain(), length);
-        if (!isZero(buffers.plain(), length)) {
-          return block;
-        }
-      }
-      return geometry.blocksIn(number);
-    }
-
-    // An array is all zeros if its first byte is zero and it equals itself shifted by one byte.
-    private static boolean isZero(byte[] block, int length) {
-      return block[0] == 0 && Arrays.mismatch(block, 0, length - 1, block, 1, length) < 0;
+      return receipt;
     }
   }
 }

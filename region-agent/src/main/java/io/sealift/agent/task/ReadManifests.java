@@ -1,12 +1,14 @@
 package io.sealift.agent.task;
 
 import io.sealift.agent.attempt.AttemptContext;
-import io.sealift.agent.attempt.AttemptTools;
 import io.sealift.agent.attempt.ReportFailedException;
 import io.sealift.agent.envelope.Lineage;
 import io.sealift.agent.envelope.Manifest;
+import io.sealift.agent.kms.Kms;
 import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.snapshot.OpenedSnapshot;
+import io.sealift.agent.store.SegmentStore;
 import io.sealift.agent.store.StoreException;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
@@ -34,19 +36,21 @@ import org.slf4j.LoggerFactory;
  * Reads all snapshots in the store. Reports each snapshot that has an authentic manifest, and for
  * every other one why it was skipped. Changes nothing.
  */
-record ReadManifests(AttemptTools tools) {
+public record ReadManifests(SegmentStore store, Kms kms, CommittedSnapshots committed)
+    implements Task<TaskMessage.ReadManifests> {
   private static final Logger LOGGER = LoggerFactory.getLogger(ReadManifests.class);
 
-  ManifestsRead run(AttemptContext context, TaskMessage.ReadManifests task)
+  @Override
+  public ManifestsRead run(AttemptContext context, TaskMessage.ReadManifests task)
       throws FailureException, ReportFailedException {
     ManifestPages pages = new ManifestPages(context, task.after());
     Map<KeyId, KeyDescription> keys = new HashMap<>();
-    for (KeyDescription key : tools.kms().list()) {
+    for (KeyDescription key : kms.list()) {
       keys.put(key.keyId(), key);
       pages.add(key);
     }
     List<SnapshotId> snapshots =
-        tools.store().snapshots().stream()
+        store.snapshots().stream()
             .filter(id -> task.after().isEmpty() || id.compareTo(task.after().get()) > 0)
             .sorted()
             .toList();
@@ -56,16 +60,16 @@ record ReadManifests(AttemptTools tools) {
         pages.add(read(context, snapshot, keys));
       } catch (StoreException e) {
         // A store that hangs or is not mounted says nothing about its snapshots.
-        if (e.code() == FailureCode.STALLED || !tools.store().isMounted()) {
+        if (e.code() == FailureCode.STALLED || !store.isMounted()) {
           throw e;
         }
-        tools.store().requireWorking(e);
+        store.requireWorking(e);
         pages.add(problem(snapshot, codeOf(e), e, Optional.empty()));
       } catch (KmsException e) {
         if (e.code().retryable()) {
           throw e;
         }
-        pages.add(problem(snapshot, e.code(), e, tools.snapshots().keyOf(snapshot)));
+        pages.add(problem(snapshot, e.code(), e, committed.keyOf(snapshot)));
       }
     }
     return pages.end();
@@ -75,15 +79,14 @@ record ReadManifests(AttemptTools tools) {
       AttemptContext context, SnapshotId snapshot, Map<KeyId, KeyDescription> keys)
       throws FailureException {
     byte[] file =
-        tools
-            .store()
+        store
             .manifest(snapshot)
             .orElseThrow(
                 () ->
                     new StoreException(
                         FailureCode.SOURCE_GONE,
                         "it has no manifest: its copy or import was not finished"));
-    try (OpenedSnapshot opened = tools.snapshots().open(snapshot)) {
+    try (OpenedSnapshot opened = committed.open(snapshot)) {
       Manifest manifest = opened.manifest();
       @Nullable KeyDescription key = keys.get(manifest.wrappedKey().keyId());
       if (key == null) {
@@ -122,16 +125,16 @@ record ReadManifests(AttemptTools tools) {
     try {
       for (SegmentReceipt receipt : manifest.segments()) {
         context.check();
-        tools.snapshots().file(manifest.snapshotId(), receipt).close();
+        committed.file(manifest.snapshotId(), receipt).close();
       }
       return Optional.empty();
     } catch (StoreException e) {
       if (e.code() == FailureCode.SOURCE_GONE
           || e.code() == FailureCode.STALLED
-          || !tools.store().isMounted()) {
+          || !store.isMounted()) {
         throw e;
       }
-      tools.store().requireWorking(e);
+      store.requireWorking(e);
       return Optional.of(String.valueOf(e.getMessage())).filter(reason -> e.isDamage());
     }
   }

@@ -1,31 +1,36 @@
 package io.sealift.agent.task;
 
 import io.sealift.agent.attempt.AttemptContext;
-import io.sealift.agent.attempt.AttemptTools;
-import io.sealift.agent.attempt.BlockBuffers;
+import io.sealift.agent.attempt.AttemptMetrics;
 import io.sealift.agent.envelope.EnvelopeException;
 import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.snapshot.OpenedSnapshot;
-import io.sealift.agent.snapshot.StoredSegment;
+import io.sealift.agent.store.SegmentStore;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.transfer.RateLimiter;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotId;
+import io.sealift.disk.Blocks;
+import io.sealift.disk.Disk;
 import io.sealift.protocol.ReportMessage.SnapshotsVerified;
 import io.sealift.protocol.SegmentReceipt;
 import io.sealift.protocol.SnapshotCheck;
 import io.sealift.protocol.SnapshotProblem;
 import io.sealift.protocol.TaskMessage;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
  * One attempt to check snapshots for damage. It reads each manifest from the store, and opens every
  * block of the task's segments. Confined to the attempt's thread.
  */
-final class VerifySnapshots {
-  private final AttemptTools tools;
+public final class VerifySnapshots {
+  private final SegmentStore store;
+  private final CommittedSnapshots snapshots;
+  private final AttemptMetrics metrics;
   private final AttemptContext context;
   private final TaskMessage.VerifySnapshots task;
   private final RateLimiter rate;
@@ -38,15 +43,23 @@ final class VerifySnapshots {
     T get() throws FailureException;
   }
 
-  VerifySnapshots(AttemptTools tools, AttemptContext context, TaskMessage.VerifySnapshots task) {
-    this.tools = tools;
+  /** Prepares the attempt. */
+  public VerifySnapshots(
+      SegmentStore store,
+      CommittedSnapshots snapshots,
+      AttemptMetrics metrics,
+      AttemptContext context,
+      TaskMessage.VerifySnapshots task) {
+    this.store = store;
+    this.snapshots = snapshots;
+    this.metrics = metrics;
     this.context = context;
     this.task = task;
     this.rate = new RateLimiter(task.maxBytesPerSecond());
   }
 
   /** Fails if the store is not mounted, or the key service does not answer. */
-  SnapshotsVerified run() throws FailureException {
+  public SnapshotsVerified run() throws FailureException {
     for (SnapshotCheck check : task.snapshots()) {
       context.check();
       snapshot(check);
@@ -54,7 +67,7 @@ final class VerifySnapshots {
     // The next task starts at once, so this one waits for its last block.
     rate.acquire(0, context);
     if (!problems.isEmpty()) {
-      tools.store().requireMounted();
+      store.requireMounted();
     }
     return new SnapshotsVerified(
         context.head(), context.attempt(), context.agentId(), blocks, plainBytes, problems);
@@ -62,10 +75,11 @@ final class VerifySnapshots {
 
   private void snapshot(SnapshotCheck check) throws FailureException {
     SnapshotId id = check.snapshotId();
-    try (OpenedSnapshot opened = twice(() -> tools.snapshots().open(id, check.manifestDigest()))) {
+    try (OpenedSnapshot opened = twice(() -> snapshots.open(id, check.manifestDigest()));
+        Disk disk = snapshots.disk(opened, (segment, cause) -> {})) {
       for (SegmentReceipt receipt : opened.manifest().segments()) {
         if (check.covers(receipt.segment())) {
-          segment(opened, receipt);
+          segment(id, disk, receipt.segment());
         }
       }
     } catch (StoreException e) {
@@ -78,30 +92,30 @@ final class VerifySnapshots {
     }
   }
 
-  private void segment(OpenedSnapshot opened, SegmentReceipt receipt) throws FailureException {
-    SnapshotId id = opened.manifest().snapshotId();
-    try (StoredSegment segment = twice(() -> tools.snapshots().segment(opened, receipt));
-        BlockBuffers.Loan buffers =
-            tools.buffers().borrow(opened.manifest().geometry().blockSizeBytes())) {
-      for (int block = 0; block < segment.head().blockCount(); block++) {
-        context.check();
-        if (segment.head().isSealed(block)) {
-          block(id, segment, block, buffers);
+  private void segment(SnapshotId id, Disk disk, int segment) throws FailureException {
+    try {
+      Blocks data = twice(() -> disk.dataBlocks(segment));
+      byte[] plain = new byte[disk.geometry().blockSizeBytes()];
+      try {
+        for (int block : data.numbers()) {
+          context.check();
+          rate.acquire(data.length(block), context);
+          block(id, block, () -> disk.read(segment, block, plain));
         }
+      } finally {
+        Arrays.fill(plain, (byte) 0);
       }
     } catch (StoreException e) {
       problem(id, e, "");
     }
   }
 
-  private void block(SnapshotId id, StoredSegment segment, int block, BlockBuffers.Loan buffers)
-      throws FailureException {
-    int length = segment.head().storedLength(block);
-    rate.acquire(length, context);
+  private void block(SnapshotId id, int block, Read<Integer> read) throws FailureException {
     try {
-      plainBytes += twice(() -> segment.openBlock(block, buffers.cipher(), buffers.plain()));
+      int length = twice(read);
+      plainBytes += length;
       blocks++;
-      tools.metrics().bytes("verified").increment(length);
+      metrics.bytes("verified").increment(length);
       context.done(plainBytes);
     } catch (StoreException e) {
       boolean altered = e.getCause() instanceof EnvelopeException;
@@ -114,7 +128,7 @@ final class VerifySnapshots {
     try {
       return read.get();
     } catch (StoreException e) {
-      tools.store().requireWorking(e);
+      store.requireWorking(e);
       return read.get();
     }
   }
@@ -124,7 +138,7 @@ final class VerifySnapshots {
     if (cause.code() == FailureCode.STALLED) {
       throw cause;
     }
-    tools.store().requireWorking(cause);
+    store.requireWorking(cause);
     problem(id, cause.isDamage(), place + cause.getMessage());
   }
 

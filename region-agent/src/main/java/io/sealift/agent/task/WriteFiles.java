@@ -1,42 +1,43 @@
 package io.sealift.agent.task;
 
 import io.sealift.agent.attempt.AttemptContext;
-import io.sealift.agent.attempt.AttemptTools;
-import io.sealift.agent.attempt.BlockBuffers;
 import io.sealift.agent.importexport.ExportedFile;
 import io.sealift.agent.importexport.FileRefusedException;
 import io.sealift.agent.importexport.ImportExportDirectory;
 import io.sealift.agent.importexport.Scratch.ScratchFile;
-import io.sealift.agent.snapshot.OpenedSnapshot;
-import io.sealift.agent.snapshot.StoredSegment;
+import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.store.StoreException;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
-import io.sealift.copy.SnapshotGeometry;
-import io.sealift.copy.SnapshotId;
+import io.sealift.disk.Blocks;
+import io.sealift.disk.Disk;
 import io.sealift.disk.image.ImageFormat;
 import io.sealift.disk.image.InspectedImage;
 import io.sealift.disk.image.QemuImg;
 import io.sealift.protocol.ExportPlan;
 import io.sealift.protocol.ReportMessage.FilesWritten;
-import io.sealift.protocol.SegmentReceipt;
 import io.sealift.protocol.TaskMessage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Decrypts an image's disks and writes them into the exchange directory, one file per disk. */
-record WriteFiles(AttemptTools tools) {
+public record WriteFiles(CommittedSnapshots snapshots, Optional<ImportExportDirectory> directory)
+    implements Task<TaskMessage.WriteFiles> {
   private static final int PIECE_BYTES = 1 << 20;
 
   private interface Sink {
     void write(ByteBuffer bytes, long position) throws IOException;
   }
 
-  FilesWritten run(AttemptContext context, TaskMessage.WriteFiles task) throws FailureException {
-    ImportExportDirectory exchange = tools.requireExchange();
+  @Override
+  public FilesWritten run(AttemptContext context, TaskMessage.WriteFiles task)
+      throws FailureException {
+    ImportExportDirectory exchange = ImportExportDirectory.require(directory);
     ExportPlan plan = task.export();
     ImageFormat format =
         ImageFormat.named(plan.format())
@@ -47,7 +48,7 @@ record WriteFiles(AttemptTools tools) {
     for (int disk = 0; disk < plan.snapshots().size(); disk++) {
       String name = plan.fileName(disk);
       String mark = context.attempt().value();
-      try (OpenedSnapshot opened = open(plan.snapshots().get(disk));
+      try (Disk opened = snapshots.disk(plan.snapshots().get(disk));
           ExportedFile file = exchange.create(plan.account(), plan.bucket(), name, mark)) {
         plainBytes =
             format == ImageFormat.RAW
@@ -57,39 +58,30 @@ record WriteFiles(AttemptTools tools) {
       } catch (FileRefusedException e) {
         throw new FailureException(FailureCode.FILE_REFUSED, String.valueOf(e.getMessage()), e);
       } catch (IOException e) {
-        throw StoreException.of("write a file of the exchange directory", e);
+        throw cannotWrite(e);
       }
     }
     return new FilesWritten(
         context.head(), context.attempt(), context.agentId(), names, plainBytes);
   }
 
-  private OpenedSnapshot open(SnapshotId snapshot) throws FailureException {
-    try {
-      return tools.snapshots().open(snapshot);
-    } catch (FailureException e) {
-      tools.snapshots().readFailed(snapshot, 0, e);
-      throw e;
-    }
-  }
-
-  private long raw(AttemptContext context, OpenedSnapshot opened, ExportedFile file, long before)
+  private long raw(AttemptContext context, Disk opened, ExportedFile file, long before)
       throws FailureException, IOException {
     long done = write(context, opened, file::write, before);
-    file.complete(opened.manifest().geometry().sizeBytes());
+    file.complete(opened.geometry().sizeBytes());
     return done;
   }
 
   private long converted(
       AttemptContext context,
       ImportExportDirectory exchange,
-      OpenedSnapshot opened,
+      Disk opened,
       ImageFormat format,
       ExportedFile file,
       long before)
       throws FailureException, FileRefusedException, IOException {
     QemuImg converter = exchange.requireConverter();
-    long sizeBytes = opened.manifest().geometry().sizeBytes();
+    long sizeBytes = opened.geometry().sizeBytes();
     try (ScratchFile raw = exchange.scratch().file(context.attempt() + ".raw");
         ScratchFile converted = exchange.scratch().file(context.attempt() + ".converted")) {
       long done = before;
@@ -130,30 +122,30 @@ record WriteFiles(AttemptTools tools) {
     return done;
   }
 
-  private long write(AttemptContext context, OpenedSnapshot opened, Sink sink, long before)
-      throws FailureException, IOException {
-    SnapshotGeometry geometry = opened.manifest().geometry();
-    long done = before;
-    for (SegmentReceipt receipt : opened.manifest().segments()) {
-      try (StoredSegment segment = tools.snapshots().segment(opened, receipt);
-          BlockBuffers.Loan buffers = tools.buffers().borrow(geometry.blockSizeBytes())) {
-        for (int block = 0; block < segment.head().blockCount(); block++) {
-          if (segment.head().isSealed(block)) {
-            context.check();
-            int length = segment.openBlock(block, buffers.cipher(), buffers.plain());
-            sink.write(
-                ByteBuffer.wrap(buffers.plain(), 0, length),
-                geometry.segmentOffset(receipt.segment())
-                    + (long) block * geometry.blockSizeBytes());
-            done += length;
-            context.done(done);
-          }
-        }
-      } catch (StoreException e) {
-        tools.snapshots().readFailed(opened.manifest().snapshotId(), receipt.segment(), e);
-        throw e;
-      }
+  /** Returns how many bytes of data the task has written so far. */
+  private static long write(AttemptContext context, Disk disk, Sink sink, long before)
+      throws FailureException {
+    AtomicLong done = new AtomicLong(before);
+    for (int segment = 0; segment < disk.geometry().segmentCount(); segment++) {
+      Blocks blocks = disk.dataBlocks(segment);
+      disk.copy(
+          blocks,
+          (block, plain, length) -> {
+            try {
+              sink.write(
+                  ByteBuffer.wrap(plain, 0, length),
+                  disk.geometry().blockOffset(blocks.segment(), block));
+            } catch (IOException e) {
+              throw cannotWrite(e);
+            }
+            context.done(done.addAndGet(length));
+          },
+          context);
     }
-    return done;
+    return done.get();
+  }
+
+  private static StoreException cannotWrite(IOException cause) {
+    return StoreException.of("write a file of the exchange directory", cause);
   }
 }

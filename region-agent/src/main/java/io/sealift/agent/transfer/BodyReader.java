@@ -7,6 +7,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.StopSignal;
 import io.vertx.core.http.HttpServerRequest;
@@ -16,6 +17,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request's body, for a thread that reads it in order. A slow reader slows down the sender, so
@@ -134,15 +136,15 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
   }
 
   /** Fills the range. Fails if the body ends too early, or arrives too slowly. */
-  public void readFully(byte[] target, int length, StopSignal stop)
-      throws RefusedException, FailureException, InterruptedException {
+  public void readFully(byte[] target, int length, StopSignal stop) throws FailureException {
     int filled = 0;
     long deadline = System.nanoTime() + PATIENCE.toNanos();
     while (filled < length) {
       if (!current.isReadable()) {
         next(deadline, stop);
         if (!current.isReadable()) {
-          throw new RefusedException(400, "the body is shorter than its blocks");
+          throw new FailureException(
+              FailureCode.SOURCE_UNREACHABLE, "the request has ended too early");
         }
       }
       int count = Math.min(length - filled, current.readableBytes());
@@ -151,8 +153,7 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
     }
   }
 
-  private void next(long deadline, StopSignal stop)
-      throws RefusedException, FailureException, InterruptedException {
+  private void next(long deadline, StopSignal stop) throws FailureException {
     current.release();
     current = END;
     current = take(deadline, stop);
@@ -161,29 +162,27 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
     }
   }
 
-  /** Fails if the body has more bytes than were read. */
-  public void requireEnd(StopSignal stop)
-      throws RefusedException, FailureException, InterruptedException {
-    if (!current.isReadable()) {
-      next(System.nanoTime() + PATIENCE.toNanos(), stop);
-    }
-    if (current.isReadable()) {
-      throw new RefusedException(400, "the body is longer than its blocks");
-    }
-  }
-
-  private ByteBuf take(long deadline, StopSignal stop)
-      throws RefusedException, FailureException, InterruptedException {
+  private ByteBuf take(long deadline, StopSignal stop) throws FailureException {
     while (true) {
       stop.check();
-      ByteBuf next = waiting.poll(StopSignal.CHECK_MILLIS, TimeUnit.MILLISECONDS);
+      ByteBuf next = poll();
       if (next != null) {
         return next;
       }
       if (System.nanoTime() - deadline > 0) {
-        throw new RefusedException(
-            408, "a block did not arrive within %d s".formatted(PATIENCE.toSeconds()));
+        throw new FailureException(
+            FailureCode.SOURCE_UNREACHABLE,
+            "a message did not arrive within %d s".formatted(PATIENCE.toSeconds()));
       }
+    }
+  }
+
+  private @Nullable ByteBuf poll() throws FailureException {
+    try {
+      return waiting.poll(StopSignal.CHECK_MILLIS, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new FailureException(FailureCode.AGENT_STOPPING, "agent is stopping", e);
     }
   }
 

@@ -11,13 +11,13 @@ class TransferMemoryTest {
   @ParameterizedTest
   @CsvSource({
     // heap in MiB, wanted slots; slots, further connections, KiB of a part, transfers of users
-    "128, 1, 1, 1, 512, 4",
-    "192, 2, 2, 6, 512, 6",
-    "192, 16, 3, 3, 512, 6",
-    "256, 2, 2, 14, 512, 8",
-    "512, 2, 2, 32, 1706, 18",
-    "512, 16, 14, 10, 512, 18",
-    "1024, 16, 16, 32, 1433, 37",
+    "128, 1, 1, 1, 512, 3",
+    "192, 2, 2, 6, 512, 4",
+    "192, 16, 3, 3, 512, 4",
+    "256, 2, 2, 14, 512, 6",
+    "512, 2, 2, 32, 1706, 12",
+    "512, 16, 14, 10, 512, 12",
+    "1024, 16, 16, 32, 1433, 24",
     "4096, 64, 64, 32, 2590, 48",
   })
   void theLargestTransfersTogetherFitIntoTheirSharesOfTheHeap(

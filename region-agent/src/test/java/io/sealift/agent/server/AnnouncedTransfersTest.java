@@ -8,11 +8,10 @@ import io.sealift.agent.transfer.RefusedException;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.Transfer;
 import io.sealift.telemetry.Traces;
 import io.sealift.ticket.TransferTicket;
 import java.time.Instant;
-import java.util.BitSet;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -35,9 +34,7 @@ class AnnouncedTransfersTest {
                 Instant.EPOCH),
             () -> {},
             new byte[32],
-            new BitSet(),
-            Optional.empty(),
-            false,
+            Transfer.FULL,
             new Traces().begin()));
   }
 

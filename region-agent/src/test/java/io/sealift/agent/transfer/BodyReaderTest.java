@@ -9,6 +9,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.sealift.copy.FailureException;
 import io.sealift.copy.StopSignal;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,11 +42,8 @@ class BodyReaderTest {
     reader.readFully(read, 7, NEVER);
 
     assertThat(read).containsExactly(0, 1, 2, 3, 4, 5, 6, 0);
-    assertThatThrownBy(() -> reader.requireEnd(NEVER))
-        .isInstanceOf(RefusedException.class)
-        .hasMessageContaining("longer");
     reader.readFully(read, 1, NEVER);
-    reader.requireEnd(NEVER);
+
     assertThat(read[0]).isEqualTo((byte) 7);
   }
 
@@ -65,8 +63,8 @@ class BodyReaderTest {
     assertThat(channel.finish()).isFalse();
 
     assertThatThrownBy(() -> reader.readFully(new byte[6], 6, NEVER))
-        .isInstanceOf(RefusedException.class)
-        .hasMessageContaining("shorter");
+        .isInstanceOf(FailureException.class)
+        .hasMessageContaining("too early");
   }
 
   @Test

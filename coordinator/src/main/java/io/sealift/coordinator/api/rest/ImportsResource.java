@@ -32,6 +32,7 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.SegmentFileName;
 import io.sealift.protocol.SegmentTransfer;
+import io.sealift.protocol.Transfer;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
@@ -75,19 +76,18 @@ public final class ImportsResource {
    * Announces the upload of a segment.
    *
    * @param sealedKey the key of this upload, encrypted for the agent
-   * @param held the blocks to compare with the older version
+   * @param transfer {@code PLAIN} to compare the blocks with the older version; by default {@code
+   *     FULL}
    */
-  private record UploadAnnouncement(
-      String sealedKey, Optional<SegmentTransfer.Fingerprints> held) {}
+  private record UploadAnnouncement(String sealedKey, Optional<Transfer> transfer) {}
 
   /**
    * The agent waits for the segment.
    *
    * @param transferId allows one upload, within a minute
-   * @param equal a bitmap of the blocks that the older version has; they must not be sent
    */
   @JsonInclude(JsonInclude.Include.NON_ABSENT)
-  private record UploadReady(String transferId, Optional<String> equal) {}
+  private record UploadReady(String transferId) {}
 
   private record Found(TargetCopy target, List<TransferOffers.Upload> disks) {}
 
@@ -204,8 +204,9 @@ public final class ImportsResource {
             call.trace(),
             segment(call),
             call.header(TICKET),
-            SegmentTransfer.Start.sealed(body.sealedKey(), body.held()))
-        .thenApply(ready -> Response.ok(new UploadReady(ready.transferId(), ready.equal())));
+            new SegmentTransfer.Start(
+                Optional.empty(), Optional.of(body.sealedKey()), body.transfer()))
+        .thenApply(ready -> Response.ok(new UploadReady(ready.transferId())));
   }
 
   /** Sends a segment from a web page on to an agent. */

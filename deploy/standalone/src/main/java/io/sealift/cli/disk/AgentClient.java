@@ -5,17 +5,21 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.agent.snapshot.PackedBlock;
 import io.sealift.cipher.TransferCipher;
-import io.sealift.copy.SnapshotGeometry;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.FailureException;
 import io.sealift.delta.Pages;
-import io.sealift.protocol.BlockBitmap;
+import io.sealift.delta.RefusedByPeerException;
+import io.sealift.delta.SealedChannel;
+import io.sealift.delta.SegmentSender;
+import io.sealift.disk.Blocks;
+import io.sealift.disk.Disk;
+import io.sealift.http.BlockConnection;
 import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.LimitedBody;
-import io.sealift.protocol.MessageFormatException;
 import io.sealift.protocol.SegmentTransfer;
 import io.sealift.protocol.StrictJson;
-import io.sealift.protocol.UploadDigest;
+import io.sealift.protocol.Transfer;
 import io.sealift.tls.CertificateTrust;
 import java.io.IOException;
 import java.net.URI;
@@ -23,19 +27,14 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.nio.ByteBuffer;
-import java.nio.IntBuffer;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Base64;
-import java.util.BitSet;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
 
 /**
  * Uploads segments to an agent and downloads them. Each transfer has a new key, which the agent
@@ -48,27 +47,18 @@ final class AgentClient {
 
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
-  /**
-   * How long to wait for the search of pages. The first search of an import reads the whole older
-   * version. Meanwhile, the agent must not think that the upload is broken.
-   */
-  private static final Duration SEARCH_LIMIT = Duration.ofSeconds(20);
-
   private static final int MAX_REASON_BYTES = 1000;
   private static final int MAX_ANSWER_BYTES = 64 << 10;
   private static final int OK = 200;
   private static final int UNAUTHORIZED = 401;
   private static final int REQUEST_TIMEOUT = 408;
   private static final int CONFLICT = 409;
-  private static final int WRONG_PAGES = SegmentTransfer.WRONG_PAGES;
+
   private static final int TOO_MANY = 429;
   private static final int FIRST_SERVER_ERROR = 500;
 
-  /** After this number of segments in a row without an equal block, comparing wastes time. */
-  private static final int MAX_UNLIKE_SEGMENTS = 4;
-
   private final SecureRandom random = new SecureRandom();
-  private final AtomicInteger unlikeSegments = new AtomicInteger();
+
   private final HttpClient http;
   private final Endpoint endpoint;
   private final Duration stallLimit;
@@ -84,190 +74,79 @@ final class AgentClient {
             .build();
   }
 
-  /** Counts the bytes of a segment while it is transferred. */
-  interface Meter {
-    void transferred(long bytes);
-
-    /** Counts bytes that both sides have already. */
-    void skipped(long bytes);
+  /** The work of one transfer, on its channel. */
+  @FunctionalInterface
+  interface Conversation {
+    void on(SealedChannel channel) throws FailureException;
   }
 
   /**
-   * An open answer. Its next messages are blocks.
-   *
-   * @param data all blocks of the segment that hold data
-   * @param equal the blocks that the older file has at the same place
+   * Sends the blocks of one segment that the agent asks for. Returns the id of the attempt, once
+   * the agent has stored all blocks durably.
    */
-  record Download(SealedConnection connection, BitSet data, BitSet equal) implements AutoCloseable {
-    @Override
-    public void close() throws IOException {
-      connection.close();
-    }
-  }
-
-  /** A transfer that the agent expects at its block port. */
-  @SuppressWarnings("ArrayRecordComponent") // Used once and never compared.
-  private record Announced(byte[] key, String path, Endpoint endpoint, String id, BitSet equal) {}
-
-  /**
-   * Sends the blocks of one segment, except those that the agent has in an older version. Over a
-   * slow link, sends only the pages that the older version lacks, compressed. Returns the id of the
-   * attempt, once the agent has stored all blocks durably.
-   */
-  String upload(TransferOffer.OfferedDisk disk, HeldBlocks file, AgentLink link, Meter meter)
-      throws IOException, InterruptedException {
-    boolean compares = disk.hasOlderVersion() && link.comparesBlocks();
-    Announced transfer = announce("uploads", disk, compares, file, Optional.empty());
-    meter.skipped(file.lengthOf(transfer.equal()));
-    BitSet sent = file.blocks();
-    sent.andNot(transfer.equal());
-    Optional<SlowBlocks.Search> search =
-        disk.hasOlderVersion() && link.comparesPages(transfer.path())
-            ? Optional.of(fingerprints -> findPages(disk, fingerprints))
-            : Optional.empty();
-    try (SealedConnection connection = start(transfer, "PUT");
-        SlowBlocks slow =
-            new SlowBlocks(file, sent, new Pages(disk.snapshotId()), search, transfer.key())) {
-      byte[] bitmap = file.bitmap().getBytes(US_ASCII);
-      connection.send(bitmap, bitmap.length);
-      byte[] buffer = new byte[disk.geometry().blockSizeBytes()];
-      for (int block = sent.nextSetBit(0);
-          block >= 0 && !connection.hasAnswer();
-          block = sent.nextSetBit(block + 1)) {
-        int length = file.read(block, buffer);
-        byte[] packed = link.isSlow() ? slow.pack(block, buffer, length) : buffer;
-        if (packed.length < length) {
-          connection.sendWithLength(packed, packed.length);
-          meter.transferred(packed.length);
-          meter.skipped(length - packed.length);
-        } else {
-          link.sent(length, connection.sendWithLength(buffer, length));
-          meter.transferred(length);
-        }
-      }
-      if (!connection.hasAnswer()) {
-        connection.end();
-      }
-      int status = connection.status();
-      if (status == WRONG_PAGES) {
-        link.foundWrongPages(transfer.path());
-      }
-      return text(answer(status, connection.text(MAX_ANSWER_BYTES)), "attempt");
-    }
-  }
-
-  /** Asks which pages the agent has in the older version of a disk. */
-  private long[] findPages(TransferOffer.OfferedDisk disk, long[] fingerprints)
-      throws IOException, InterruptedException {
-    ByteBuffer wanted = ByteBuffer.allocate(fingerprints.length * Long.BYTES);
-    wanted.asLongBuffer().put(fingerprints);
-    SegmentTransfer.PageSearch search =
-        new SegmentTransfer.PageSearch(Base64.getEncoder().encodeToString(wanted.array()));
-    byte[] body = StrictJson.mapper().writeValueAsBytes(search);
-    JsonNode answer =
-        answer(
-            request(path("uploads", disk, "pages"), disk)
-                .POST(BodyPublishers.ofByteArray(body))
-                .build(),
-            SEARCH_LIMIT);
-    byte[] pages = answer.path("pages").binaryValue();
-    if (pages == null || pages.length != fingerprints.length * Integer.BYTES) {
-      throw new IOException("the agent's answer is malformed");
-    }
-    IntBuffer found = ByteBuffer.wrap(pages).asIntBuffer();
-    return IntStream.range(0, fingerprints.length)
-        .mapToLong(page -> PackedBlock.placeOf(found.get(page)))
-        .toArray();
-  }
-
-  /**
-   * Starts the download of one segment that holds data, or of a part of it.
-   *
-   * @param compares whether the agent omits the equal blocks of the older file
-   */
-  Download download(
+  String upload(
       TransferOffer.OfferedDisk disk,
-      boolean compares,
-      HeldBlocks older,
-      Optional<SegmentTransfer.Part> part)
-      throws IOException, InterruptedException {
-    SnapshotGeometry geometry = disk.geometry();
-    int segment = older.segment();
-    Announced transfer = announce("downloads", disk, compares, older, part);
-    SealedConnection connection = start(transfer, "GET");
-    try {
-      int status = connection.status();
-      if (status != OK) {
-        throw refusal(status, connection.text(MAX_ANSWER_BYTES));
-      }
-      byte[] bitmap = new byte[BlockBitmap.textLength(geometry.blocksIn(segment))];
-      connection.receive(bitmap, bitmap.length);
-      BitSet blocks = BlockBitmap.parse(new String(bitmap, US_ASCII), geometry.blocksIn(segment));
-      return new Download(connection, blocks, transfer.equal());
-    } catch (IOException e) {
-      connection.close();
-      throw e;
-    } catch (MessageFormatException e) {
-      connection.close();
-      throw new IOException("the agent's answer is malformed: " + e.getMessage(), e);
-    }
+      Disk file,
+      Blocks data,
+      Transfer transfer,
+      SegmentSender.Meter meter)
+      throws IOException, InterruptedException, FailureException {
+    StringBuilder attempt = new StringBuilder();
+    SegmentSender sender = new SegmentSender(file, data, Pages.of(disk.snapshotId()));
+    transfer(
+        disk,
+        path("uploads", disk, Integer.toString(data.segment())),
+        Optional.of(transfer),
+        channel -> attempt.append(new String(sender.serve(channel, meter), US_ASCII)));
+    return attempt.toString();
   }
 
-  /**
-   * Announces the transfer of one segment, with a new key.
-   *
-   * @param compares whether the agent may have some of the file's blocks
-   */
-  private Announced announce(
-      String kind,
-      TransferOffer.OfferedDisk disk,
-      boolean compares,
-      HeldBlocks file,
-      Optional<SegmentTransfer.Part> part)
-      throws IOException, InterruptedException {
+  /** Starts the download of one segment that holds data, and lets the caller receive it. */
+  void download(TransferOffer.OfferedDisk disk, int segment, Conversation receiver)
+      throws IOException, InterruptedException, FailureException {
+    transfer(disk, path("downloads", disk, Integer.toString(segment)), Optional.empty(), receiver);
+  }
+
+  /** Announces the transfer of one segment with a new key, and runs it. */
+  private void transfer(
+      TransferOffer.OfferedDisk disk, String path, Optional<Transfer> transfer, Conversation work)
+      throws IOException, InterruptedException, FailureException {
     byte[] key = new byte[TransferCipher.KEY_LENGTH];
     random.nextBytes(key);
-    boolean worthIt = compares && unlikeSegments.get() < MAX_UNLIKE_SEGMENTS;
     SegmentTransfer.Start start =
         new SegmentTransfer.Start(
-            Optional.of(Base64.getEncoder().encodeToString(key)),
-            Optional.empty(),
-            worthIt ? Optional.of(file.fingerprints(key)) : Optional.empty(),
-            kind.equals("uploads") ? Optional.of(true) : Optional.empty(),
-            part);
-    String path = path(kind, disk, Integer.toString(file.segment()));
+            Optional.of(Base64.getEncoder().encodeToString(key)), Optional.empty(), transfer);
     byte[] body = StrictJson.mapper().writeValueAsBytes(start);
-    JsonNode ready = answer(request(path, disk).POST(BodyPublishers.ofByteArray(body)).build());
-    BitSet equal = ready.hasNonNull("equal") ? file.equal(text(ready, "equal")) : new BitSet();
-    if (worthIt) {
-      unlikeSegments.updateAndGet(before -> equal.isEmpty() ? before + 1 : 0);
+    JsonNode answer = answer(request(path, disk).POST(BodyPublishers.ofByteArray(body)).build());
+    SegmentTransfer.Ready ready =
+        new SegmentTransfer.Ready(
+            Endpoint.parse(text(answer, "endpoint")), text(answer, "transferId"));
+    BlockConnection.Timeouts timeouts = new BlockConnection.Timeouts(CONNECT_TIMEOUT, stallLimit);
+    try (AgentWire wire = AgentWire.open(ready, path, timeouts);
+        SealedChannel channel =
+            new SealedChannel(
+                wire, TransferCipher.ofClient(key), AgentClient::requireNoInterrupt)) {
+      work.on(channel);
+    } catch (RefusedByPeerException e) {
+      throw refusal(e.status(), String.valueOf(e.getMessage()).getBytes(UTF_8));
     }
-    return new Announced(
-        key, path, Endpoint.parse(text(ready, "endpoint")), text(ready, "transferId"), equal);
   }
 
-  private SealedConnection start(Announced transfer, String method) throws IOException {
-    SealedConnection connection =
-        SealedConnection.open(
-            transfer.endpoint(), transfer.key(), transfer.equal(), CONNECT_TIMEOUT, stallLimit);
-    try {
-      connection.request(method, transfer.path(), transfer.id());
-      return connection;
-    } catch (IOException e) {
-      connection.close();
-      throw e;
+  private static void requireNoInterrupt() throws FailureException {
+    if (Thread.currentThread().isInterrupted()) {
+      throw new FailureException(FailureCode.CANCELLED, "the transfer was interrupted");
     }
   }
 
   /**
-   * Returns the digest of a segment that was uploaded earlier, as defined in {@link UploadDigest}.
+   * Returns the digest of a segment that was uploaded earlier, as defined in {@link Disk#digest}.
    */
   String uploadedDigest(TransferOffer.OfferedDisk disk, int segment, String attempt)
       throws IOException, InterruptedException {
     return digest(disk, path("uploads", disk, segment + "/" + attempt));
   }
 
-  /** Returns the digest of a segment of an available image, as defined in {@link UploadDigest}. */
+  /** Returns the digest of a segment of an available image, as defined in {@link Disk#digest}. */
   String digest(TransferOffer.OfferedDisk disk, int segment)
       throws IOException, InterruptedException {
     return digest(disk, path("downloads", disk, segment + "/digest"));
@@ -288,12 +167,7 @@ final class AgentClient {
 
   /** Sends a short request to the control port. */
   private JsonNode answer(HttpRequest request) throws IOException, InterruptedException {
-    return answer(request, stallLimit);
-  }
-
-  private JsonNode answer(HttpRequest request, Duration patience)
-      throws IOException, InterruptedException {
-    HttpResponse<byte[]> response = send(request, patience);
+    HttpResponse<byte[]> response = send(request, stallLimit);
     return answer(response.statusCode(), response.body());
   }
 
@@ -341,7 +215,6 @@ final class AgentClient {
         status == UNAUTHORIZED
             || status == REQUEST_TIMEOUT
             || status == CONFLICT
-            || status == WRONG_PAGES
             || status == TOO_MANY
             || status >= FIRST_SERVER_ERROR;
     return passing ? new IOException(words) : new TransferRefusedException(words);

@@ -1,16 +1,24 @@
 package io.sealift.cli.disk;
 
+import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotGeometry;
+import io.sealift.copy.StopSignal;
+import io.sealift.delta.ChannelSource;
+import io.sealift.delta.LinkSpeed;
+import io.sealift.delta.OlderVersion;
+import io.sealift.delta.PageIndexes;
 import io.sealift.delta.Pages;
+import io.sealift.disk.Blocks;
+import io.sealift.disk.Disk;
+import io.sealift.disk.FileDisk;
+import io.sealift.disk.SegmentWriter;
 import io.sealift.protocol.Transfer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
 /**
@@ -21,8 +29,9 @@ public final class DiskDownload {
   private final PartialDisk part;
   private final boolean continues;
   private final Optional<DiskFile> older;
-  private final Optional<OlderFile> olderPages;
-  private final AgentLink link;
+  private final PageIndexes indexes = PageIndexes.ofBytes(Runtime.getRuntime().maxMemory() / 2);
+  private final LinkSpeed link = new LinkSpeed();
+  private final Transfer transfer;
   private final int connections;
   private final Duration patience;
   private final AtomicLong done = new AtomicLong();
@@ -33,21 +42,17 @@ public final class DiskDownload {
    * Creates a download into this file.
    *
    * @param older an older version of the disk, from which equal blocks and pages are taken
-   * @param nanoTime the clock that measures the link
    */
   public DiskDownload(
       PartialDisk part,
       Optional<DiskFile> older,
       int connections,
       Duration patience,
-      Transfer transfer,
-      LongSupplier nanoTime) {
+      Transfer transfer) {
     this.part = part;
     this.continues = !part.isEmpty();
-    this.link = new AgentLink(transfer, nanoTime);
-    this.older = link.comparesBlocks() ? older : Optional.empty();
-    this.olderPages =
-        this.older.map(file -> new OlderFile(file, new Pages(part.disk().snapshotId())));
+    this.transfer = transfer;
+    this.older = older.filter(file -> transfer != Transfer.FULL && file.sizeBytes() > 0);
     this.connections = connections;
     this.patience = patience;
   }
@@ -88,21 +93,21 @@ public final class DiskDownload {
   /** Returns true if the file contains the correct segment. Otherwise, leaves only zeros there. */
   private boolean keepOrErase(
       AgentClient agent, TransferOffer.OfferedDisk disk, DiskFile earlier, int segment)
-      throws IOException, InterruptedException {
+      throws IOException, InterruptedException, FailureException {
     SnapshotGeometry geometry = disk.geometry();
-    BitSet blocks = earlier.dataBlocks(geometry, segment);
+    Disk file = new FileDisk(earlier, geometry);
+    Blocks blocks = file.dataBlocks(segment);
     if (part.contains(segment) && disk.dataSegments().contains(segment)) {
-      if (earlier.digest(geometry, segment, blocks).equals(agent.digest(disk, segment))) {
-        done.addAndGet(
-            blocks.stream().mapToLong(block -> geometry.blockLength(segment, block)).sum());
+      if (file.digest(blocks, StopSignal.NONE).equals(agent.digest(disk, segment))) {
+        done.addAndGet(blocks.bytes());
         return true;
       }
       damaged = true;
     }
-    for (int block : blocks.stream().toArray()) {
+    for (int block : blocks.numbers()) {
       part.write(
           ByteBuffer.allocate(geometry.blockLength(segment, block)),
-          DiskFile.positionOf(geometry, segment, block));
+          geometry.blockOffset(segment, block));
     }
     return false;
   }
@@ -123,32 +128,31 @@ public final class DiskDownload {
   }
 
   private void fetch(AgentClient agent, TransferOffer.OfferedDisk disk, int segment)
-      throws IOException, InterruptedException {
+      throws IOException, InterruptedException, FailureException {
     SnapshotGeometry geometry = disk.geometry();
     AtomicLong shown = new AtomicLong();
-    SegmentDownload.Sink sink =
-        new SegmentDownload.Sink() {
-          @Override
-          public void write(int block, byte[] bytes, int length) throws IOException {
-            part.write(
-                ByteBuffer.wrap(bytes, 0, length), DiskFile.positionOf(geometry, segment, block));
-            shown.addAndGet(length);
-            done.addAndGet(length);
+    SegmentWriter writer =
+        (block, plain, length) -> {
+          try {
+            part.write(ByteBuffer.wrap(plain, 0, length), geometry.blockOffset(segment, block));
+          } catch (LocalFileException e) {
+            throw e.asFailure();
           }
-
-          @Override
-          public void received(int bytes) {
-            received.addAndGet(bytes);
-          }
-
-          @Override
-          public boolean wantsPages() {
-            return link.isIndexWorthwhile(disk.dataBytes(), received.get());
-          }
+          shown.addAndGet(length);
+          done.addAndGet(length);
         };
     boolean complete = false;
-    try {
-      new SegmentDownload(agent, disk, held(geometry, segment), olderPages, sink).run(link);
+    try (OlderVersion version = olderVersion(geometry)) {
+      agent.download(
+          disk,
+          segment,
+          channel -> {
+            ChannelSource source =
+                new ChannelSource(
+                    channel, geometry, segment, Pages.of(disk.snapshotId()), received::addAndGet);
+            source.receive(version, writer, link, link.way(transfer, Long.MAX_VALUE));
+            source.done(new byte[0]);
+          });
       part.add(segment, shown.get());
       complete = true;
     } finally {
@@ -158,17 +162,18 @@ public final class DiskDownload {
     }
   }
 
-  private HeldBlocks held(SnapshotGeometry geometry, int segment) {
-    return new HeldBlocks(
-        geometry,
-        segment,
-        older.map(file -> file.olderBlocks(geometry, segment)).orElseGet(BitSet::new),
-        (block, target) -> {
-          try {
-            return older.orElseThrow().read(geometry, segment, block, target);
-          } catch (LocalFileException e) {
-            return 0; // Equal to no block, so it is received.
-          }
-        });
+  /** The older file may have had another size. */
+  private OlderVersion olderVersion(SnapshotGeometry newer) {
+    return older
+        .map(
+            file ->
+                new FileDisk(
+                    file,
+                    new SnapshotGeometry(
+                        Math.min(file.sizeBytes(), SnapshotGeometry.MAX_SIZE_BYTES),
+                        newer.blockSizeBytes(),
+                        newer.segmentSizeBytes())))
+        .map(disk -> OlderVersion.open("file", () -> disk, newer, indexes))
+        .orElseGet(OlderVersion::none);
   }
 }

@@ -1,9 +1,9 @@
 package io.sealift.cli.disk;
 
-import io.sealift.copy.SnapshotGeometry;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.FailureException;
+import io.sealift.disk.FileDisk;
 import io.sealift.disk.image.DiskSource;
-import io.sealift.protocol.BlockBitmap;
-import io.sealift.protocol.UploadDigest;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -13,15 +13,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.util.Arrays;
-import java.util.BitSet;
 
-/**
- * A raw disk image to import. Holes are not read at all, and blocks of zeros are read once. Of a
- * block with data, only the first bytes are read twice. Thread-safe.
- */
-public final class DiskFile implements AutoCloseable {
-  private static final int PROBE_BYTES = 4 << 10;
+/** A local file or block device with a raw disk, which knows its holes. Thread-safe. */
+public final class DiskFile implements FileDisk.Bytes, AutoCloseable {
 
   private final Path path;
   private final Identity identity;
@@ -62,6 +56,7 @@ public final class DiskFile implements AutoCloseable {
     }
   }
 
+  @Override
   public long sizeBytes() {
     return sizeBytes;
   }
@@ -86,90 +81,18 @@ public final class DiskFile implements AutoCloseable {
             .formatted(path, segment));
   }
 
-  /** Returns the digest of these blocks, as defined in {@link UploadDigest}. */
-  String digest(SnapshotGeometry geometry, int segment, BitSet blocks) throws IOException {
-    UploadDigest digest = new UploadDigest(BlockBitmap.format(blocks, geometry.blocksIn(segment)));
-    byte[] bytes = new byte[geometry.blockSizeBytes()];
-    for (int block = blocks.nextSetBit(0); block >= 0; block = blocks.nextSetBit(block + 1)) {
-      digest.update(bytes, read(geometry, segment, block, bytes));
-    }
-    return digest.finish();
+  @Override
+  public long nextData(long position) {
+    return extents.nextData(position);
   }
 
-  static long positionOf(SnapshotGeometry geometry, int segment, int block) {
-    return geometry.segmentOffset(segment) + (long) block * geometry.blockSizeBytes();
+  @Override
+  public long endOfData(long position) {
+    return extents.endOfData(position);
   }
 
-  /** Returns the blocks of the segment that are not in a hole of the file. Reads no data. */
-  BitSet writtenBlocks(SnapshotGeometry geometry, int segment) {
-    BitSet blocks = new BitSet();
-    long start = geometry.segmentOffset(segment);
-    long end = start + geometry.segmentLength(segment);
-    long data = extents.nextData(start);
-    while (data < end) {
-      long hole = Math.min(end, extents.endOfData(data));
-      int first = (int) ((data - start) / geometry.blockSizeBytes());
-      int last = (int) ((hole - 1 - start) / geometry.blockSizeBytes());
-      blocks.set(first, last + 1);
-      data = hole < end ? extents.nextData(hole) : end;
-    }
-    return blocks;
-  }
-
-  /** Returns the blocks of an older version of a disk, which may have had another size. */
-  BitSet olderBlocks(SnapshotGeometry geometry, int segment) {
-    BitSet blocks = writtenBlocks(geometry, segment);
-    long whole = (sizeBytes - geometry.segmentOffset(segment)) / geometry.blockSizeBytes();
-    if (sizeBytes < geometry.segmentOffset(segment) + geometry.segmentLength(segment)) {
-      blocks.clear((int) Math.max(0, whole), geometry.blocksIn(segment));
-    }
-    return blocks;
-  }
-
-  /**
-   * Returns the blocks of the segment that hold more than zeros. Holes in the file cost neither
-   * time nor memory.
-   */
-  BitSet dataBlocks(SnapshotGeometry geometry, int segment) throws IOException {
-    BitSet blocks = writtenBlocks(geometry, segment);
-    if (blocks.isEmpty()) {
-      return blocks;
-    }
-    byte[] buffer = new byte[geometry.blockSizeBytes()];
-    byte[] zeros = new byte[geometry.blockSizeBytes()];
-    for (int block = blocks.nextSetBit(0); block >= 0; block = blocks.nextSetBit(block + 1)) {
-      long position = positionOf(geometry, segment, block);
-      if (isZero(position, geometry.blockLength(segment, block), buffer, zeros)) {
-        blocks.clear(block);
-      }
-    }
-    return blocks;
-  }
-
-  private boolean isZero(long position, int length, byte[] buffer, byte[] zeros)
-      throws IOException {
-    int probed = Math.min(PROBE_BYTES, length);
-    read(position, buffer, 0, probed);
-    if (!Arrays.equals(buffer, 0, probed, zeros, 0, probed)) {
-      return false;
-    }
-    read(position + probed, buffer, probed, length - probed);
-    return Arrays.equals(buffer, probed, length, zeros, probed, length);
-  }
-
-  /** Reads a block into the start of {@code target}, and returns its length. */
-  int read(SnapshotGeometry geometry, int segment, int block, byte[] target) throws IOException {
-    int length = geometry.blockLength(segment, block);
-    read(positionOf(geometry, segment, block), target, 0, length);
-    return length;
-  }
-
-  /** Returns the first position from this one on that is not in a hole, or the disk's size. */
-  long nextData(long position) {
-    return Math.min(sizeBytes, extents.nextData(position));
-  }
-
-  void read(long position, byte[] bytes, int offset, int length) throws IOException {
+  @Override
+  public void read(long position, byte[] bytes, int offset, int length) throws FailureException {
     ByteBuffer target = ByteBuffer.wrap(bytes, offset, length);
     try {
       FileChannel from = openChannel();
@@ -179,9 +102,11 @@ public final class DiskFile implements AutoCloseable {
         }
       }
     } catch (ClosedChannelException e) {
-      throw e; // The transfer is stopping. It may be retried.
+      // The transfer is stopping. It may be retried.
+      throw new FailureException(FailureCode.CANCELLED, "the transfer was interrupted", e);
     } catch (IOException e) {
-      throw new LocalFileException("cannot read %s: %s".formatted(path, e.getMessage()), e);
+      throw new LocalFileException("cannot read %s: %s".formatted(path, e.getMessage()), e)
+          .asFailure();
     }
   }
 

@@ -1,7 +1,12 @@
 package io.sealift.cli.disk;
 
 import io.sealift.cli.client.Pauses;
+import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotGeometry;
+import io.sealift.copy.StopSignal;
+import io.sealift.disk.Blocks;
+import io.sealift.disk.Disk;
+import io.sealift.disk.FileDisk;
 import io.sealift.protocol.Transfer;
 import java.io.IOException;
 import java.time.Duration;
@@ -9,6 +14,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -20,12 +26,11 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class ImageUpload {
   private static final long FIRST_RECEIPT_PAUSE_MILLIS = 20;
   private static final long LAST_RECEIPT_PAUSE_MILLIS = 300;
-  private static final String NO_DATA = "";
 
   private final List<DiskFile> disks;
   private final int connections;
   private final Duration patience;
-  private final AgentLink link;
+  private final Transfer transfer;
   private final AtomicLong sent = new AtomicLong();
 
   /** The data of the segments in {@link #known}, and of the whole image, in bytes. */
@@ -36,8 +41,10 @@ public final class ImageUpload {
   /** For each segment that is being sent, the number of its bytes that are on their way. */
   private final Map<SegmentTransfers.Piece, AtomicLong> moving = new ConcurrentHashMap<>();
 
-  /** For each segment, the attempt that stored the bytes of the file, or {@link #NO_DATA}. */
-  private final Map<SegmentTransfers.Piece, String> known = new ConcurrentHashMap<>();
+  /**
+   * For each segment, the attempt that stored its bytes. Empty only if the file has no data there.
+   */
+  private final Map<SegmentTransfers.Piece, Optional<String>> known = new ConcurrentHashMap<>();
 
   /**
    * Creates an upload of these disks, in the order of the import request.
@@ -48,7 +55,7 @@ public final class ImageUpload {
     this.disks = List.copyOf(disks);
     this.connections = connections;
     this.patience = patience;
-    this.link = new AgentLink(transfer, System::nanoTime);
+    this.transfer = transfer;
   }
 
   /**
@@ -138,19 +145,18 @@ public final class ImageUpload {
 
   private void compare(
       AgentClient agent, TransferOffer.OfferedDisk offered, SegmentTransfers.Piece piece)
-      throws IOException, InterruptedException {
-    DiskFile disk = disks.get(piece.disk());
+      throws IOException, InterruptedException, FailureException {
+    DiskFile file = disks.get(piece.disk());
+    Disk disk = new FileDisk(file, offered.geometry());
     int segment = piece.segment();
-    BitSet blocks = disk.dataBlocks(offered.geometry(), segment);
+    Blocks blocks = disk.dataBlocks(segment);
     boolean hasData = offered.dataSegments().contains(segment);
     if (hasData == blocks.isEmpty()
         || (hasData
-            && !agent
-                .digest(offered, segment)
-                .equals(disk.digest(offered.geometry(), segment, blocks)))) {
-      throw disk.differs(segment);
+            && !agent.digest(offered, segment).equals(disk.digest(blocks, StopSignal.NONE)))) {
+      throw file.differs(segment);
     }
-    count(offered.geometry(), piece, blocks);
+    count(piece, blocks);
   }
 
   private void report(TransferProgress progress) {
@@ -171,19 +177,13 @@ public final class ImageUpload {
   }
 
   /** Replaces the expected data of a segment by the data that it has. */
-  private void count(SnapshotGeometry geometry, SegmentTransfers.Piece piece, BitSet blocks) {
-    long bytes = lengthOf(geometry, piece.segment(), blocks);
-    bytesTotal.addAndGet(bytes - writtenBytes(geometry, piece));
-    bytesKnown.addAndGet(bytes);
+  private void count(SegmentTransfers.Piece piece, Blocks blocks) {
+    bytesTotal.addAndGet(blocks.bytes() - writtenBytes(blocks.geometry(), piece));
+    bytesKnown.addAndGet(blocks.bytes());
   }
 
   private long writtenBytes(SnapshotGeometry geometry, SegmentTransfers.Piece piece) {
-    BitSet written = disks.get(piece.disk()).writtenBlocks(geometry, piece.segment());
-    return lengthOf(geometry, piece.segment(), written);
-  }
-
-  private static long lengthOf(SnapshotGeometry geometry, int segment, BitSet blocks) {
-    return blocks.stream().mapToLong(block -> geometry.blockLength(segment, block)).sum();
+    return new FileDisk(disks.get(piece.disk()), geometry).writtenBlocks(piece.segment()).bytes();
   }
 
   private void requireFits(TransferOffer offer) throws IOException {
@@ -207,8 +207,9 @@ public final class ImageUpload {
       TransferOffer.OfferedDisk offered = offer.disks().get(disk);
       for (int segment = 0; segment < offered.geometry().segmentCount(); segment++) {
         SegmentTransfers.Piece piece = new SegmentTransfers.Piece(disk, segment);
-        String attempt = known.get(piece);
-        if (attempt == null || !offered.uploads().getOrDefault(segment, attempt).equals(attempt)) {
+        String stored = offered.uploads().get(segment);
+        if (!known.containsKey(piece)
+            || (stored != null && !Optional.of(stored).equals(known.get(piece)))) {
           open.add(piece);
         }
       }
@@ -220,7 +221,7 @@ public final class ImageUpload {
     return known.entrySet().stream()
         .allMatch(
             entry ->
-                entry.getValue().equals(NO_DATA)
+                entry.getValue().isEmpty()
                     || offer
                         .disks()
                         .get(entry.getKey().disk())
@@ -232,8 +233,7 @@ public final class ImageUpload {
     List<BitSet> segments = new ArrayList<>();
     disks.forEach(disk -> segments.add(new BitSet()));
     known.forEach(
-        (piece, attempt) ->
-            segments.get(piece.disk()).set(piece.segment(), !attempt.equals(NO_DATA)));
+        (piece, attempt) -> segments.get(piece.disk()).set(piece.segment(), attempt.isPresent()));
     return segments;
   }
 
@@ -244,27 +244,25 @@ public final class ImageUpload {
 
   private void settle(
       AgentClient agent, TransferOffer.OfferedDisk offered, SegmentTransfers.Piece piece)
-      throws IOException, InterruptedException {
-    DiskFile disk = disks.get(piece.disk());
-    SnapshotGeometry geometry = offered.geometry();
+      throws IOException, InterruptedException, FailureException {
+    DiskFile file = disks.get(piece.disk());
+    Disk disk = new FileDisk(file, offered.geometry());
     int segment = piece.segment();
-    BitSet blocks = disk.dataBlocks(geometry, segment);
-    String attempt = offered.uploads().get(segment);
-    if (attempt != null) {
+    Blocks blocks = disk.dataBlocks(segment);
+    Optional<String> attempt = Optional.ofNullable(offered.uploads().get(segment));
+    if (attempt.isPresent()) {
       if (blocks.isEmpty()
           || !agent
-              .uploadedDigest(offered, segment, attempt)
-              .equals(disk.digest(geometry, segment, blocks))) {
-        throw disk.differs(segment);
+              .uploadedDigest(offered, segment, attempt.get())
+              .equals(disk.digest(blocks, StopSignal.NONE))) {
+        throw file.differs(segment);
       }
-    } else if (blocks.isEmpty()) {
-      attempt = NO_DATA;
-    } else {
-      disk.requireIntact();
-      attempt = send(agent, offered, piece, blocks);
+    } else if (!blocks.isEmpty()) {
+      file.requireIntact();
+      attempt = Optional.of(send(agent, offered, piece, blocks));
     }
     if (known.put(piece, attempt) == null) {
-      count(geometry, piece, blocks);
+      count(piece, blocks);
     }
   }
 
@@ -272,11 +270,9 @@ public final class ImageUpload {
       AgentClient agent,
       TransferOffer.OfferedDisk offered,
       SegmentTransfers.Piece piece,
-      BitSet blocks)
-      throws IOException, InterruptedException {
-    DiskFile disk = disks.get(piece.disk());
-    int segment = piece.segment();
-    SnapshotGeometry geometry = offered.geometry();
+      Blocks blocks)
+      throws IOException, InterruptedException, FailureException {
+    DiskFile file = disks.get(piece.disk());
     AtomicLong settled = new AtomicLong();
     AtomicLong transferred = new AtomicLong();
     moving.put(piece, settled);
@@ -284,28 +280,17 @@ public final class ImageUpload {
       String attempt =
           agent.upload(
               offered,
-              new HeldBlocks(
-                  geometry,
-                  segment,
-                  blocks,
-                  (block, target) -> disk.read(geometry, segment, block, target)),
-              link,
-              new AgentClient.Meter() {
-                @Override
-                public void transferred(long bytes) {
-                  transferred.addAndGet(bytes);
-                  settled.addAndGet(bytes);
-                }
-
-                @Override
-                public void skipped(long bytes) {
-                  settled.addAndGet(bytes);
-                }
+              new FileDisk(file, offered.geometry()),
+              blocks,
+              transfer,
+              (settledBytes, sentBytes) -> {
+                settled.addAndGet(settledBytes);
+                transferred.addAndGet(sentBytes);
               });
       sent.addAndGet(transferred.get());
       return attempt;
-    } catch (IOException e) {
-      disk.requireIntact();
+    } catch (IOException | FailureException e) {
+      file.requireIntact();
       throw e;
     } finally {
       moving.remove(piece);

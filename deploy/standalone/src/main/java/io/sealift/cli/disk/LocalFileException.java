@@ -1,5 +1,7 @@
 package io.sealift.cli.disk;
 
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.FailureException;
 import java.io.IOException;
 
 /** Thrown when a local file cannot be read or written, or has changed. Retrying does not help. */
@@ -10,6 +12,18 @@ public sealed class LocalFileException extends IOException {
 
   LocalFileException(String message, IOException cause) {
     super(message, cause);
+  }
+
+  /** Carries this exception through code that copies share. {@link #of} returns it again. */
+  FailureException asFailure() {
+    return new FailureException(FailureCode.FILE_REFUSED, String.valueOf(getMessage()), this);
+  }
+
+  /** Returns the problem of a local file that caused a failure, or else one that may pass. */
+  static IOException of(FailureException failure) {
+    return failure.getCause() instanceof LocalFileException local
+        ? local
+        : new IOException(failure.getMessage(), failure);
   }
 
   /** The file has other bytes than an image that it was compared with. */

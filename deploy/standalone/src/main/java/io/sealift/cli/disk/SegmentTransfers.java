@@ -2,6 +2,7 @@ package io.sealift.cli.disk;
 
 import io.sealift.cli.client.Pauses;
 import io.sealift.cli.client.RestFailure;
+import io.sealift.copy.FailureException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -57,7 +58,7 @@ final class SegmentTransfers {
   @FunctionalInterface
   interface Mover {
     void move(AgentClient agent, TransferOffer.OfferedDisk disk, Piece piece)
-        throws IOException, InterruptedException;
+        throws IOException, InterruptedException, FailureException;
   }
 
   /**
@@ -125,7 +126,7 @@ final class SegmentTransfers {
     for (int attempt = 1; ; attempt++) {
       Session current = session();
       try {
-        mover.move(current.agent, current.offer.disks().get(piece.disk()), piece);
+        current.move(piece, mover);
         lastSuccess.set(System.nanoTime());
         retryReason = "";
         return true;
@@ -180,6 +181,14 @@ final class SegmentTransfers {
     Session(TransferOffer offer) {
       this.offer = offer;
       this.agent = new AgentClient(offer, AgentClient.STALL_LIMIT);
+    }
+
+    void move(Piece piece, Mover mover) throws IOException, InterruptedException {
+      try {
+        mover.move(agent, offer.disks().get(piece.disk()), piece);
+      } catch (FailureException e) {
+        throw LocalFileException.of(e);
+      }
     }
   }
 }

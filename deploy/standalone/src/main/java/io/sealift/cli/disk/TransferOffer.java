@@ -41,7 +41,6 @@ public record TransferOffer(Endpoint endpoint, String certificateSha256, List<Of
    * @param dataSegments for a download: the segments that hold data
    * @param dataBytes for a download: the bytes of the blocks that are not empty
    * @param uploads for an upload: the segments that the image already has, with their attempts
-   * @param hasOlderVersion for an upload: whether the region may have some of the blocks
    */
   public record OfferedDisk(
       SnapshotId snapshotId,
@@ -49,8 +48,7 @@ public record TransferOffer(Endpoint endpoint, String certificateSha256, List<Of
       String ticket,
       SortedSet<Integer> dataSegments,
       long dataBytes,
-      Map<Integer, String> uploads,
-      boolean hasOlderVersion) {
+      Map<Integer, String> uploads) {
     public OfferedDisk {
       if (!dataSegments.isEmpty()
           && (dataSegments.first() < 0 || dataSegments.last() >= geometry.segmentCount())) {
@@ -83,8 +81,7 @@ public record TransferOffer(Endpoint endpoint, String certificateSha256, List<Of
                 disk.path("ticket").asText(),
                 dataSegments,
                 disk.path("dataBytes").asLong(),
-                uploads,
-                disk.hasNonNull("baseSnapshotId")));
+                uploads));
       }
       return new TransferOffer(
           Endpoint.parse(answer.path("endpoint").asText()),

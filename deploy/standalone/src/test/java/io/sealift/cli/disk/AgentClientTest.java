@@ -4,17 +4,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
+import io.sealift.http.BlockConnection;
 import io.sealift.protocol.Endpoint;
-import io.sealift.protocol.Transfer;
+import io.sealift.protocol.SegmentTransfer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Arrays;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,15 +22,6 @@ import org.junit.jupiter.api.Test;
 /** Another program has an agent's port. It accepts connections and sends nothing. */
 class AgentClientTest {
   private static final Duration SHORT = Duration.ofMillis(100);
-
-  private static final AgentClient.Meter METER =
-      new AgentClient.Meter() {
-        @Override
-        public void transferred(long bytes) {}
-
-        @Override
-        public void skipped(long bytes) {}
-      };
 
   private ServerSocket silent;
   private AgentClient client;
@@ -47,8 +37,7 @@ class AgentClientTest {
             "ticket",
             new TreeSet<>(),
             0,
-            Map.of(),
-            false);
+            Map.of());
     Endpoint endpoint = new Endpoint("127.0.0.1", silent.getLocalPort());
     client = new AgentClient(new TransferOffer(endpoint, "00".repeat(32), List.of(disk)), SHORT);
   }
@@ -58,48 +47,26 @@ class AgentClientTest {
     silent.close();
   }
 
-  /** A file with these blocks. */
-  private HeldBlocks file(int... blocks) {
-    BitSet held = new BitSet();
-    Arrays.stream(blocks).forEach(held::set);
-    return new HeldBlocks(disk.geometry(), 0, held, (block, target) -> target.length);
-  }
-
   @Test
-  void anUploadThatNobodyTakesIsGivenUp() {
-    AgentLink link = new AgentLink(Transfer.AUTO, () -> 0);
-
-    assertThatThrownBy(() -> client.upload(disk, file(0), link, METER))
+  void anAnnouncementThatNobodyAnswersIsGivenUp() {
+    assertThatThrownBy(() -> client.download(disk, 0, channel -> {}))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("nothing has moved for 100 ms");
   }
 
   @Test
-  void aDownloadThatNobodyAnswersIsGivenUp() {
-    assertThatThrownBy(() -> client.download(disk, false, file(), Optional.empty()))
-        .isInstanceOf(IOException.class)
-        .hasMessageContaining("nothing has moved for 100 ms");
-  }
-
-  @Test
-  void aBlockPortThatNeitherTakesNorAnswersIsGivenUp() throws IOException {
-    Endpoint endpoint = new Endpoint("127.0.0.1", silent.getLocalPort());
-    byte[] block = new byte[1 << 20];
-    for (boolean sends : List.of(true, false)) {
-      try (SealedConnection connection =
-          SealedConnection.open(
-              endpoint, new byte[32], new BitSet(), Duration.ofSeconds(10), SHORT)) {
-        connection.request("PUT", "/v1/uploads/s-1/0", "t-1");
-        assertThatThrownBy(
-                () -> {
-                  while (sends) {
-                    connection.send(block, block.length);
-                  }
-                  connection.status();
-                })
-            .isInstanceOf(IOException.class)
-            .hasMessageContaining("nothing has moved for 100 ms");
-      }
+  void aBlockPortThatNeitherTakesNorAnswersIsGivenUp() throws Exception {
+    var ready = new SegmentTransfer.Ready(new Endpoint("127.0.0.1", silent.getLocalPort()), "t-1");
+    var timeouts = new BlockConnection.Timeouts(Duration.ofSeconds(10), SHORT);
+    try (AgentWire wire = AgentWire.open(ready, "/v1/uploads/s-1/0", timeouts)) {
+      assertThatThrownBy(() -> wire.read(new byte[1], 1)).hasMessageContaining("does not answer");
+      assertThatThrownBy(
+              () -> {
+                while (true) {
+                  wire.write(ByteBuffer.allocate(1 << 20).position(1 << 20));
+                }
+              })
+          .hasMessageContaining("took no byte");
     }
   }
 }

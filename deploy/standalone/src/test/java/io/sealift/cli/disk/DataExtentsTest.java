@@ -3,7 +3,7 @@ package io.sealift.cli.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.copy.SnapshotGeometry;
-import java.io.IOException;
+import io.sealift.disk.FileDisk;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -18,7 +18,7 @@ class DataExtentsTest {
   @TempDir Path directory;
 
   /** 8 TiB, of which one byte is written. */
-  private Path sparse() throws IOException {
+  private Path sparse() throws Exception {
     Path file = directory.resolve("sparse.raw");
     try (RandomAccessFile writer = new RandomAccessFile(file.toFile(), "rw")) {
       writer.setLength(SIZE);
@@ -30,7 +30,7 @@ class DataExtentsTest {
 
   @Test
   @EnabledOnOs(OS.LINUX)
-  void aHoleIsPassedOver() throws IOException {
+  void aHoleIsPassedOver() throws Exception {
     try (DataExtents extents = DataExtents.of(sparse())) {
       assertThat(extents.nextData(0)).isEqualTo(DATA_AT);
       assertThat(extents.nextData(DATA_AT + (1 << 20))).isEqualTo(Long.MAX_VALUE);
@@ -42,12 +42,12 @@ class DataExtentsTest {
   /** Were the holes read, this would take the better part of an hour. */
   @Test
   @EnabledOnOs(OS.LINUX)
-  void ofASparseDiskOnlyTheBlockWithDataIsSent() throws IOException {
+  void ofASparseDiskOnlyTheBlockWithDataIsSent() throws Exception {
     SnapshotGeometry geometry = SnapshotGeometry.ofSize(SIZE);
     int sent = 0;
     try (DiskFile disk = DiskFile.open(sparse(), SIZE)) {
       for (int segment = 0; segment < geometry.segmentCount(); segment++) {
-        sent += disk.dataBlocks(geometry, segment).cardinality();
+        sent += new FileDisk(disk, geometry).dataBlocks(segment).toBitSet().cardinality();
       }
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
 import io.sealift.copy.SnapshotGeometry;
+import io.sealift.disk.FileDisk;
 import java.io.RandomAccessFile;
 import java.lang.management.ManagementFactory;
 import java.nio.channels.ClosedByInterruptException;
@@ -39,11 +40,12 @@ class DiskFileTest {
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     List<Long> found = new ArrayList<>();
     try (DiskFile disk = DiskFile.open(file, geometry.sizeBytes())) {
-      disk.dataBlocks(geometry, 1);
+      assertThat(new FileDisk(disk, geometry).dataBlocks(1).isEmpty()).isTrue();
       long before = threads.getCurrentThreadAllocatedBytes();
       for (int segment = 0; segment < geometry.segmentCount(); segment++) {
         long first = geometry.firstBlock(segment);
-        disk.dataBlocks(geometry, segment).stream().forEach(block -> found.add(first + block));
+        new FileDisk(disk, geometry)
+            .dataBlocks(segment).toBitSet().stream().forEach(block -> found.add(first + block));
       }
       // Of 32,768 segments three hold data; two buffers of a block for each of the others would be
       // 32 GiB.
@@ -59,12 +61,12 @@ class DiskFileTest {
     SnapshotGeometry geometry = SnapshotGeometry.ofSize(3);
     try (DiskFile disk = DiskFile.open(file, 3)) {
       Thread.currentThread().interrupt();
-      assertThatThrownBy(() -> disk.dataBlocks(geometry, 0))
-          .isInstanceOf(ClosedByInterruptException.class);
+      assertThatThrownBy(() -> new FileDisk(disk, geometry).dataBlocks(0).toBitSet())
+          .hasCauseInstanceOf(ClosedByInterruptException.class);
       assertThat(Thread.interrupted()).isTrue();
 
       disk.requireIntact();
-      assertThat(disk.dataBlocks(geometry, 0).stream()).containsExactly(0);
+      assertThat(new FileDisk(disk, geometry).dataBlocks(0).toBitSet().stream()).containsExactly(0);
     }
   }
 
@@ -80,7 +82,8 @@ class DiskFileTest {
       disk.write(1);
     }
     try (DiskFile disk = DiskFile.open(file, geometry.sizeBytes())) {
-      assertThat(disk.dataBlocks(geometry, 0).stream()).containsExactly(1, 3);
+      assertThat(new FileDisk(disk, geometry).dataBlocks(0).toBitSet().stream())
+          .containsExactly(1, 3);
     }
   }
 }

@@ -155,7 +155,7 @@ record TicketAttacks(Scene scene) {
       return announcement;
     }
     StringBuilder body = new StringBuilder();
-    try (TransferCipher cipher = new TransferCipher(KEY)) {
+    try (TransferCipher cipher = TransferCipher.ofClient(KEY)) {
       body.append(sealed(cipher, bitmap));
       for (int at = 0; at < bytes; at += BLOCK_BYTES) {
         body.append(sealed(cipher, "x".repeat(BLOCK_BYTES)));
@@ -174,8 +174,8 @@ record TicketAttacks(Scene scene) {
   }
 
   private static String sealed(TransferCipher cipher, String text) {
-    byte[] sealed = new byte[text.length() + TransferCipher.OVERHEAD];
-    cipher.seal(text.getBytes(US_ASCII), text.length(), sealed);
+    byte[] sealed = new byte[text.length() + TransferCipher.TAG_LENGTH];
+    cipher.seal(new byte[0], text.getBytes(US_ASCII), text.length(), sealed, 0);
     return new String(sealed, ISO_8859_1);
   }
 

@@ -159,8 +159,7 @@ public final class ImageExport extends ClientCommand {
     Optional<DiskFile> older = older();
     try (ProgressDisplay display = progress()) {
       DiskDownload download =
-          new DiskDownload(
-              part, older, connections.count, JobWatcher.PATIENCE, chosen, System::nanoTime);
+          new DiskDownload(part, older, connections.count, JobWatcher.PATIENCE, chosen);
       download.run(
           disk,
           first,

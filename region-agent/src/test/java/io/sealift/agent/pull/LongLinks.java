@@ -1,5 +1,6 @@
-package io.sealift.agent.attempt;
+package io.sealift.agent.pull;
 
+import io.sealift.agent.attempt.LinkConnections;
 import io.sealift.copy.AttemptId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.RegionId;
@@ -10,8 +11,8 @@ public final class LongLinks {
   private LongLinks() {}
 
   /** From now on, copies from this region use as many connections as possible. */
-  public static void pretend(LinkSpeeds links, RegionId region) {
-    LinkConnections link = links.connections(region);
+  public static void pretend(Links links, RegionId region) {
+    LinkConnections link = links.from(region).connections();
     AttemptId attempt = new AttemptId("a-1");
     link.begin(new CopyJobId("j-1"), attempt, 0);
     // The next measurement takes hours, so no test sees its result.

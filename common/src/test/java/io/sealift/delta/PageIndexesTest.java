@@ -1,12 +1,8 @@
-package io.sealift.agent.attempt;
+package io.sealift.delta;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.copy.CopyJobId;
-import io.sealift.copy.SealId;
-import io.sealift.copy.SnapshotId;
 import io.sealift.copy.StopSignal;
-import io.sealift.delta.PageIndex;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -18,9 +14,9 @@ class PageIndexesTest {
 
   private PageIndex of(String base, String source, long pages) throws Exception {
     return indexes.of(
-        new PageIndexes.Use(new SnapshotId(base), new SealId(source), new CopyJobId("j-1")),
-        pages,
-        index -> {
+        new PageIndexes.Use(base, new Pages(source.hashCode())),
+        () -> pages,
+        (index, stop) -> {
           read.add(base);
           index.add(FINGERPRINT, 7);
         },
@@ -51,10 +47,9 @@ class PageIndexesTest {
   void aDiskOf100GiBLeavesRoomForOthers() throws Exception {
     PageIndexes large = PageIndexes.ofBytes(128 << 20);
     for (String base : List.of("s-one", "s-two")) {
-      PageIndexes.Use use =
-          new PageIndexes.Use(new SnapshotId(base), new SealId("c-1"), new CopyJobId("j-1"));
+      PageIndexes.Use use = new PageIndexes.Use(base, new Pages(1));
 
-      PageIndex index = large.of(use, 25 << 20, empty -> {}, StopSignal.NONE);
+      PageIndex index = large.of(use, () -> 25 << 20, (empty, stop) -> {}, StopSignal.NONE);
 
       assertThat(index.pages() * PageIndex.BYTES_PER_PAGE).isEqualTo(64 << 20);
     }

@@ -1,0 +1,260 @@
+package io.sealift.delta;
+
+import io.sealift.copy.FailureException;
+import io.sealift.copy.SnapshotGeometry;
+import io.sealift.copy.StopSignal;
+import io.sealift.disk.Disk;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * An older version of a disk, at the receiver. What did not change since then need not be sent.
+ * Only here does damage mean "not there": more is sent, and the result is the same. Used by one
+ * thread at a time.
+ */
+public final class OlderVersion implements AutoCloseable {
+  private static final Logger LOGGER = LoggerFactory.getLogger(OlderVersion.class);
+  private static final long NOWHERE = -1;
+  private static final PageIndexes NO_INDEXES = PageIndexes.ofBytes(0);
+
+  private final Optional<Disk> disk;
+  private final String name;
+  private final PageIndexes indexes;
+  private int skippedSegment = -1;
+
+  // The block that pages were last taken from, counted over the whole disk.
+  private long heldBlock = NOWHERE;
+  private byte[] held = {};
+  private int heldLength;
+  private long[] heldFingerprints = {};
+
+  /** Opens the disk of an older version. */
+  @FunctionalInterface
+  public interface Opener {
+    Disk open() throws FailureException;
+  }
+
+  private OlderVersion(Optional<Disk> disk, String name, PageIndexes indexes) {
+    this.disk = disk;
+    this.name = name;
+    this.indexes = indexes;
+  }
+
+  /** Holds nothing. */
+  public static OlderVersion none() {
+    return new OlderVersion(Optional.empty(), "", NO_INDEXES);
+  }
+
+  /**
+   * Opens an older version. It holds nothing if that fails, or if its blocks have other sizes.
+   *
+   * @param name tells this disk from all others that use the indexes
+   * @param newer the geometry of the disk that is received
+   */
+  public static OlderVersion open(
+      String name, Opener opener, SnapshotGeometry newer, PageIndexes indexes) {
+    try {
+      Disk disk = opener.open();
+      if (disk.geometry().hasSameBlocksAs(newer)) {
+        return new OlderVersion(Optional.of(disk), name, indexes);
+      }
+      disk.close();
+    } catch (FailureException e) {
+      log(e);
+    }
+    return none();
+  }
+
+  /** Whether anything may be found here. */
+  public boolean isPresent() {
+    return disk.isPresent();
+  }
+
+  /** Returns the blocks of a segment that hold data, as far as it can be read. */
+  public BitSet dataBlocks(int segment) {
+    try {
+      return has(segment) ? disk.orElseThrow().dataBlocks(segment).toBitSet() : new BitSet();
+    } catch (FailureException e) {
+      skipped(segment, e);
+      return new BitSet();
+    }
+  }
+
+  /** Reads a block. Returns its length, or 0 if there is no such block or it cannot be read. */
+  public int read(int segment, int block, byte[] into) {
+    try {
+      return has(segment) && block < geometry().blocksIn(segment)
+          ? disk.orElseThrow().read(segment, block, into)
+          : 0;
+    } catch (FailureException e) {
+      skipped(segment, e);
+      return 0;
+    }
+  }
+
+  private boolean has(int segment) {
+    return disk.isPresent() && segment < geometry().segmentCount();
+  }
+
+  private SnapshotGeometry geometry() {
+    return disk.orElseThrow().geometry();
+  }
+
+  private void skipped(int segment, FailureException cause) {
+    if (segment != skippedSegment) {
+      skippedSegment = segment;
+      log(cause);
+    }
+  }
+
+  private static void log(FailureException cause) {
+    LOGGER
+        .atInfo()
+        .addKeyValue("reason", cause.getMessage())
+        .log("cannot read the older version, transferring more");
+  }
+
+  /**
+   * Finds pages anywhere in the older version, and copies them to their places in {@code into}. The
+   * first search reads the whole older version. Returns the pages that were found.
+   */
+  BitSet findPages(Pages pages, long[] fingerprints, byte[] into, StopSignal stop)
+      throws FailureException {
+    PageIndex index =
+        indexes.of(
+            new PageIndexes.Use(name, pages),
+            this::dataPages,
+            (empty, filler) -> fill(empty, pages, filler),
+            stop);
+    Search search = new Search(pages, fingerprints, into, stop);
+    search.lookUp(index);
+    if (index.omitsPages()) {
+      search.followNeighbours(1);
+      search.followNeighbours(-1);
+    }
+    return search.found();
+  }
+
+  private long dataPages() {
+    return disk.orElseThrow().maxDataBytes() / Pages.BYTES + 1;
+  }
+
+  /** Adds the fingerprints of all pages, or of every n-th page if the index is too small. */
+  private void fill(PageIndex index, Pages pages, StopSignal stop) throws FailureException {
+    long step = (dataPages() - 1) / Math.max(1, index.pages()) + 1;
+    if (step > 1) {
+      index.omitPages();
+    }
+    long seen = 0;
+    for (int segment = 0; segment < geometry().segmentCount() && !index.isFull(); segment++) {
+      stop.check();
+      for (int block : dataBlocks(segment).stream().toArray()) {
+        stop.check();
+        long first = geometry().blockOffset(segment, block) / Pages.BYTES;
+        hold(first, pages);
+        for (int page = 0; page < heldFingerprints.length; page++, seen++) {
+          if (seen % step == 0) {
+            index.add(heldFingerprints[page], first + page);
+          }
+        }
+      }
+    }
+  }
+
+  /** Reads the block with this page of the disk, and returns the page's number in the block. */
+  private int hold(long page, Pages pages) {
+    SnapshotGeometry geometry = geometry();
+    long at = page * Pages.BYTES;
+    if (at / geometry.blockSizeBytes() != heldBlock) {
+      heldBlock = at / geometry.blockSizeBytes();
+      held = held.length == 0 ? new byte[geometry.blockSizeBytes()] : held;
+      int block = (int) (at % geometry.segmentSizeBytes() / geometry.blockSizeBytes());
+      heldLength = read((int) (at / geometry.segmentSizeBytes()), block, held);
+      heldFingerprints = pages.fingerprints(held, heldLength);
+    }
+    return (int) (at % geometry.blockSizeBytes() / Pages.BYTES);
+  }
+
+  /** One search for some pages. A page is taken only if its whole fingerprint is equal. */
+  private final class Search {
+    private final Pages pages;
+    private final long[] wanted;
+    private final byte[] into;
+    private final StopSignal stop;
+
+    /** For each wanted page, the number of the page of the disk that was taken for it. */
+    private final long[] taken;
+
+    Search(Pages pages, long[] wanted, byte[] into, StopSignal stop) {
+      this.pages = pages;
+      this.wanted = wanted;
+      this.into = into;
+      this.stop = stop;
+      this.taken = new long[wanted.length];
+      Arrays.fill(taken, NOWHERE);
+    }
+
+    void lookUp(PageIndex index) throws FailureException {
+      long[] candidates = Arrays.stream(wanted).map(index::find).toArray();
+      // In the order of the disk, so that each of its blocks is read once.
+      List<Integer> order =
+          IntStream.range(0, wanted.length)
+              .boxed()
+              .sorted(Comparator.comparingLong(page -> candidates[page]))
+              .toList();
+      for (int page : order) {
+        take(page, candidates[page]);
+      }
+    }
+
+    /**
+     * Finds pages that the index omits. Files keep the order of their pages, so they are next to
+     * pages that were found.
+     *
+     * @param direction 1 for following pages, -1 for preceding ones
+     */
+    void followNeighbours(int direction) throws FailureException {
+      for (int i = 1; i < taken.length; i++) {
+        int page = direction > 0 ? i : taken.length - 1 - i;
+        if (taken[page] == NOWHERE && taken[page - direction] != NOWHERE) {
+          take(page, taken[page - direction] + direction);
+        }
+      }
+    }
+
+    private void take(int page, long candidate) throws FailureException {
+      if (candidate < 0 || wanted[page] == Pages.ZERO) {
+        return;
+      }
+      // Each page may be in another block, and reading a thousand blocks takes seconds.
+      stop.check();
+      int inBlock = hold(candidate, pages);
+      if (inBlock < heldFingerprints.length && heldFingerprints[inBlock] == wanted[page]) {
+        int from = inBlock * Pages.BYTES;
+        int room = Math.min(Pages.BYTES, into.length - page * Pages.BYTES);
+        System.arraycopy(held, from, into, page * Pages.BYTES, Math.min(room, heldLength - from));
+        taken[page] = candidate;
+      }
+    }
+
+    BitSet found() {
+      BitSet found = new BitSet();
+      for (int page = 0; page < taken.length; page++) {
+        found.set(page, taken[page] != NOWHERE);
+      }
+      return found;
+    }
+  }
+
+  @Override
+  public void close() {
+    disk.ifPresent(Disk::close);
+    Arrays.fill(held, (byte) 0);
+  }
+}

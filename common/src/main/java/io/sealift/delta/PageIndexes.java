@@ -1,0 +1,128 @@
+package io.sealift.delta;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.FailureException;
+import io.sealift.copy.StopSignal;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the page indexes of older versions, because all segments of a disk need the same one. All
+ * indexes together have a limit, so that large disks cannot exhaust the memory. Safe for use by
+ * many threads.
+ */
+public final class PageIndexes {
+  /** An index that was unused for this time makes room for another one. */
+  private static final Duration KEPT = Duration.ofMinutes(1);
+
+  /**
+   * 64 MiB for 32 GiB of data. The index of a larger disk omits pages, and {@link OlderVersion}
+   * finds them through their neighbours. So one disk does not take the memory of all others.
+   */
+  private static final long MAX_PAGES_OF_DISK = 8 << 20;
+
+  /** The name of an older version, and the fingerprints that it is indexed by. */
+  record Use(String older, Pages pages) {}
+
+  /** Adds the pages of an older version to an index. */
+  @FunctionalInterface
+  interface Filling {
+    void fill(PageIndex index, StopSignal stop) throws FailureException;
+  }
+
+  /** An index, and the work that fills it. The future ends when that work ends, in any way. */
+  private record Kept(PageIndex index, StopSignal filler, CompletableFuture<Boolean> isFilled) {}
+
+  private final long maxPages;
+  private final Cache<Use, Kept> kept = Caffeine.newBuilder().expireAfterAccess(KEPT).build();
+
+  private PageIndexes(long maxPages) {
+    this.maxPages = maxPages;
+  }
+
+  /** Indexes that use up to this number of bytes together. */
+  public static PageIndexes ofBytes(long bytes) {
+    return new PageIndexes(bytes / PageIndex.BYTES_PER_PAGE);
+  }
+
+  /**
+   * Returns the index for this use, and fills it if necessary. Only callers with the same use wait
+   * meanwhile. While other indexes use the memory, the result is empty.
+   *
+   * @param pages the number of pages that hold data
+   */
+  PageIndex of(Use use, LongSupplier pages, Filling filling, StopSignal stop)
+      throws FailureException {
+    while (true) {
+      stop.check();
+      Optional<Kept> own = addIfAbsent(use, pages, stop);
+      if (own.isPresent()) {
+        fill(use, own.get(), filling);
+        return own.get().index();
+      }
+      @Nullable Kept known = kept.getIfPresent(use);
+      if (known == null) {
+        return new PageIndex(0);
+      }
+      if (await(known.isFilled())) {
+        return known.index();
+      }
+      if (known.filler().isGivenUp()) {
+        kept.asMap().remove(use, known);
+      }
+    }
+  }
+
+  /** Returns a new, empty index. Empty if this use has one, or if there is no room. */
+  private synchronized Optional<Kept> addIfAbsent(Use use, LongSupplier pages, StopSignal filler) {
+    if (kept.getIfPresent(use) != null) {
+      return Optional.empty();
+    }
+    kept.cleanUp();
+    long wanted = Math.min(pages.getAsLong(), Math.min(MAX_PAGES_OF_DISK, maxPages));
+    long used = kept.asMap().values().stream().mapToLong(each -> each.index().pages()).sum();
+    if (used + wanted > maxPages) {
+      return Optional.empty();
+    }
+    Kept added = new Kept(new PageIndex(wanted), filler, new CompletableFuture<>());
+    kept.put(use, added);
+    return Optional.of(added);
+  }
+
+  private void fill(Use use, Kept empty, Filling filling) throws FailureException {
+    try {
+      filling.fill(
+          empty.index(),
+          () -> {
+            // Filling may take longer than an unused index is kept.
+            var unused = kept.getIfPresent(use);
+            empty.filler().check();
+          });
+      empty.isFilled().complete(true);
+    } finally {
+      if (empty.isFilled().complete(false)) {
+        kept.asMap().remove(use, empty);
+      }
+    }
+  }
+
+  /** Waits until the next check of the stop signal is due. */
+  private static boolean await(CompletableFuture<Boolean> isFilled) throws FailureException {
+    try {
+      return isFilled.get(StopSignal.CHECK_MILLIS, TimeUnit.MILLISECONDS);
+    } catch (TimeoutException | ExecutionException e) {
+      return false;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new FailureException(FailureCode.AGENT_STOPPING, "the transfer was interrupted", e);
+    }
+  }
+}

@@ -1,0 +1,254 @@
+package io.sealift.delta;
+
+import io.sealift.cipher.TransferCipher;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.FailureException;
+import io.sealift.copy.SnapshotGeometry;
+import io.sealift.copy.StopSignal;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Carries the messages of one upload or one download, in both directions. Nothing is returned or
+ * believed unless it opens, and that includes refusals.
+ *
+ * <p>A frame is the message's kind (1 byte), its length (4 bytes), its ciphertext and its tag. The
+ * associated data is the first 5 bytes, and then the block's number (4 bytes, 0 for other kinds).
+ * Confined to one thread.
+ */
+public final class SealedChannel implements AutoCloseable {
+  private static final int HEADER_BYTES = 1 + Integer.BYTES;
+
+  /** The proofs of the largest segment. Requests and refusals are shorter. */
+  private static final int MAX_MESSAGE_BYTES =
+      SnapshotGeometry.MAX_BLOCKS_PER_SEGMENT * TransferCipher.TAG_LENGTH;
+
+  /** Far below the minute after which a silent connection counts as broken. */
+  private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /** The bytes of a connection. Each call fails if the connection is broken or silent. */
+  public interface Wire {
+    /** Sends the bytes before the position. It may use them until the next call has returned. */
+    void write(ByteBuffer frame) throws FailureException;
+
+    /** Fills the start of the array. */
+    void read(byte[] into, int length) throws FailureException;
+
+    /** Whether a refusal may have arrived. Never waits. */
+    boolean hasInput() throws FailureException;
+  }
+
+  /** The kinds of messages. */
+  enum Kind {
+    /** The sender's first message: a bitmap of the blocks that hold data. */
+    BLOCK_LIST(1),
+    WANT_PROOFS(2),
+    /** A proof for each block that holds data. */
+    PROOFS(3),
+    /** A bitmap of blocks. Each of them follows as a message. */
+    WANT_BLOCKS(4),
+    BLOCK(5),
+    /** A {@link PartRequest}. */
+    WANT_PART(6),
+    PART(7),
+    /** The receiver's last message: it has all blocks. */
+    DONE(8),
+    /** The agent's last message: an HTTP status (2 bytes) and the reason. */
+    REFUSAL(9),
+    /** The other side is still working. */
+    WAIT(10);
+
+    private final int code;
+
+    Kind(int code) {
+      this.code = code;
+    }
+  }
+
+  @SuppressWarnings("ArrayRecordComponent") // Used once and never compared.
+  record Message(Kind kind, byte[] bytes) {}
+
+  /** A frame that has arrived in {@link #arrived}, and is not opened yet. */
+  private record Frame(Kind kind, int length, long nanos) {}
+
+  private final Wire wire;
+  private final TransferCipher cipher;
+  private final StopSignal stop;
+  private byte[] arrived = {};
+  private long lastSentNanos = System.nanoTime();
+
+  // Two buffers take turns: one is filled while the wire sends the other one.
+  private byte[] filled = {};
+  private byte[] sending = {};
+
+  /** Closing the channel closes the cipher, but not the wire. */
+  public SealedChannel(Wire wire, TransferCipher cipher, StopSignal stop) {
+    this.wire = wire;
+    this.cipher = cipher;
+    this.stop = stop;
+  }
+
+  void send(Kind kind, byte[] message) throws FailureException {
+    send(kind, 0, message, message.length, new byte[frameLength(message.length)]);
+  }
+
+  void sendBlock(int block, byte[] plain, int length) throws FailureException {
+    byte[] frame = filled.length < frameLength(length) ? new byte[frameLength(length)] : filled;
+    filled = sending;
+    sending = frame;
+    send(Kind.BLOCK, block, plain, length, frame);
+  }
+
+  private void send(Kind kind, int block, byte[] plain, int length, byte[] frame)
+      throws FailureException {
+    byte[] associated = associated(kind, length, block);
+    System.arraycopy(associated, 0, frame, 0, HEADER_BYTES);
+    cipher.seal(associated, plain, length, frame, HEADER_BYTES);
+    wire.write(ByteBuffer.wrap(frame).position(frameLength(length)));
+    lastSentNanos = System.nanoTime();
+  }
+
+  private static int frameLength(int length) {
+    return HEADER_BYTES + length + TransferCipher.TAG_LENGTH;
+  }
+
+  private static byte[] associated(Kind kind, int length, int block) {
+    return ByteBuffer.allocate(HEADER_BYTES + Integer.BYTES)
+        .put((byte) kind.code)
+        .putInt(length)
+        .putInt(block)
+        .array();
+  }
+
+  /** Ends the transfer with an HTTP status and a reason of up to a few lines. */
+  public void refuse(int status, String reason) throws FailureException {
+    byte[] text = reason.getBytes(StandardCharsets.UTF_8);
+    send(
+        Kind.REFUSAL,
+        ByteBuffer.allocate(Short.BYTES + text.length).putShort((short) status).put(text).array());
+  }
+
+  /** Receives a short message of any kind. */
+  Message receive() throws FailureException {
+    Frame frame = next(MAX_MESSAGE_BYTES);
+    return new Message(frame.kind(), open(frame));
+  }
+
+  /** Receives a message that must be of this kind. */
+  byte[] receive(Kind kind, int maxBytes) throws FailureException {
+    Frame frame = next(maxBytes);
+    byte[] message = open(frame);
+    if (frame.kind() != kind) {
+      throw unexpected(frame.kind());
+    }
+    return message;
+  }
+
+  /** Receives this block. Returns the nanoseconds from its first byte to its last one. */
+  long receiveBlock(int block, int length, SegmentSource.Arrivals arrivals)
+      throws FailureException {
+    Frame frame = next(length);
+    if (frame.kind() != Kind.BLOCK || frame.length() != length) {
+      throw altered();
+    }
+    arrivals.accept(block, plain -> open(frame, block, plain));
+    return frame.nanos();
+  }
+
+  /** For a sender between two blocks: only a refusal may have arrived meanwhile. */
+  void requireNoRefusal() throws FailureException {
+    stop.check();
+    while (wire.hasInput()) {
+      Frame frame = read(MAX_MESSAGE_BYTES);
+      if (!isWait(frame)) {
+        throw altered();
+      }
+    }
+  }
+
+  private Frame next(int maxBytes) throws FailureException {
+    Frame frame = read(maxBytes);
+    while (isWait(frame)) {
+      frame = read(maxBytes);
+    }
+    return frame;
+  }
+
+  /** Handles the two messages that may arrive at any time. */
+  private boolean isWait(Frame frame) throws FailureException {
+    if (frame.kind() != Kind.WAIT && frame.kind() != Kind.REFUSAL) {
+      return false;
+    }
+    ByteBuffer message = ByteBuffer.wrap(open(frame));
+    if (frame.kind() == Kind.REFUSAL) {
+      throw message.remaining() < Short.BYTES
+          ? unexpected(frame.kind())
+          : new RefusedByPeerException(
+              message.getShort(), StandardCharsets.UTF_8.decode(message).toString());
+    }
+    return true;
+  }
+
+  private Frame read(int maxBytes) throws FailureException {
+    stop.check();
+    byte[] header = new byte[HEADER_BYTES];
+    wire.read(header, HEADER_BYTES);
+    long began = System.nanoTime();
+    Kind kind =
+        Arrays.stream(Kind.values())
+            .filter(each -> each.code == header[0])
+            .findFirst()
+            .orElseThrow(SealedChannel::altered);
+    int length = ByteBuffer.wrap(header).getInt(1);
+    if (length < 0 || length > Math.max(maxBytes, MAX_MESSAGE_BYTES)) {
+      throw altered();
+    }
+    if (arrived.length < length + TransferCipher.TAG_LENGTH) {
+      arrived = new byte[length + TransferCipher.TAG_LENGTH];
+    }
+    wire.read(arrived, length + TransferCipher.TAG_LENGTH);
+    return new Frame(kind, length, System.nanoTime() - began);
+  }
+
+  private byte[] open(Frame frame) throws FailureException {
+    byte[] message = new byte[frame.length()];
+    open(frame, 0, message);
+    return message;
+  }
+
+  private void open(Frame frame, int block, byte[] plain) throws FailureException {
+    if (!cipher.open(
+        associated(frame.kind(), frame.length(), block), arrived, frame.length(), plain)) {
+      throw altered();
+    }
+  }
+
+  byte[] proof(int block, byte[] plain, int length) {
+    return cipher.proof(block, plain, length);
+  }
+
+  /** A stop signal for long work between two messages. It tells the other side to keep waiting. */
+  public StopSignal whileWorking() {
+    return () -> {
+      stop.check();
+      if (System.nanoTime() - lastSentNanos > SILENT_NANOS) {
+        send(Kind.WAIT, new byte[0]);
+      }
+    };
+  }
+
+  private static FailureException altered() {
+    return new FailureException(FailureCode.TRANSFER_CORRUPT, "a message was altered on its way");
+  }
+
+  static FailureException unexpected(Kind kind) {
+    return new FailureException(FailureCode.UNSUPPORTED, "did not expect this message: " + kind);
+  }
+
+  @Override
+  public void close() {
+    cipher.close();
+  }
+}

@@ -1,0 +1,162 @@
+package io.sealift.delta;
+
+import io.sealift.copy.FailureException;
+import io.sealift.copy.StopSignal;
+import io.sealift.disk.Blocks;
+import io.sealift.disk.SegmentWriter;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gets all blocks of one segment in the cheapest way, for a copy, an import or an export.
+ *
+ * <ol>
+ *   <li>Blocks that the older version has at the same place are read there.
+ *   <li>Over a fast link, the others arrive unchanged.
+ *   <li>Over a slow link, pages are searched in the older version, and the rest arrives compressed.
+ * </ol>
+ *
+ * <p>A block that was put together is written only if its tag proves it. Otherwise it is fetched
+ * unchanged. Several threads may {@link #receive} different blocks at once, each from its own
+ * source. They use the original, the older version and the writer one after the other.
+ */
+public final class SegmentReceiver {
+  private static final Logger LOGGER = LoggerFactory.getLogger(SegmentReceiver.class);
+
+  /** A busy processor can delay one block, so a link is slow only if two blocks were slow. */
+  private static final int MEASURED_BLOCKS = 2;
+
+  private final Original original;
+  private final Blocks blocks;
+  private final OlderVersion older;
+  private final SegmentWriter writer;
+  private final byte[] plain;
+  private final StopSignal stop;
+  private final BitSet written = new BitSet();
+  private volatile boolean isCompressed;
+
+  /**
+   * Prepares to receive.
+   *
+   * @param plain a buffer for one block. The caller must wipe it afterwards
+   */
+  public SegmentReceiver(
+      Original original, OlderVersion older, SegmentWriter writer, byte[] plain, StopSignal stop) {
+    this.original = original;
+    this.blocks = original.blocks();
+    this.older = older;
+    this.writer = writer;
+    this.plain = plain;
+    this.stop = stop;
+  }
+
+  /**
+   * Takes the equal blocks of the older version, and chooses the way for the others.
+   *
+   * @param way as far as it is known. If it is not, one or two blocks measure the link
+   */
+  public void begin(SegmentSource source, LinkSpeed link, LinkSpeed.Way way)
+      throws FailureException {
+    for (int block : blocks.and(older.dataBlocks(blocks.segment())).numbers()) {
+      stop.check();
+      int length = older.read(blocks.segment(), block, plain);
+      if (length == blocks.length(block) && original.matches(block, plain, length)) {
+        write(block);
+      }
+    }
+    boolean isSlow = way != LinkSpeed.Way.UNCHANGED;
+    int measured = way == LinkSpeed.Way.UNKNOWN ? MEASURED_BLOCKS : 0;
+    for (int i = 0; i < measured && isSlow && !missing().isEmpty(); i++) {
+      Blocks one = missing().first(1);
+      isSlow = link.measured(one.bytes(), source.fetch(one, this::open));
+    }
+    isCompressed = isSlow;
+  }
+
+  /** The blocks that are not written yet. */
+  public synchronized Blocks missing() {
+    return blocks.without(written);
+  }
+
+  /** Whether the next blocks arrive compressed. They are then in memory, so parts must be small. */
+  public boolean isCompressed() {
+    return isCompressed;
+  }
+
+  /** Gets and writes some missing blocks, which no other thread gets. */
+  public void receive(Blocks part, SegmentSource source) throws FailureException {
+    if (isCompressed && !receiveCompressed(part, source)) {
+      isCompressed = false;
+    }
+    Blocks left = part.and(missing().toBitSet());
+    if (!left.isEmpty()) {
+      source.fetch(left, this::open);
+    }
+  }
+
+  /** Returns false if the source does not answer in this way. */
+  private boolean receiveCompressed(Blocks part, SegmentSource source) throws FailureException {
+    byte[] all = new byte[Math.toIntExact(part.bytes())];
+    try {
+      BitSet absent = new BitSet();
+      absent.set(0, Pages.count(all.length));
+      if (older.isPresent()) {
+        PartRequest request = new PartRequest(part, new BitSet());
+        Optional<long[]> fingerprints = source.ask(request).flatMap(request::fingerprints);
+        if (fingerprints.isEmpty()) {
+          return false;
+        }
+        absent.andNot(findPages(fingerprints.get(), all));
+      }
+      PartRequest request = new PartRequest(part, absent);
+      if (!absent.isEmpty()
+          && source.ask(request).filter(answer -> request.unpack(answer, all)).isEmpty()) {
+        return false;
+      }
+      writeProven(part, all);
+      return true;
+    } finally {
+      Arrays.fill(all, (byte) 0);
+    }
+  }
+
+  /** Returns the pages that need not be sent: those of the older version, and zeros. */
+  private synchronized BitSet findPages(long[] fingerprints, byte[] into) throws FailureException {
+    BitSet found = older.findPages(original.pages(), fingerprints, into, stop);
+    for (int page = 0; page < fingerprints.length; page++) {
+      if (fingerprints[page] == Pages.ZERO) {
+        found.set(page);
+      }
+    }
+    return found;
+  }
+
+  private synchronized void writeProven(Blocks part, byte[] all) throws FailureException {
+    ByteBuffer next = ByteBuffer.wrap(all);
+    for (int block : part.numbers()) {
+      next.get(plain, 0, part.length(block));
+      if (original.matches(block, plain, part.length(block))) {
+        write(block);
+      } else {
+        LOGGER
+            .atInfo()
+            .addKeyValue("blockIndex", block)
+            .log("a block does not match its tag, fetching it unchanged");
+      }
+    }
+  }
+
+  private synchronized void open(int block, SegmentSource.Opening opening) throws FailureException {
+    opening.into(plain);
+    write(block);
+  }
+
+  private synchronized void write(int block) throws FailureException {
+    writer.write(block, plain, blocks.length(block));
+    written.set(block);
+  }
+}

@@ -1,0 +1,47 @@
+package io.sealift.agent;
+
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.sealift.agent.certificate.ServerCertificate;
+import io.sealift.agent.envelope.SealSelfTest;
+import io.sealift.agent.store.StoreSpace;
+import io.sealift.kafka.KafkaSettings;
+import io.sealift.telemetry.CertificateGauges;
+import io.sealift.telemetry.MetricNames;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Clock;
+import java.util.function.Supplier;
+
+/** The gauges of an agent: its store, its certificates and its cipher. */
+final class AgentGauges {
+  private AgentGauges() {}
+
+  static void register(
+      MeterRegistry registry,
+      Supplier<StoreSpace> space,
+      ServerCertificate certificate,
+      KafkaSettings kafka,
+      SealSelfTest selfTest,
+      Clock clock) {
+    Gauge.builder(MetricNames.STORE_FREE, () -> space.get().freeBytes())
+        .baseUnit("bytes")
+        .register(registry);
+    Gauge.builder(MetricNames.STORE_SIZE, () -> space.get().totalBytes())
+        .baseUnit("bytes")
+        .register(registry);
+    CertificateGauges.register(registry, "agent-control", clock, certificate::expiresAt);
+    try {
+      // Read once: Kafka clients keep the certificate that they loaded when they started.
+      kafka
+          .clientCertificateExpiry()
+          .ifPresent(
+              expiry -> CertificateGauges.register(registry, "kafka-client", clock, () -> expiry));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    Gauge.builder(MetricNames.SEAL_SPEED, selfTest, SealSelfTest::bytesPerSecond)
+        .baseUnit("bytes_per_second")
+        .register(registry);
+  }
+}

@@ -1,0 +1,94 @@
+package io.sealift.agent.server;
+
+import io.sealift.agent.transfer.BodyReader;
+import io.sealift.agent.transfer.WrappedBytes;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.FailureException;
+import io.sealift.copy.StopSignal;
+import io.sealift.delta.SealedChannel;
+import io.vertx.core.Future;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * The bodies of a request and of its response, which are open at the same time. Created on the
+ * event loop, then used by one other thread.
+ */
+final class RequestWire implements SealedChannel.Wire, AutoCloseable {
+  private static final long WRITE_PATIENCE_SECONDS = 60;
+
+  private final BodyReader body;
+  private final HttpServerResponse response;
+  private final StopSignal stop;
+  private Future<Void> lastWrite = Future.succeededFuture();
+
+  /** Takes over the request's body, before any other thread uses the request. */
+  RequestWire(HttpServerRequest request, StopSignal stop) {
+    this.body = BodyReader.of(request);
+    this.response =
+        request
+            .response()
+            .setChunked(true)
+            .putHeader(HttpHeaders.CONTENT_TYPE, "application/octet-stream")
+            .putHeader(HttpHeaders.CONNECTION, "close");
+    this.stop = stop;
+  }
+
+  // The frame is passed on before the wait, so that a failure leaves no gap before the refusal.
+  @Override
+  public void write(ByteBuffer frame) throws FailureException {
+    CompletableFuture<Void> before = lastWrite.toCompletionStage().toCompletableFuture();
+    if (response.closed()) {
+      throw broken("the client closed the connection");
+    }
+    lastWrite = response.write(WrappedBytes.written(frame));
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(WRITE_PATIENCE_SECONDS);
+    while (!isWritten(before)) {
+      stop.check();
+      if (System.nanoTime() - deadline > 0) {
+        throw broken("the client does not read");
+      }
+    }
+  }
+
+  private static boolean isWritten(CompletableFuture<Void> write) throws FailureException {
+    try {
+      write.get(StopSignal.CHECK_MILLIS, TimeUnit.MILLISECONDS);
+      return true;
+    } catch (TimeoutException e) {
+      return false;
+    } catch (ExecutionException e) {
+      throw broken("the client closed the connection");
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new FailureException(FailureCode.AGENT_STOPPING, "agent is stopping", e);
+    }
+  }
+
+  private static FailureException broken(String reason) {
+    return new FailureException(FailureCode.SOURCE_UNREACHABLE, reason);
+  }
+
+  @Override
+  public void read(byte[] into, int length) throws FailureException {
+    body.readFully(into, length, stop);
+  }
+
+  /** A client sends no refusal, and it may send its next messages in advance. */
+  @Override
+  public boolean hasInput() {
+    return false;
+  }
+
+  /** Discards the rest of the request's body. */
+  @Override
+  public void close() {
+    body.close();
+  }
+}

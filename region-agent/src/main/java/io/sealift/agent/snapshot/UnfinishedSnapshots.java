@@ -1,0 +1,31 @@
+package io.sealift.agent.snapshot;
+
+import io.sealift.agent.envelope.SealContext;
+import io.sealift.agent.kms.EncryptionContext;
+import io.sealift.agent.kms.KeyWork;
+import io.sealift.agent.kms.Kms;
+import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.store.SegmentStore;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.SnapshotGeometry;
+import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.PreparedSnapshot;
+
+/** The snapshots that are being written to one region's store. Safe for use by many threads. */
+public record UnfinishedSnapshots(RegionId region, SegmentStore store, Kms kms) {
+  /** Returns the same snapshots. Uses of their data keys are recorded as part of this work. */
+  public UnfinishedSnapshots on(KeyWork work) {
+    return new UnfinishedSnapshots(region, store, kms.on(work));
+  }
+
+  /** Unwraps the data key of a snapshot. The caller must close the result. */
+  public UnfinishedSnapshot open(PreparedSnapshot prepared, SnapshotGeometry geometry)
+      throws KmsException {
+    SnapshotId id = prepared.snapshotId();
+    return new UnfinishedSnapshot(
+        store,
+        id,
+        new SealContext(prepared.sealId(), geometry),
+        kms.unwrap(prepared.wrappedKey(), new EncryptionContext(region, id, prepared.sealId())));
+  }
+}

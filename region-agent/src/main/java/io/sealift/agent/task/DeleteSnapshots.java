@@ -1,0 +1,34 @@
+package io.sealift.agent.task;
+
+import io.sealift.agent.attempt.AttemptContext;
+import io.sealift.agent.store.SegmentStore;
+import io.sealift.copy.FailureException;
+import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.ReportMessage.SnapshotsDeleted;
+import io.sealift.protocol.TaskMessage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Deletes snapshots from the store. */
+public record DeleteSnapshots(SegmentStore store) implements Task<TaskMessage.DeleteSnapshots> {
+  private static final Logger LOGGER = LoggerFactory.getLogger(DeleteSnapshots.class);
+
+  @Override
+  public SnapshotsDeleted run(AttemptContext context, TaskMessage.DeleteSnapshots task)
+      throws FailureException {
+    for (SnapshotId snapshot : task.snapshots()) {
+      context.check();
+      if (task.unfinished().contains(snapshot) && store.isCommitted(snapshot)) {
+        LOGGER
+            .atWarn()
+            .addKeyValue("snapshotId", snapshot)
+            .log(
+                "finished snapshot kept: the journal is older than the store, run sealift rebuild");
+      } else {
+        store.delete(snapshot, context::alive);
+      }
+    }
+    return new SnapshotsDeleted(
+        context.head(), context.attempt(), context.agentId(), task.snapshots());
+  }
+}

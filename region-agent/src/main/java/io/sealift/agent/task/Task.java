@@ -1,0 +1,18 @@
+package io.sealift.agent.task;
+
+import io.sealift.agent.attempt.AttemptContext;
+import io.sealift.agent.attempt.ReportFailedException;
+import io.sealift.copy.FailureException;
+import io.sealift.protocol.ReportMessage.AttemptReport;
+import io.sealift.protocol.TaskMessage;
+
+/**
+ * The work for one kind of task. Each attempt has its own instance.
+ *
+ * @param <T> the task's message
+ */
+@FunctionalInterface
+public interface Task<T extends TaskMessage> {
+  /** Does the work on this thread, and returns its result. */
+  AttemptReport run(AttemptContext context, T task) throws FailureException, ReportFailedException;
+}

@@ -1,0 +1,43 @@
+package io.sealift.agent.task;
+
+import io.sealift.agent.attempt.AttemptContext;
+import io.sealift.agent.attempt.ReportFailedException;
+import io.sealift.agent.kms.KeyWork;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.FailureException;
+import io.sealift.protocol.ReportMessage.AttemptReport;
+import io.sealift.protocol.TaskMessage;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Function;
+
+/** The kinds of tasks that an agent knows. Filled once, then safe for use by many threads. */
+public final class Tasks implements Task<TaskMessage> {
+  private final Map<Class<?>, Task<TaskMessage>> kinds = new HashMap<>();
+
+  /**
+   * Adds a kind of task.
+   *
+   * @param work creates the work of one attempt, whose uses of keys are recorded as given
+   */
+  public <T extends TaskMessage> Tasks with(Class<T> kind, Function<KeyWork, Task<T>> work) {
+    kinds.put(
+        kind,
+        (context, task) ->
+            work.apply(KeyWork.of(task).in(context.trace())).run(context, kind.cast(task)));
+    return this;
+  }
+
+  @Override
+  public AttemptReport run(AttemptContext context, TaskMessage task)
+      throws FailureException, ReportFailedException {
+    Task<TaskMessage> known = kinds.get(task.getClass());
+    if (known == null) {
+      throw new FailureException(
+          FailureCode.NO_AGENT,
+          "agent %s does not know this kind of task: upgrade the region's agents"
+              .formatted(context.agentId()));
+    }
+    return known.run(context, task);
+  }
+}
