@@ -149,9 +149,9 @@ record VersionDecider(
             .flatMap(version -> family.images(version.id()))
             .filter(image -> region.isEmpty() || region.get().equals(image.region()))
             .toList();
-    if (images.isEmpty()) {
+    if (images.isEmpty() && region.isPresent()) {
       throw RefusedException.notFound(
-          "region", "region %s does not have %s".formatted(region.orElseThrow(), delete.image()));
+          "region", "region %s does not have %s".formatted(region.get(), delete.image()));
     }
     for (Image image : images) {
       DeletionRules.requireUnused(state(), image);

@@ -49,7 +49,7 @@ class VersionSimulationTest {
 
   @Test
   void theSeedThatWasAskedForBreaksNoInvariant() {
-    var unused = run(Long.getLong("sealift.simulation.seed", 0L));
+    var unused = run(Long.getLong("sealift.simulation.seed", 701L));
   }
 
   static Set<VersionModel.Seen> run(long seed) {
