@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.TimeoutException;
 
 /**
@@ -45,7 +46,11 @@ public record NetworkBytes(long copied, long imported, long exported) {
   }
 
   private static JsonNode copy(BenchCluster cluster, String imageId, String transfer)
-      throws IOException {
-    return cluster.line("image", "copy", imageId, "--to", "south", transfer).at("/targets/0");
+      throws IOException, InterruptedException {
+    JsonNode ended = cluster.line("image", "copy", imageId, "--to", "south", "--wait", transfer);
+    return cluster
+        .client()
+        .get("/v1/jobs/" + ended.path("jobId").asText(), Map.of())
+        .at("/targets/0");
   }
 }

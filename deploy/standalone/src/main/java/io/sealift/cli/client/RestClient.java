@@ -7,11 +7,8 @@ import io.sealift.schedule.Retries;
 import io.sealift.signature.Acs3Signature;
 import io.sealift.signature.SignedRequest;
 import io.sealift.tls.TrustedAuthorities;
-import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -23,29 +20,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
-import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Signed calls of the coordinator's REST API. While the coordinator is away, calls that can be
  * repeated safely are repeated, up to the client's patience. The others are made once. Safe for use
  * by many threads.
- *
- * <p>It uses the JDK's old HTTP client. The new one takes a third of a short command's time.
  */
 public final class RestClient {
-  static {
-    // Otherwise the JDK sends a POST again when its connection breaks.
-    System.setProperty("sun.net.http.retryPost", "false");
-  }
-
-  private static final int CONNECT_TIMEOUT_MILLIS = 5_000;
-  private static final int ANSWER_TIMEOUT_MILLIS = 60_000;
+  private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(1);
 
   /** A request that is still refused after some seconds shows its reason. */
   private static final int NOTED_ATTEMPT = 6;
@@ -174,73 +159,29 @@ public final class RestClient {
             settings.accessKey(),
             date,
             UUID.randomUUID().toString()));
-    HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection();
-    connection.setRequestMethod(method);
-    headers.forEach(connection::setRequestProperty);
-    // This thread notices an interrupt, which a blocked connection does not.
-    FutureTask<JsonNode> answer = new FutureTask<>(() -> exchange(connection, body));
-    Thread exchange = new Thread(answer, "rest-call");
-    exchange.setDaemon(true);
-    exchange.start();
+    HttpCall call = new HttpCall(method, uri, headers, trust);
+    HttpCall.Answer answer;
     try {
-      return answer.get();
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof IOException problem) {
-        throw problem;
+      answer = call.send(body, MAX_ANSWER_BYTES, ANSWER_TIMEOUT);
+    } catch (IOException e) {
+      throw call.isConnected() || e instanceof SSLException
+          ? unreachable(reason(e), e)
+          : unconnected(e);
+    } finally {
+      if (call.isConnected()) {
+        outage.reached();
       }
-      throw new IllegalStateException(e.getCause());
     }
+    return read(answer.status(), answer.body());
   }
 
-  private JsonNode exchange(HttpURLConnection connection, byte[] body) throws IOException {
-    connection.setConnectTimeout(CONNECT_TIMEOUT_MILLIS);
-    connection.setReadTimeout(ANSWER_TIMEOUT_MILLIS);
-    connection.setInstanceFollowRedirects(false);
-    connection.setDoOutput(body.length > 0);
-    if (trust.isPresent() && connection instanceof HttpsURLConnection secure) {
-      secure.setSSLSocketFactory(trust.get());
-    }
-    connect(connection);
-    int status;
-    byte[] answer;
-    try {
-      if (body.length > 0) {
-        connection.getOutputStream().write(body);
-      }
-      status = connection.getResponseCode();
-      try (@Nullable InputStream content =
-          status < HttpURLConnection.HTTP_BAD_REQUEST
-              ? connection.getInputStream()
-              : connection.getErrorStream()) {
-        answer = content == null ? new byte[0] : content.readNBytes(MAX_ANSWER_BYTES + 1);
-      }
-    } catch (IOException e) {
-      throw unreachable(reason(e), e);
-    }
-    if (answer.length > MAX_ANSWER_BYTES) {
-      throw new IOException("the answer has more than %d bytes".formatted(MAX_ANSWER_BYTES));
-    }
-    // The JDK does not report an answer that is shorter than its head says.
-    if (answer.length < connection.getContentLengthLong()) {
-      throw unreachable("its answer ended early", new EOFException());
-    }
-    return read(status, answer);
-  }
-
-  private void connect(HttpURLConnection connection) throws IOException {
-    try {
-      connection.connect();
-      outage.reached();
-    } catch (SSLException e) {
-      throw unreachable(reason(e), e);
-    } catch (IOException e) {
-      throw outage.isReached()
-          ? unreachable("no connection", e)
-          : new IOException(
-              "no cluster answers at %s: start it with 'sealift up', or check the address"
-                  .formatted(settings.endpoint()),
-              e);
-    }
+  private IOException unconnected(IOException cause) {
+    return outage.isReached()
+        ? unreachable("no connection", cause)
+        : new IOException(
+            "no cluster answers at %s: start it with 'sealift up', or check the address"
+                .formatted(settings.endpoint()),
+            cause);
   }
 
   private IOException unreachable(String reason, IOException cause) {

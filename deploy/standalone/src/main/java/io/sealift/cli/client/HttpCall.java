@@ -1,0 +1,119 @@
+package io.sealift.cli.client;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One short request to a coordinator or an agent. Confined to one thread.
+ *
+ * <p>It uses the JDK's old HTTP client. The new one takes a third of a short command's time, and
+ * its thread delays the end of the process by 0.3 s.
+ */
+public final class HttpCall {
+  static {
+    // Otherwise the JDK sends a POST again when its connection breaks.
+    System.setProperty("sun.net.http.retryPost", "false");
+  }
+
+  private static final int CONNECT_TIMEOUT_MILLIS = 5_000;
+
+  private final HttpURLConnection connection;
+  private volatile boolean isConnected;
+
+  /** The status and the body of a response. */
+  @SuppressWarnings("ArrayRecordComponent") // Used once and never compared.
+  public record Answer(int status, byte[] body) {}
+
+  /**
+   * Prepares a request, and sends nothing yet.
+   *
+   * @param trust decides about the server's certificate; without it, the system's authorities do
+   */
+  public HttpCall(
+      String method, URI uri, Map<String, String> headers, Optional<SSLSocketFactory> trust)
+      throws IOException {
+    // Without a default, the JDK would load all authorities of the system, even if none is used.
+    trust.ifPresent(HttpsURLConnection::setDefaultSSLSocketFactory);
+    connection = (HttpURLConnection) uri.toURL().openConnection();
+    if (connection instanceof HttpsURLConnection secure) {
+      secure.setSSLSocketFactory(trust.orElseGet(() -> SystemTrust.SOCKETS));
+    }
+    connection.setRequestMethod(method);
+    headers.forEach(connection::setRequestProperty);
+    connection.setConnectTimeout(CONNECT_TIMEOUT_MILLIS);
+    connection.setInstanceFollowRedirects(false);
+  }
+
+  /** Connections are reused only for the same factory. */
+  private static final class SystemTrust {
+    static final SSLSocketFactory SOCKETS = (SSLSocketFactory) SSLSocketFactory.getDefault();
+  }
+
+  /**
+   * Sends the request, and reads the whole answer.
+   *
+   * @param patience for the whole answer, from the start of the connection
+   */
+  public Answer send(byte[] body, int maxAnswerBytes, Duration patience)
+      throws IOException, InterruptedException {
+    connection.setReadTimeout(Math.toIntExact(2 * patience.toMillis()));
+    // This thread notices an interrupt, which a blocked connection does not.
+    FutureTask<Answer> answer = new FutureTask<>(() -> exchange(body, maxAnswerBytes));
+    Thread exchange = new Thread(answer, "http-call");
+    exchange.setDaemon(true);
+    exchange.start();
+    try {
+      return answer.get(patience.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (TimeoutException e) {
+      throw new IOException("nothing has moved for %d ms".formatted(patience.toMillis()), e);
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof IOException problem) {
+        throw problem;
+      }
+      throw new IllegalStateException(e.getCause());
+    }
+  }
+
+  /** Whether the server was reached, even if the call failed afterwards. */
+  boolean isConnected() {
+    return isConnected;
+  }
+
+  private Answer exchange(byte[] body, int maxAnswerBytes) throws IOException {
+    connection.setDoOutput(body.length > 0);
+    connection.connect();
+    isConnected = true;
+    if (body.length > 0) {
+      connection.getOutputStream().write(body);
+    }
+    int status = connection.getResponseCode();
+    byte[] answer;
+    try (@Nullable InputStream content =
+        status < HttpURLConnection.HTTP_BAD_REQUEST
+            ? connection.getInputStream()
+            : connection.getErrorStream()) {
+      answer = content == null ? new byte[0] : content.readNBytes(maxAnswerBytes + 1);
+    }
+    if (answer.length > maxAnswerBytes) {
+      throw new IOException("the answer has more than %d bytes".formatted(maxAnswerBytes));
+    }
+    // The JDK does not report an answer that is shorter than its head says.
+    if (answer.length < connection.getContentLengthLong()) {
+      throw new EOFException("its answer ended early");
+    }
+    return new Answer(status, answer);
+  }
+}
