@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.cipher.TransferCipher;
+import io.sealift.cli.client.HttpCall;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.delta.Pages;
@@ -16,25 +17,18 @@ import io.sealift.disk.Blocks;
 import io.sealift.disk.Disk;
 import io.sealift.http.BlockConnection;
 import io.sealift.protocol.Endpoint;
-import io.sealift.protocol.LimitedBody;
 import io.sealift.protocol.SegmentTransfer;
 import io.sealift.protocol.StrictJson;
 import io.sealift.protocol.Transfer;
 import io.sealift.tls.CertificateTrust;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLSocketFactory;
 
 /**
  * Uploads segments to an agent and downloads them. Each transfer has a new key, which the agent
@@ -59,19 +53,14 @@ final class AgentClient {
 
   private final SecureRandom random = new SecureRandom();
 
-  private final HttpClient http;
+  private final SSLSocketFactory trust;
   private final Endpoint endpoint;
   private final Duration stallLimit;
 
   AgentClient(TransferOffer offer, Duration stallLimit) {
     endpoint = offer.endpoint();
     this.stallLimit = stallLimit;
-    http =
-        HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(CONNECT_TIMEOUT)
-            .sslContext(CertificateTrust.pinned(offer.certificateSha256()))
-            .build();
+    trust = CertificateTrust.pinned(offer.certificateSha256()).getSocketFactory();
   }
 
   /** The work of one transfer, on its channel. */
@@ -117,7 +106,7 @@ final class AgentClient {
         new SegmentTransfer.Start(
             Optional.of(Base64.getEncoder().encodeToString(key)), Optional.empty(), transfer);
     byte[] body = StrictJson.mapper().writeValueAsBytes(start);
-    JsonNode answer = answer(request(path, disk).POST(BodyPublishers.ofByteArray(body)).build());
+    JsonNode answer = call("POST", path, disk, body);
     SegmentTransfer.Ready ready =
         new SegmentTransfer.Ready(
             Endpoint.parse(text(answer, "endpoint")), text(answer, "transferId"));
@@ -154,7 +143,7 @@ final class AgentClient {
 
   private String digest(TransferOffer.OfferedDisk disk, String path)
       throws IOException, InterruptedException {
-    return text(answer(request(path, disk).GET().build()), "sha256");
+    return text(call("GET", path, disk, new byte[0]), "sha256");
   }
 
   private static String text(JsonNode answer, String field) throws IOException {
@@ -166,45 +155,22 @@ final class AgentClient {
   }
 
   /** Sends a short request to the control port. */
-  private JsonNode answer(HttpRequest request) throws IOException, InterruptedException {
-    HttpResponse<byte[]> response = send(request, stallLimit);
-    return answer(response.statusCode(), response.body());
-  }
-
-  private static JsonNode answer(int status, byte[] body) throws IOException {
-    if (status != OK) {
-      throw refusal(status, body);
-    }
-    return StrictJson.mapper().readTree(body);
-  }
-
-  /** The HTTP client's own timeout does not cover the answer's body. */
-  private HttpResponse<byte[]> send(HttpRequest request, Duration patience)
+  private JsonNode call(String method, String path, TransferOffer.OfferedDisk disk, byte[] body)
       throws IOException, InterruptedException {
-    CompletableFuture<HttpResponse<byte[]>> answer =
-        http.sendAsync(request, LimitedBody.bytes(MAX_ANSWER_BYTES));
-    try {
-      return answer.get(patience.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (TimeoutException e) {
-      throw new IOException(
-          "%s: nothing has moved for %d ms".formatted(endpoint, patience.toMillis()), e);
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof IOException problem) {
-        throw problem;
-      }
-      throw new IllegalStateException(e.getCause());
-    } finally {
-      answer.cancel(true);
+    Map<String, String> headers =
+        Map.of(
+            "Authorization", "Sealift-Ticket " + disk.ticket(), "Content-Type", "application/json");
+    HttpCall.Answer answer =
+        new HttpCall(method, URI.create("https://" + endpoint + path), headers, Optional.of(trust))
+            .send(body, MAX_ANSWER_BYTES, stallLimit);
+    if (answer.status() != OK) {
+      throw refusal(answer.status(), answer.body());
     }
+    return StrictJson.mapper().readTree(answer.body());
   }
 
   private static String path(String kind, TransferOffer.OfferedDisk disk, String which) {
     return "/v1/%s/%s/%s".formatted(kind, disk.snapshotId(), which);
-  }
-
-  private HttpRequest.Builder request(String path, TransferOffer.OfferedDisk disk) {
-    return HttpRequest.newBuilder(URI.create("https://" + endpoint + path))
-        .header("Authorization", "Sealift-Ticket " + disk.ticket());
   }
 
   private static IOException refusal(int status, byte[] body) {
