@@ -3,6 +3,7 @@ package io.sealift.cli.disk;
 import com.sun.jna.LastErrorException;
 import com.sun.jna.Native;
 import com.sun.jna.Platform;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,6 +22,9 @@ final class DataExtents implements AutoCloseable {
   private static final int CLOSE_ON_EXEC = 02000000;
   private static final int ENXIO = 6;
   private static final int UNKNOWN = -1;
+
+  /** Reading this many bytes is faster than loading the native library. */
+  private static final long SMALL_BYTES = 16 << 20;
 
   private final int descriptor;
 
@@ -42,7 +46,7 @@ final class DataExtents implements AutoCloseable {
 
   /** Opens the file a second time, only to find its data. */
   static DataExtents of(Path file) {
-    if (!Platform.isLinux()) {
+    if (isSmall(file) || !Platform.isLinux()) {
       return new DataExtents(UNKNOWN);
     }
     try {
@@ -52,6 +56,10 @@ final class DataExtents implements AutoCloseable {
       LOGGER.atDebug().addKeyValue("reason", e.toString()).log("holes are not known");
       return new DataExtents(UNKNOWN);
     }
+  }
+
+  private static boolean isSmall(Path file) {
+    return Files.isRegularFile(file) && file.toFile().length() <= SMALL_BYTES;
   }
 
   /**

@@ -29,7 +29,7 @@ public final class DiskDownload {
   private final PartialDisk part;
   private final boolean continues;
   private final Optional<DiskFile> older;
-  private final PageIndexes indexes = PageIndexes.ofBytes(Runtime.getRuntime().maxMemory() / 2);
+  private final Optional<PageIndexes> indexes;
   private final LinkSpeed link = new LinkSpeed();
   private final Transfer transfer;
   private final int connections;
@@ -53,6 +53,9 @@ public final class DiskDownload {
     this.continues = !part.isEmpty();
     this.transfer = transfer;
     this.older = older.filter(file -> transfer != Transfer.FULL && file.sizeBytes() > 0);
+    // The cache takes time to start, and a new file needs none.
+    this.indexes =
+        this.older.map(file -> PageIndexes.ofBytes(Runtime.getRuntime().maxMemory() / 2));
     this.connections = connections;
     this.patience = patience;
   }
@@ -173,7 +176,7 @@ public final class DiskDownload {
                         Math.min(file.sizeBytes(), SnapshotGeometry.MAX_SIZE_BYTES),
                         newer.blockSizeBytes(),
                         newer.segmentSizeBytes())))
-        .map(disk -> OlderVersion.open("file", () -> disk, newer, indexes))
+        .map(disk -> OlderVersion.open("file", () -> disk, newer, indexes.orElseThrow()))
         .orElseGet(OlderVersion::none);
   }
 }

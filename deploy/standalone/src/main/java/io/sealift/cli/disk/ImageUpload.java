@@ -64,12 +64,12 @@ public final class ImageUpload {
    *
    * @return for each disk, the segments that hold data
    */
-  public List<BitSet> run(TransferOffer.Source offers, TransferProgress progress)
+  public List<BitSet> run(
+      TransferOffer first, TransferOffer.Source offers, TransferProgress progress)
       throws IOException, InterruptedException {
     long deadline = System.nanoTime() + patience.toNanos();
     Pauses pauses = new Pauses(FIRST_RECEIPT_PAUSE_MILLIS, LAST_RECEIPT_PAUSE_MILLIS);
-    while (true) {
-      TransferOffer offer = offers.fetch();
+    for (TransferOffer offer = first; ; offer = offers.fetch()) {
       requireFits(offer);
       List<SegmentTransfers.Piece> open = pieces(offer);
       if (!open.isEmpty()) {

@@ -66,7 +66,7 @@ final class ImportJob {
     TransferOffer.Source offers =
         () -> TransferOffer.read(client.postRepeatable(path + "/upload", empty));
     TransferOffer offer = offers.fetch();
-    List<BitSet> dataSegments = upload.run(offers, progress);
+    List<BitSet> dataSegments = upload.run(offer, offers, progress);
 
     ObjectNode complete = StrictJson.mapper().createObjectNode();
     ArrayNode disks = complete.putArray("disks");
