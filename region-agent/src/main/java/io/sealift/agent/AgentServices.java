@@ -13,6 +13,7 @@ import io.sealift.agent.grant.GrantedKeys;
 import io.sealift.agent.grant.SourceClient;
 import io.sealift.agent.grant.SourceManifests;
 import io.sealift.agent.importexport.ImportExportDirectory;
+import io.sealift.agent.kms.CachedKeys;
 import io.sealift.agent.kms.KeyCache;
 import io.sealift.agent.kms.KeyWork;
 import io.sealift.agent.kms.Kms;
@@ -100,6 +101,7 @@ final class AgentServices implements AutoCloseable {
   private final BlockClient blockClient;
   private final Links links;
   private final KeyCache<SourceSnapshot> grantedKeys = new KeyCache<>(steady);
+  private final CachedKeys keys;
 
   private final AttemptRunner runner;
 
@@ -127,6 +129,7 @@ final class AgentServices implements AutoCloseable {
     this.memory = TransferMemory.ofProcess(settings.limits().slots());
     this.storeLock = StoreLock.acquire(settings.storeDirectory(), settings.agentId());
     this.marker = marker;
+    this.keys = new CachedKeys(kms, kms, steady);
     this.links = new Links(memory);
     this.admission = new StoreAdmission(settings.region(), marker.identity());
     this.store = new FileStore(settings.storeDirectory(), settings.limits().storeReserve());
@@ -140,11 +143,11 @@ final class AgentServices implements AutoCloseable {
         (id, segment) ->
             reporter.hint(new DamageSuspected(settings.agentId(), settings.region(), id, segment));
     CommittedSnapshots snapshots =
-        new CommittedSnapshots(settings.region(), store, kms, suspicions);
+        new CommittedSnapshots(settings.region(), store, keys, suspicions);
     this.exchange = exchange(settings);
 
     AttemptMetrics metrics = new AttemptMetrics(telemetry.registry());
-    UnfinishedSnapshots unfinished = new UnfinishedSnapshots(settings.region(), store, kms);
+    UnfinishedSnapshots unfinished = new UnfinishedSnapshots(settings.region(), store, keys);
     Sources others =
         new Sources(
             sources,
@@ -264,6 +267,7 @@ final class AgentServices implements AutoCloseable {
   private void expire() {
     management.follow();
     grantedKeys.dropExpired();
+    keys.cache().dropExpired();
   }
 
   private void sweep() {
@@ -379,6 +383,7 @@ final class AgentServices implements AutoCloseable {
     Futures.await(Future.join(blockServer.close(), controlServer.close()), "close the ports");
     blockClient.close();
     grantedKeys.close();
+    keys.cache().close();
 
     Futures.await(vertx.close(), "stop the servers");
     storeLock.close();

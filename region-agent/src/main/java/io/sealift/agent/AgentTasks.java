@@ -6,7 +6,7 @@ import io.sealift.agent.attempt.CopySlots;
 import io.sealift.agent.attempt.TargetDirectives;
 import io.sealift.agent.attempt.TransferMemory;
 import io.sealift.agent.importexport.ImportExportDirectory;
-import io.sealift.agent.kms.Kms;
+import io.sealift.agent.kms.KeyCatalog;
 import io.sealift.agent.pull.Sources;
 import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.snapshot.OlderSnapshots;
@@ -34,7 +34,8 @@ record AgentTasks(
     Sources sources,
     Optional<ImportExportDirectory> exchange,
     AttemptMetrics metrics) {
-  Tasks create(Kms kms, TransferMemory memory, TargetDirectives directives, IdSource ids) {
+  Tasks create(
+      KeyCatalog catalog, TransferMemory memory, TargetDirectives directives, IdSource ids) {
     SegmentStore store = unfinished.store();
     OlderSnapshots bases = new OlderSnapshots(committed, PageIndexes.ofBytes(memory.pageIndexes()));
     CopySlots slots = new CopySlots(memory.slots(), memory.attempts(), directives::isLimited);
@@ -43,7 +44,8 @@ record AgentTasks(
         .with(
             TaskMessage.PrepareTarget.class,
             work ->
-                new PrepareTarget(unfinished.region(), store, kms.on(work), sources.grants(), ids))
+                new PrepareTarget(
+                    unfinished.region(), store, unfinished.keys().on(work), sources.grants(), ids))
         .with(
             TaskMessage.CopySegment.class,
             work ->
@@ -62,7 +64,7 @@ record AgentTasks(
         .with(TaskMessage.WriteFiles.class, work -> new WriteFiles(committed.on(work), exchange))
         .with(
             TaskMessage.ReadManifests.class,
-            work -> new ReadManifests(store, kms.on(work), committed.on(work)))
-        .with(TaskMessage.ChangeKey.class, work -> new ChangeKey(kms.on(work)));
+            work -> new ReadManifests(store, catalog.on(work), committed.on(work)))
+        .with(TaskMessage.ChangeKey.class, work -> new ChangeKey(catalog.on(work)));
   }
 }

@@ -140,17 +140,6 @@ class CompressedCopyTest {
     assertThat(transferred(CopyMode.RESEALED)).isLessThan(disk.length / 2);
   }
 
-  /** Each use of a key has a record in the audit log, so there must not be one for each message. */
-  @Test
-  void theSourceUnwrapsItsKeyOnceToGrantItAndOnceToCompress() throws Exception {
-    start(Transfer.COMPACT);
-    long before = cluster.north.unwraps();
-
-    transferred(CopyMode.RESEALED);
-
-    assertThat(cluster.north.unwraps() - before).isEqualTo(2);
-  }
-
   @Test
   void aSourceThatCannotCompressSendsItsBlocksUnchanged() throws Exception {
     start(Transfer.COMPACT);

@@ -67,6 +67,9 @@ final class TestCluster implements AutoCloseable {
 
   Transfer transfer = Transfer.PLAIN;
 
+  /** The job of the next tasks. */
+  CopyJobId job = new CopyJobId("j-1");
+
   private int tasks;
 
   /** Each transfer has another key. */
@@ -84,7 +87,7 @@ final class TestCluster implements AutoCloseable {
 
   TaskHead head(TestRegion region) {
     tasks++;
-    return new TaskHead(new TaskId("t-" + tasks), 1, new CopyJobId("j-1"), region.region);
+    return new TaskHead(new TaskId("t-" + tasks), 1, job, region.region);
   }
 
   /** Tickets that are equal are signed once, so their time is a full minute. */

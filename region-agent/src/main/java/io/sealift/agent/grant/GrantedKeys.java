@@ -9,26 +9,24 @@ import io.sealift.copy.TraceParent;
 import io.sealift.protocol.SourceSnapshot;
 
 /**
- * Gets the data keys of source snapshots from any live agent of their region. Safe for use by many
- * threads.
+ * Gets the data keys of source snapshots from any live agent of their region. The caller must close
+ * each key. Safe for use by many threads.
  */
 public record GrantedKeys(
     SourceAgents agents, SourceClient client, KeyCache<SourceSnapshot> cache) {
   /** Returns the key of a source snapshot, from the cache or by a new grant. */
-  public KeyCache.Lease lease(
-      SourceSnapshot source, String ticket, TraceParent trace, StopSignal stop)
+  public DataKey get(SourceSnapshot source, String ticket, TraceParent trace, StopSignal stop)
       throws FailureException {
-    return cache.lease(source, () -> request(source, ticket, trace, stop));
+    return cache.get(source, () -> request(source, ticket, trace, stop));
   }
 
   /**
    * Returns the key of a source snapshot by a new grant. Preflight uses this to test the grant
    * itself.
    */
-  public KeyCache.Lease grant(
-      SourceSnapshot source, String ticket, TraceParent trace, StopSignal stop)
+  public DataKey grant(SourceSnapshot source, String ticket, TraceParent trace, StopSignal stop)
       throws FailureException {
-    return new KeyCache.Lease(cache.renew(source, () -> request(source, ticket, trace, stop)));
+    return cache.renew(source, () -> request(source, ticket, trace, stop));
   }
 
   private DataKey request(SourceSnapshot source, String ticket, TraceParent trace, StopSignal stop)

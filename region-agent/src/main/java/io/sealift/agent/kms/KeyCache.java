@@ -34,14 +34,6 @@ public final class KeyCache<N> implements AutoCloseable {
     DataKey get() throws E;
   }
 
-  /** The caller's copy of a key. */
-  public record Lease(DataKey dataKey) implements AutoCloseable {
-    @Override
-    public void close() {
-      dataKey.close();
-    }
-  }
-
   // Holds futures, so that no lock is held while a source works. Tests check the wiping here.
   final AsyncCache<N, DataKey> keys;
 
@@ -65,10 +57,6 @@ public final class KeyCache<N> implements AutoCloseable {
   /** Counts the five minutes from the last use. */
   static <N> KeyCache<N> whileUsed(InstantSource clock) {
     return new KeyCache<>(clock, Expiry.accessing((name, key) -> KEPT));
-  }
-
-  public Lease lease(N name, Source<FailureException> source) throws FailureException {
-    return new Lease(get(name, source));
   }
 
   /**

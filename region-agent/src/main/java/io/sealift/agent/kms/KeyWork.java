@@ -5,6 +5,7 @@ import io.sealift.copy.CopyJobId;
 import io.sealift.copy.TraceParent;
 import io.sealift.protocol.TaskHead;
 import io.sealift.protocol.TaskMessage;
+import io.sealift.ticket.TransferTicket;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -33,8 +34,7 @@ public record KeyWork(
     return of(kindOf(task), account, task.head());
   }
 
-  /** The work of a task with this head. */
-  public static KeyWork of(String purpose, Optional<AccountId> account, TaskHead head) {
+  private static KeyWork of(String purpose, Optional<AccountId> account, TaskHead head) {
     return new KeyWork(
         purpose,
         account,
@@ -46,6 +46,14 @@ public record KeyWork(
   /** Work that does not belong to a task, but may belong to a job. */
   public static KeyWork of(String purpose, Optional<CopyJobId> job) {
     return new KeyWork(purpose, Optional.empty(), job, Optional.empty(), Optional.empty());
+  }
+
+  /** The work of a user's transfer. An upload belongs to a task. */
+  public static KeyWork of(TransferTicket.OfUser ticket) {
+    Optional<AccountId> account = Optional.of(ticket.account());
+    return ticket instanceof TransferTicket.Upload upload
+        ? of("upload", account, upload.head())
+        : new KeyWork("download", account, Optional.empty(), Optional.empty(), Optional.empty());
   }
 
   public KeyWork in(TraceParent its) {

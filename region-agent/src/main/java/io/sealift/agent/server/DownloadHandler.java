@@ -13,14 +13,14 @@ import io.sealift.delta.SealedChannel;
 import io.sealift.delta.SegmentSender;
 import io.sealift.disk.Blocks;
 import io.sealift.disk.Disk;
-import java.util.Optional;
+import io.sealift.ticket.TransferTicket;
 
 /** Sends one segment of a committed snapshot to a user. Safe for use by many threads. */
 public record DownloadHandler(CommittedSnapshots snapshots, AttemptMetrics metrics) {
   void handle(AnnouncedTransfers.Announced transfer, int segment, SealedChannel channel)
       throws RefusedException, FailureException {
     SnapshotId snapshot = transfer.ticket().snapshotId();
-    try (Disk disk = open(snapshot, transfer.trace())) {
+    try (Disk disk = open(transfer.ticket(), transfer.trace())) {
       var unused =
           new SegmentSender(disk, dataBlocks(disk, segment), Pages.of(snapshot))
               .serve(
@@ -29,15 +29,15 @@ public record DownloadHandler(CommittedSnapshots snapshots, AttemptMetrics metri
   }
 
   /** Computes the digest of a segment. Digests of plain bytes are never stored. */
-  String digest(SnapshotId snapshot, int segment, TraceParent trace, StopSignal stop)
+  String digest(TransferTicket.OfUser ticket, int segment, TraceParent trace, StopSignal stop)
       throws RefusedException, FailureException {
-    try (Disk disk = open(snapshot, trace)) {
+    try (Disk disk = open(ticket, trace)) {
       return disk.digest(dataBlocks(disk, segment), stop);
     }
   }
 
-  private Disk open(SnapshotId snapshot, TraceParent trace) throws FailureException {
-    return snapshots.on(KeyWork.of("download", Optional.empty()).in(trace)).disk(snapshot);
+  private Disk open(TransferTicket.OfUser ticket, TraceParent trace) throws FailureException {
+    return snapshots.on(KeyWork.of(ticket).in(trace)).disk(ticket.snapshotId());
   }
 
   private static Blocks dataBlocks(Disk disk, int segment)

@@ -178,7 +178,7 @@ public final class UploadHandler {
       // Also if it is not needed: a browser sends its answers in advance.
       upload.source().askForProofs();
     }
-    KeyWork work = KeyWork.of("upload", Optional.empty()).in(upload.context().trace());
+    KeyWork work = KeyWork.of(upload.ticket()).in(upload.context().trace());
     LinkSpeed link = links.get(upload.ticket().head().jobId());
     try (OlderVersion older = bases.on(work).open(base, upload.ticket().geometry())) {
       upload
@@ -209,8 +209,6 @@ public final class UploadHandler {
     if (segment >= ticket.geometry().segmentCount()) {
       throw new RefusedException(404, "no such segment");
     }
-    return unfinished
-        .on(KeyWork.of("upload", Optional.empty(), ticket.head()).in(trace))
-        .open(ticket.prepared(), ticket.geometry());
+    return unfinished.on(KeyWork.of(ticket).in(trace)).open(ticket.prepared(), ticket.geometry());
   }
 }

@@ -163,7 +163,7 @@ public final class UserTransfers implements AutoCloseable {
         ticket instanceof TransferTicket.Upload upload
             ? uploads.digest(
                 upload, new SegmentFileName(segment, new AttemptId(path.group(3))), trace, stop)
-            : downloads.digest(ticket.snapshotId(), segment, trace, stop));
+            : downloads.digest(ticket, segment, trace, stop));
   }
 
   /** Returns the request's ticket, which must be for this snapshot. */

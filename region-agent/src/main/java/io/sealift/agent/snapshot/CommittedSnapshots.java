@@ -7,7 +7,7 @@ import io.sealift.agent.envelope.ManifestCodec;
 import io.sealift.agent.envelope.UnverifiedManifest;
 import io.sealift.agent.kms.EncryptionContext;
 import io.sealift.agent.kms.KeyWork;
-import io.sealift.agent.kms.Kms;
+import io.sealift.agent.kms.KeyWrapper;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.store.NamedFiles;
 import io.sealift.agent.store.SegmentStore;
@@ -34,7 +34,7 @@ public final class CommittedSnapshots implements NamedFiles {
   private static final Logger LOGGER = LoggerFactory.getLogger(CommittedSnapshots.class);
   private final RegionId region;
   private final SegmentStore store;
-  private final Kms kms;
+  private final KeyWrapper keys;
   private final Suspicions suspicions;
   private final ManifestCache manifests;
 
@@ -45,29 +45,30 @@ public final class CommittedSnapshots implements NamedFiles {
   }
 
   /**
-   * The snapshots of a store. {@code kms} must be the region's key service, which unwraps their
+   * The snapshots of a store. {@code keys} must be the region's key service, which unwraps their
    * data keys.
    */
-  public CommittedSnapshots(RegionId region, SegmentStore store, Kms kms, Suspicions suspicions) {
-    this(region, store, kms, suspicions, new ManifestCache());
+  public CommittedSnapshots(
+      RegionId region, SegmentStore store, KeyWrapper keys, Suspicions suspicions) {
+    this(region, store, keys, suspicions, new ManifestCache());
   }
 
   private CommittedSnapshots(
       RegionId region,
       SegmentStore store,
-      Kms kms,
+      KeyWrapper keys,
       Suspicions suspicions,
       ManifestCache manifests) {
     this.suspicions = suspicions;
     this.region = region;
     this.store = store;
-    this.kms = kms;
+    this.keys = keys;
     this.manifests = manifests;
   }
 
   /** Returns the same snapshots. Uses of their data keys are recorded as part of this work. */
   public CommittedSnapshots on(KeyWork work) {
-    return new CommittedSnapshots(region, store, kms.on(work), suspicions, manifests);
+    return new CommittedSnapshots(region, store, keys.on(work), suspicions, manifests);
   }
 
   /** Has a segment checked, if damage may be why reading it failed. */
@@ -229,11 +230,11 @@ public final class CommittedSnapshots implements NamedFiles {
   }
 
   /**
-   * Unwraps the snapshot's data key and verifies the manifest with it. The caller must close the
-   * result.
+   * Has the key service unwrap the snapshot's data key, and verifies the manifest with it. Uses no
+   * cache. The caller must close the result.
    */
   public OpenedSnapshot open(SnapshotId snapshot) throws StoreException, KmsException {
-    return open(read(snapshot));
+    return open(read(snapshot), keys.uncached());
   }
 
   /**
@@ -248,12 +249,13 @@ public final class CommittedSnapshots implements NamedFiles {
           FailureCode.SOURCE_CORRUPT,
           "the manifest of snapshot %s was altered".formatted(snapshot));
     }
-    return open(parse(snapshot, file));
+    return open(parse(snapshot, file), keys.uncached());
   }
 
-  private OpenedSnapshot open(UnverifiedManifest unverified) throws StoreException, KmsException {
+  private static OpenedSnapshot open(UnverifiedManifest unverified, KeyWrapper keys)
+      throws StoreException, KmsException {
     DataKey dataKey =
-        kms.unwrap(unverified.claims().wrappedKey(), EncryptionContext.of(unverified.claims()));
+        keys.unwrap(unverified.claims().wrappedKey(), EncryptionContext.of(unverified.claims()));
     try {
       return new OpenedSnapshot(verified(unverified, dataKey), dataKey);
     } catch (StoreException e) {
@@ -273,16 +275,17 @@ public final class CommittedSnapshots implements NamedFiles {
 
   /**
    * Opens a snapshot for one of many requests that together read it. A manifest that was verified
-   * once is not read again, so the total time grows only with the size of the snapshot.
+   * once is not read again, so the total time grows only with the size of the snapshot. The data
+   * key may come from the cache.
    */
   public OpenedSnapshot openAgain(SnapshotId snapshot) throws StoreException, KmsException {
     Optional<Manifest> known = manifests.verified(snapshot);
     if (known.isPresent()) {
       Manifest manifest = known.get();
       return new OpenedSnapshot(
-          manifest, kms.unwrap(manifest.wrappedKey(), EncryptionContext.of(manifest)));
+          manifest, keys.unwrap(manifest.wrappedKey(), EncryptionContext.of(manifest)));
     }
-    OpenedSnapshot opened = open(snapshot);
+    OpenedSnapshot opened = open(read(snapshot), keys);
     manifests.keepVerified(opened.manifest());
     return opened;
   }

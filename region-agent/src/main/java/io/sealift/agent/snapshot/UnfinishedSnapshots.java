@@ -3,7 +3,7 @@ package io.sealift.agent.snapshot;
 import io.sealift.agent.envelope.SealContext;
 import io.sealift.agent.kms.EncryptionContext;
 import io.sealift.agent.kms.KeyWork;
-import io.sealift.agent.kms.Kms;
+import io.sealift.agent.kms.KeyWrapper;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.store.SegmentStore;
 import io.sealift.copy.RegionId;
@@ -12,10 +12,10 @@ import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.PreparedSnapshot;
 
 /** The snapshots that are being written to one region's store. Safe for use by many threads. */
-public record UnfinishedSnapshots(RegionId region, SegmentStore store, Kms kms) {
+public record UnfinishedSnapshots(RegionId region, SegmentStore store, KeyWrapper keys) {
   /** Returns the same snapshots. Uses of their data keys are recorded as part of this work. */
   public UnfinishedSnapshots on(KeyWork work) {
-    return new UnfinishedSnapshots(region, store, kms.on(work));
+    return new UnfinishedSnapshots(region, store, keys.on(work));
   }
 
   /** Unwraps the data key of a snapshot. The caller must close the result. */
@@ -26,6 +26,6 @@ public record UnfinishedSnapshots(RegionId region, SegmentStore store, Kms kms) 
         store,
         id,
         new SealContext(prepared.sealId(), geometry),
-        kms.unwrap(prepared.wrappedKey(), new EncryptionContext(region, id, prepared.sealId())));
+        keys.unwrap(prepared.wrappedKey(), new EncryptionContext(region, id, prepared.sealId())));
   }
 }

@@ -73,7 +73,7 @@ public interface SegmentStore {
   /** Empty if the snapshot is not committed. */
   Optional<byte[]> manifest(SnapshotId snapshot) throws StoreException;
 
-  boolean isCommitted(SnapshotId snapshot);
+  boolean isCommitted(SnapshotId snapshot) throws StoreException;
 
   /**
    * Fails if the snapshot has a manifest. Only a journal that went back in time asks for more work

@@ -5,9 +5,9 @@ import io.sealift.agent.attempt.AttemptMetrics;
 import io.sealift.agent.attempt.BlockBuffers;
 import io.sealift.agent.attempt.CopySlots;
 import io.sealift.agent.attempt.StageTimer;
+import io.sealift.agent.envelope.DataKey;
 import io.sealift.agent.envelope.SealContext;
 import io.sealift.agent.envelope.SegmentHead;
-import io.sealift.agent.kms.KeyCache;
 import io.sealift.agent.pull.ParallelPull;
 import io.sealift.agent.pull.PulledSegment;
 import io.sealift.agent.pull.SegmentPull;
@@ -171,10 +171,10 @@ public record CopySegment(
     SealContext content = new SealContext(source.sealId(), work.wanted().geometry());
     SegmentHead head = pull.head(older).head();
     String ticket = context.usable(work.task().grantTicket().orElseThrow());
-    try (KeyCache.Lease lease = sources.grants().lease(source, ticket, context.trace(), context);
+    try (DataKey sourceKey = sources.grants().get(source, ticket, context.trace(), context);
         PulledSegment segment =
             new PulledSegment(
-                head, lease.dataKey(), content, context.head().jobId(), loan, work.timer());
+                head, sourceKey, content, context.head().jobId(), loan, work.timer());
         SealingWriter writer = work.sealing(segment.blocks())) {
       work.timer().lap(StageTimer.Stage.KEY_SERVICE);
       ParallelPull.run(context, pull, segment, older, writer);

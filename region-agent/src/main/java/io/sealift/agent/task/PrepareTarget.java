@@ -5,8 +5,7 @@ import io.sealift.agent.envelope.DataKey;
 import io.sealift.agent.grant.GrantedKeys;
 import io.sealift.agent.kms.DataKeyPair;
 import io.sealift.agent.kms.EncryptionContext;
-import io.sealift.agent.kms.KeyCache;
-import io.sealift.agent.kms.Kms;
+import io.sealift.agent.kms.KeyWrapper;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.store.SegmentStore;
 import io.sealift.copy.FailureCode;
@@ -29,7 +28,7 @@ import java.util.List;
  * keys and directories. Mistakes in the user's request are refused here.
  */
 public record PrepareTarget(
-    RegionId region, SegmentStore store, Kms kms, GrantedKeys grants, IdSource ids)
+    RegionId region, SegmentStore store, KeyWrapper keys, GrantedKeys grants, IdSource ids)
     implements Task<TaskMessage.PrepareTarget> {
   private static final long MEBIBYTE = 1 << 20;
 
@@ -80,9 +79,9 @@ public record PrepareTarget(
                         FailureCode.UNSUPPORTED, "a snapshot to copy has no source"));
     // Both modes request the source's key, so that a refusal is found now and not by the first
     // segment.
-    try (KeyCache.Lease lease = grants.grant(source, grantTicket, context.trace(), context)) {
+    try (DataKey sourceKey = grants.grant(source, grantTicket, context.trace(), context)) {
       return task.mode() == CopyMode.VERBATIM
-          ? rewrapped(task, plan, source.sealId(), lease.dataKey())
+          ? rewrapped(task, plan, source.sealId(), sourceKey)
           : drawn(task, plan);
     }
   }
@@ -91,7 +90,7 @@ public record PrepareTarget(
       TaskMessage.PrepareTarget task, SnapshotPlan plan, SealId sealId, DataKey dataKey)
       throws KmsException {
     EncryptionContext keyContext = new EncryptionContext(region, plan.snapshotId(), sealId);
-    WrappedKey wrapped = kms.wrap(task.key(), task.account(), keyContext, dataKey);
+    WrappedKey wrapped = keys.wrap(task.key(), task.account(), keyContext, dataKey);
     return proven(plan, wrapped, keyContext);
   }
 
@@ -99,7 +98,7 @@ public record PrepareTarget(
       throws KmsException {
     SealId sealId = new SealId(SealId.PREFIX + ids.next());
     EncryptionContext keyContext = new EncryptionContext(region, plan.snapshotId(), sealId);
-    try (DataKeyPair pair = kms.generateDataKey(task.key(), task.account(), keyContext)) {
+    try (DataKeyPair pair = keys.generateDataKey(task.key(), task.account(), keyContext)) {
       return proven(plan, pair.wrapped(), keyContext);
     }
   }
@@ -108,7 +107,7 @@ public record PrepareTarget(
   // needs the image.
   private PreparedSnapshot proven(
       SnapshotPlan plan, WrappedKey wrapped, EncryptionContext keyContext) throws KmsException {
-    kms.unwrap(wrapped, keyContext).close();
+    keys.unwrap(wrapped, keyContext).close();
     return new PreparedSnapshot(plan.snapshotId(), keyContext.sealId(), wrapped);
   }
 }

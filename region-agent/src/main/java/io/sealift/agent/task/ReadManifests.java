@@ -4,7 +4,7 @@ import io.sealift.agent.attempt.AttemptContext;
 import io.sealift.agent.attempt.ReportFailedException;
 import io.sealift.agent.envelope.Lineage;
 import io.sealift.agent.envelope.Manifest;
-import io.sealift.agent.kms.Kms;
+import io.sealift.agent.kms.KeyCatalog;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.snapshot.OpenedSnapshot;
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * Reads all snapshots in the store. Reports each snapshot that has an authentic manifest, and for
  * every other one why it was skipped. Changes nothing.
  */
-public record ReadManifests(SegmentStore store, Kms kms, CommittedSnapshots committed)
+public record ReadManifests(SegmentStore store, KeyCatalog catalog, CommittedSnapshots committed)
     implements Task<TaskMessage.ReadManifests> {
   private static final Logger LOGGER = LoggerFactory.getLogger(ReadManifests.class);
 
@@ -45,7 +45,7 @@ public record ReadManifests(SegmentStore store, Kms kms, CommittedSnapshots comm
       throws FailureException, ReportFailedException {
     ManifestPages pages = new ManifestPages(context, task.after());
     Map<KeyId, KeyDescription> keys = new HashMap<>();
-    for (KeyDescription key : kms.list()) {
+    for (KeyDescription key : catalog.list()) {
       keys.put(key.keyId(), key);
       pages.add(key);
     }

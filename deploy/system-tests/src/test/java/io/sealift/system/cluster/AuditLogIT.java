@@ -101,15 +101,10 @@ class AuditLogIT {
               assertThat(use.at("/keys/0/region").asText()).isEqualTo(SOUTH);
               assertThat(use.path("outcome").asText()).isEqualTo("ACCEPTED");
             });
-    // A new data key and the proof that it opens; one unwrapping for each segment; the manifest.
+    // A new data key and the proof that it opens. Segments and manifest use the cached key.
     assertThat(uses)
         .extracting(use -> use.at("/what/purpose").asText() + " " + use.at("/what/action").asText())
-        .containsExactlyInAnyOrder(
-            "prepare-target key:generate",
-            "prepare-target key:unwrap",
-            "copy-segment key:unwrap",
-            "copy-segment key:unwrap",
-            "commit-target key:unwrap");
+        .containsExactlyInAnyOrder("prepare-target key:generate", "prepare-target key:unwrap");
     assertThat(agent(NORTH).where(use -> use.at("/what/jobId").asText().equals(jobId)))
         .isNotEmpty()
         .allMatch(use -> use.at("/what/purpose").asText().equals("grant"));

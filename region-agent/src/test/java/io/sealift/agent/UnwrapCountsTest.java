@@ -1,0 +1,137 @@
+package io.sealift.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.agent.kms.KmsException;
+import io.sealift.copy.CopyJobId;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.KeyId;
+import io.sealift.copy.KeyReference;
+import io.sealift.copy.SnapshotGeometry;
+import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.CopyMode;
+import io.sealift.protocol.PreparedSnapshot;
+import io.sealift.protocol.ReportMessage;
+import io.sealift.protocol.SegmentReceipt;
+import io.sealift.protocol.SnapshotPlan;
+import io.sealift.protocol.SourceSnapshot;
+import io.sealift.protocol.TaskMessage;
+import io.sealift.protocol.TaskMessage.KeyAction;
+import io.sealift.protocol.Transfer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** How often agents ask the key service for the keys of a disk with ten segments. */
+class UnwrapCountsTest {
+  private static final int SEGMENT = 4 * 4096;
+  private static final SnapshotGeometry GEOMETRY =
+      new SnapshotGeometry(10 * SEGMENT, 4096, SEGMENT);
+  private static final SnapshotId OLD = new SnapshotId("s-old");
+
+  @TempDir Path directory;
+  private final byte[] disk = new byte[10 * SEGMENT];
+  private TestCluster cluster;
+  private TestRegion north;
+  private TestRegion south;
+
+  @BeforeEach
+  void start() throws Exception {
+    cluster = new TestCluster(directory);
+    north = cluster.north;
+    south = cluster.south;
+    new SplittableRandom(1).nextBytes(disk);
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  @Test
+  void anImportUnwrapsItsKeyOnceAndSoDoesAnExport() throws Exception {
+    cluster.imported(north, OLD.value(), GEOMETRY, disk);
+    assertThat(north.unwraps()).isEqualTo(1);
+
+    assertThat(cluster.exported(north, OLD, GEOMETRY)).isEqualTo(disk);
+    assertThat(north.unwraps()).isEqualTo(2);
+  }
+
+  @Test
+  void eachVerificationAsksTheKeyService() throws Exception {
+    cluster.imported(north, OLD.value(), GEOMETRY, disk);
+
+    VerifyTest.verified(cluster, north, OLD);
+    VerifyTest.verified(cluster, north, OLD);
+
+    assertThat(north.unwraps()).isEqualTo(3);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"VERBATIM", "RESEALED"})
+  void anIncrementalCopyUnwrapsTheNewKeyAndTheOlderOneOnce(CopyMode mode) throws Exception {
+    // Another job's key, as in a real cluster.
+    cluster.job = new CopyJobId("j-0");
+    cluster.imported(south, OLD.value(), GEOMETRY, disk);
+    for (int segment = 0; segment < 10; segment++) {
+      disk[segment * SEGMENT] ^= 1;
+    }
+    SnapshotPlan plan = plan(cluster.imported(north, "s-new", GEOMETRY, disk));
+    cluster.job = new CopyJobId("j-1");
+    cluster.base = Optional.of(OLD);
+    cluster.transfer = Transfer.COMPACT;
+
+    cluster.copied(south, mode, KeyReference.STORAGE, plan, receipts());
+
+    assertThat(south.unwraps() - 1).as("the copy and its older version").isEqualTo(2);
+    assertThat(north.unwraps() - 1).as("the grant and all answers").isEqualTo(2);
+  }
+
+  @Test
+  void aDisabledKeyStopsTheNextSegmentAlthoughItsDataKeyIsCached() throws Exception {
+    SnapshotPlan plan = plan(cluster.imported(north, "s-new", GEOMETRY, disk));
+    KeyId key = new KeyId("key-1");
+    change(KeyAction.CREATE, key);
+    List<String> grants = List.of(cluster.grantTicket(plan.source().orElseThrow(), south));
+    CopyMode mode = CopyMode.RESEALED;
+    PreparedSnapshot prepared = cluster.prepare(south, mode, KeyReference.of(key), plan, grants);
+    assertThat(south.run(cluster.copyTask(south, mode, plan, prepared, receipts().get(0))))
+        .isInstanceOf(ReportMessage.SegmentSealed.class);
+
+    change(KeyAction.DISABLE, key);
+
+    assertThat(south.run(cluster.copyTask(south, mode, plan, prepared, receipts().get(1))))
+        .isInstanceOfSatisfying(
+            ReportMessage.AttemptFailed.class,
+            failed -> assertThat(failed.code()).isEqualTo(FailureCode.KEY_DISABLED));
+  }
+
+  private void change(KeyAction action, KeyId key) throws KmsException {
+    south.kms.change(
+        new TaskMessage.ChangeKey(
+            cluster.head(south),
+            action,
+            key,
+            TestCluster.ACCOUNT,
+            "",
+            Optional.empty(),
+            Optional.empty()));
+  }
+
+  private static SnapshotPlan plan(SourceSnapshot source) {
+    return new SnapshotPlan(new SnapshotId("s-copy"), GEOMETRY, Optional.of(source));
+  }
+
+  private List<SegmentReceipt> receipts() {
+    return north.reporter.published(ReportMessage.SegmentSealed.class).stream()
+        .map(ReportMessage.SegmentSealed::receipt)
+        .toList();
+  }
+}
