@@ -1,14 +1,22 @@
 package io.sealift.delta;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.FailureException;
 import io.sealift.copy.StopSignal;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class PageIndexesTest {
   private static final long FINGERPRINT = 0x1234_5678_9ABC_DEF0L;
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
   private final PageIndexes indexes = PageIndexes.ofBytes(1_000 * PageIndex.BYTES_PER_PAGE);
   private final List<String> read = new ArrayList<>();
 
@@ -62,5 +70,66 @@ class PageIndexesTest {
     assertThat(of("s-other", "c-2", 900).find(FINGERPRINT)).isEqualTo(-1);
     assertThat(of("s-large", "c-1", 900).find(FINGERPRINT)).isEqualTo(7);
     assertThat(read).containsExactly("s-large");
+  }
+
+  /** The second index is asked for while the first one is being filled. */
+  @Test
+  void oneIndexDoesNotHoldUpAnother() throws Exception {
+    PageIndex ready = of("s-ready", "c-1", 10);
+    FutureTask<List<PageIndex>> others =
+        new FutureTask<>(() -> List.of(of("s-ready", "c-1", 10), of("s-new", "c-2", 10)));
+
+    indexes.of(
+        large(),
+        () -> 500,
+        (index, stop) -> {
+          new Thread(others).start();
+          assertThat(others).succeedsWithin(PATIENCE);
+        },
+        StopSignal.NONE);
+
+    assertThat(others.get().get(0)).isSameAs(ready);
+    assertThat(others.get().get(1).find(FINGERPRINT)).isEqualTo(7);
+  }
+
+  @Test
+  void workThatWaitsForAnIndexCanBeStopped() throws Exception {
+    AtomicInteger checks = new AtomicInteger();
+    StopSignal soon =
+        () -> {
+          if (checks.incrementAndGet() > 1) {
+            throw new FailureException(FailureCode.CANCELLED, "cancelled");
+          }
+        };
+    FutureTask<PageIndex> waiting =
+        new FutureTask<>(() -> indexes.of(large(), () -> 500, (index, stop) -> {}, soon));
+
+    indexes.of(
+        large(),
+        () -> 500,
+        (index, stop) -> {
+          new Thread(waiting).start();
+          assertThat(waiting)
+              .failsWithin(PATIENCE)
+              .withThrowableOfType(ExecutionException.class)
+              .withMessageContaining("cancelled");
+        },
+        StopSignal.NONE);
+  }
+
+  @Test
+  void aHalfFilledIndexIsNotUsed() throws Exception {
+    PageIndexes.Filling stopped =
+        (index, stop) -> {
+          throw new FailureException(FailureCode.CANCELLED, "cancelled");
+        };
+    assertThatThrownBy(() -> indexes.of(large(), () -> 900, stopped, StopSignal.NONE))
+        .hasMessage("cancelled");
+
+    assertThat(of("s-large", "c-1", 900).find(FINGERPRINT)).isEqualTo(7);
+  }
+
+  private static PageIndexes.Use large() {
+    return new PageIndexes.Use("s-large", new Pages("c-1".hashCode()));
   }
 }

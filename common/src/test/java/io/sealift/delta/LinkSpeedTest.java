@@ -1,0 +1,37 @@
+package io.sealift.delta;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.delta.LinkSpeed.Way;
+import io.sealift.protocol.Transfer;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class LinkSpeedTest {
+  private static final int BLOCK = 512 << 10;
+
+  private final LinkSpeed link = new LinkSpeed();
+
+  @ParameterizedTest
+  @CsvSource({"AUTO, COMPRESSED", "PLAIN, UNCHANGED", "COMPACT, COMPRESSED", "FULL, UNCHANGED"})
+  void aSlowLinkIsUsedAsTheUserWishes(Transfer transfer, Way way) {
+    link.measured(BLOCK, Duration.ofMillis(125).toNanos());
+
+    assertThat(link.way(transfer, Long.MAX_VALUE)).isEqualTo(way);
+  }
+
+  @Test
+  void aShortDelayMakesNoLinkSlow() {
+    link.measured(Pages.BYTES, Duration.ofMillis(9).toNanos());
+
+    assertThat(link.way(Transfer.AUTO, Long.MAX_VALUE)).isEqualTo(Way.UNCHANGED);
+  }
+
+  @Test
+  void aNewLinkIsMeasuredUnlessItsRateLimitIsLow() {
+    assertThat(link.way(Transfer.AUTO, LinkSpeed.FAST)).isEqualTo(Way.UNKNOWN);
+    assertThat(link.way(Transfer.AUTO, LinkSpeed.FAST - 1)).isEqualTo(Way.COMPRESSED);
+  }
+}

@@ -1,0 +1,207 @@
+package io.sealift.delta;
+
+import static io.sealift.delta.MemoryDisk.BLOCK;
+import static io.sealift.delta.MemoryDisk.PAGE;
+import static io.sealift.delta.MemoryDisk.SEGMENT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.sealift.cipher.TransferCipher;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.FailureException;
+import io.sealift.copy.StopSignal;
+import io.sealift.delta.LinkSpeed.Way;
+import io.sealift.delta.MemoryLink.Attacker;
+import io.sealift.delta.SealedChannel.Kind;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** An attacker without the key changes frames. {@link MemoryTransfer} checks each written block. */
+class SealedChannelTest {
+  private static final int HEADER_BYTES = 5;
+
+  private final MemoryDisk older = new MemoryDisk(SEGMENT).put(0, 3 * BLOCK, 1);
+  private final MemoryDisk newer =
+      new MemoryDisk(SEGMENT)
+          .put(0, 3 * BLOCK, 1)
+          .put(BLOCK + PAGE, PAGE, 2)
+          .put(4 * BLOCK, 2 * BLOCK, 3);
+  private final MemoryLink link = new MemoryLink(Attacker.NONE, Attacker.NONE);
+
+  @BeforeAll
+  static void warmUp() {
+    MemoryTransfer.warmUp();
+  }
+
+  /** A change of one frame. */
+  enum Change {
+    KIND,
+    LENGTH,
+    BODY,
+    TAG,
+    CUT,
+    DROPPED,
+    REPEATED,
+    DELAYED;
+
+    Attacker at(int position) {
+      List<byte[]> delayed = new ArrayList<>();
+      return (number, frame) -> {
+        if (number != position) {
+          return number == position + 1 && this == DELAYED
+              ? List.of(frame, delayed.get(0))
+              : List.of(frame);
+        }
+        delayed.add(frame);
+        return switch (this) {
+          case KIND -> flipped(frame, 0);
+          case LENGTH -> flipped(frame, HEADER_BYTES - 1);
+          case BODY -> flipped(frame, HEADER_BYTES);
+          case TAG -> flipped(frame, frame.length - 1);
+          case CUT -> List.of(Arrays.copyOf(frame, frame.length - 1));
+          case DROPPED, DELAYED -> List.of();
+          case REPEATED -> List.of(frame, frame);
+        };
+      };
+    }
+
+    private static List<byte[]> flipped(byte[] frame, int index) {
+      frame[index] ^= 1;
+      return List.of(frame);
+    }
+
+    /** Nobody reads after the last frame, so its repetition changes nothing. */
+    int noticed(List<byte[]> frames) {
+      return frames.size() - (this == REPEATED ? 1 : 0);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(Change.class)
+  void everyChangedAnswerFailsBothSides(Change change) {
+    for (Way way : List.of(Way.UNCHANGED, Way.COMPRESSED)) {
+      List<byte[]> frames =
+          new MemoryTransfer(newer).onto(older, way).assertDelivered().link.sender.sent();
+      assertThat(frames).hasSizeGreaterThan(3);
+      for (int position = 0; position < change.noticed(frames); position++) {
+        MemoryTransfer transfer =
+            new MemoryTransfer(newer, change.at(position), Attacker.NONE).onto(older, way);
+
+        assertBroken(transfer.receiverFailure, way + ", frame " + position);
+        assertBroken(transfer.senderFailure, way + ", frame " + position);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(Change.class)
+  void everyChangedRequestFailsTheSender(Change change) {
+    for (Way way : List.of(Way.UNCHANGED, Way.COMPRESSED)) {
+      List<byte[]> frames =
+          new MemoryTransfer(newer).onto(older, way).assertDelivered().link.receiver.sent();
+      assertThat(frames).hasSizeGreaterThan(2);
+      for (int position = 0; position < change.noticed(frames); position++) {
+        MemoryTransfer transfer =
+            new MemoryTransfer(newer, Attacker.NONE, change.at(position)).onto(older, way);
+
+        assertBroken(transfer.senderFailure, way + ", frame " + position);
+        assertThat(transfer.receiverFailure.isPresent() || transfer.isComplete()).isTrue();
+      }
+    }
+  }
+
+  /** An attacker can only break the connection. He cannot cause a refusal that ends the retries. */
+  private static void assertBroken(Optional<FailureException> failure, String where) {
+    assertThat(failure.map(FailureException::code))
+        .as(where)
+        .get()
+        .isIn(FailureCode.TRANSFER_CORRUPT, FailureCode.SOURCE_UNREACHABLE);
+  }
+
+  private SealedChannel agent(byte[] key) {
+    return new SealedChannel(link.sender, TransferCipher.ofAgent(key), StopSignal.NONE);
+  }
+
+  private SealedChannel client() {
+    return new SealedChannel(
+        link.receiver, TransferCipher.ofClient(MemoryTransfer.KEY), StopSignal.NONE);
+  }
+
+  private static void assertAltered(ThrowingCallable receiving) {
+    assertThatThrownBy(receiving)
+        .isExactlyInstanceOf(FailureException.class)
+        .hasMessage("a message was altered on its way");
+  }
+
+  @Test
+  void aRefusalArrivesWithItsStatusAndReason() throws FailureException {
+    agent(MemoryTransfer.KEY).refuse(422, "damaged");
+
+    assertThatThrownBy(client()::receive)
+        .hasMessage("damaged")
+        .isInstanceOfSatisfying(
+            RefusedByPeerException.class, refusal -> assertThat(refusal.status()).isEqualTo(422));
+  }
+
+  @Test
+  void aRefusalUnderAnotherKeyIsNeitherBelievedNorShown() throws FailureException {
+    byte[] key = MemoryTransfer.KEY.clone();
+    key[0] ^= 1;
+    agent(key).refuse(422, "damaged");
+
+    assertAltered(client()::receive);
+  }
+
+  @Test
+  void aFrameThatIsSentBackDoesNotOpen() throws FailureException {
+    SealedChannel client = client();
+    client.send(Kind.DONE, new byte[0]);
+    byte[] own = link.receiver.sent().get(0);
+    link.sender.write(ByteBuffer.wrap(own).position(own.length));
+
+    assertAltered(client::receive);
+  }
+
+  @Test
+  void aBlockOpensOnlyAsItself() throws FailureException {
+    agent(MemoryTransfer.KEY).sendBlock(1, new byte[PAGE], PAGE);
+
+    assertAltered(
+        () -> client().receiveBlock(2, PAGE, (block, opening) -> opening.into(new byte[PAGE])));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {-1, Integer.MAX_VALUE, 1 << 20})
+  void aForgedLengthTakesNoMemory(int length) {
+    link.sender.write(ByteBuffer.allocate(HEADER_BYTES).put((byte) 1).putInt(length));
+
+    assertAltered(client()::receive);
+  }
+
+  @Test
+  void noPlainByteAndNoProofIsOnTheWire() {
+    MemoryTransfer transfer =
+        new MemoryTransfer(newer).onto(older, Way.UNCHANGED).assertDelivered();
+    HexFormat hex = HexFormat.of();
+
+    try (TransferCipher cipher = TransferCipher.ofAgent(MemoryTransfer.KEY)) {
+      assertThat(
+              transfer.link.sender.sent().stream()
+                  .map(hex::formatHex)
+                  .collect(Collectors.joining()))
+          .doesNotContain(hex.formatHex(newer.bytes(), 4 * BLOCK, 4 * BLOCK + 16))
+          .doesNotContain(hex.formatHex(cipher.proof(0, newer.bytes(), BLOCK)));
+    }
+  }
+}
