@@ -35,6 +35,19 @@ record Answer(String text) {
     return end < 0 ? "" : text.substring(end + 4);
   }
 
+  /** The bytes of a body that was sent in chunks. */
+  byte[] chunks() {
+    String body = body();
+    StringBuilder joined = new StringBuilder();
+    int at = 0;
+    for (int line = body.indexOf("\r\n"); line >= 0; line = body.indexOf("\r\n", at)) {
+      int end = line + 2 + Integer.parseInt(body.substring(at, line), 16);
+      joined.append(body, line + 2, end);
+      at = end + 2;
+    }
+    return joined.toString().getBytes(ISO_8859_1);
+  }
+
   JsonNode json() throws IOException {
     return StrictJson.mapper().readTree(body().getBytes(ISO_8859_1));
   }

@@ -42,7 +42,10 @@ final class Tally {
 
   /** An attack that succeeds unless the server answers with one of these refusals. */
   void attack(String name, Call call, int... refusals) throws Exception {
-    Answer answer = call.send();
+    attack(name, call.send(), refusals);
+  }
+
+  void attack(String name, Answer answer, int... refusals) throws Exception {
     attack(
         "%s: %s instead of %s".formatted(name, answer, Arrays.toString(refusals)),
         () -> !answer.is(refusals));

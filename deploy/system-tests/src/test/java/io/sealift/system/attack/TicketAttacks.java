@@ -1,11 +1,10 @@
 package io.sealift.system.attack;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.cipher.TransferCipher;
+import io.sealift.system.cluster.TransferFrames;
 import io.sealift.ticket.Ed25519;
 import java.io.IOException;
 import java.net.URI;
@@ -26,11 +25,6 @@ record TicketAttacks(Scene scene) {
   private static final int BLOCK_BYTES = 512 << 10;
   private static final int UPLOADS = 10;
   private static final int MAX_FILES = 3;
-  private static final byte[] KEY = new byte[TransferCipher.KEY_LENGTH];
-
-  /** Announces a transfer. Other calls ignore it. */
-  private static final String START =
-      "{\"key\":\"%s\"}".formatted(Base64.getEncoder().encodeToString(KEY));
 
   /** Everything that a ticket opens at an agent's control port; {@code %s} is a snapshot. */
   private static final List<String> PATHS =
@@ -57,7 +51,9 @@ record TicketAttacks(Scene scene) {
 
     Call call(String line, String withTicket) {
       String[] parts = line.replace("%s", snapshot).split(" ", -1);
-      Call call = Call.plain(agent, parts[0], parts[1], parts[0].equals("POST") ? START : "");
+      Call call =
+          Call.plain(
+              agent, parts[0], parts[1], parts[0].equals("POST") ? TransferFrames.START : "");
       return withTicket.isEmpty()
           ? call
           : call.with("authorization", "Sealift-Ticket " + withTicket);
@@ -155,10 +151,10 @@ record TicketAttacks(Scene scene) {
       return announcement;
     }
     StringBuilder body = new StringBuilder();
-    try (TransferCipher cipher = TransferCipher.ofClient(KEY)) {
-      body.append(sealed(cipher, bitmap));
-      for (int at = 0; at < bytes; at += BLOCK_BYTES) {
-        body.append(sealed(cipher, "x".repeat(BLOCK_BYTES)));
+    try (TransferFrames frames = new TransferFrames()) {
+      body.append(frames.seal(TransferFrames.BLOCK_LIST, 0, bitmap));
+      for (int block = 0; block < bytes / BLOCK_BYTES; block++) {
+        body.append(frames.seal(TransferFrames.BLOCK, block, "x".repeat(BLOCK_BYTES)));
       }
     }
     Server blockPort =
@@ -167,31 +163,41 @@ record TicketAttacks(Scene scene) {
             SocketFactory.getDefault());
     return Call.plain(
             blockPort,
-            "PUT",
+            "POST",
             "/v1/uploads/%s/%s".formatted(offer.snapshot(), segment),
             body.toString())
         .with("authorization", "Sealift-Transfer " + ready.json().path("transferId").asText());
   }
 
-  private static String sealed(TransferCipher cipher, String text) {
-    byte[] sealed = new byte[text.length() + TransferCipher.TAG_LENGTH];
-    cipher.seal(new byte[0], text.getBytes(US_ASCII), text.length(), sealed, 0);
-    return new String(sealed, ISO_8859_1);
+  /** Sends an upload. The result has the status of the agent's sealed verdict, if there is one. */
+  private static Answer verdict(Call upload) throws IOException {
+    Answer answer = upload.send();
+    if (!answer.is(200)) {
+      return answer;
+    }
+    try (TransferFrames frames = new TransferFrames()) {
+      TransferFrames.Received last = frames.open(answer.chunks());
+      return new Answer("HTTP/1.1 %03d\r\n\r\n%s".formatted(last.status(), last.reason()));
+    }
   }
 
   void byUpload(Tally tally) throws Exception {
     Offer bobs = upload(2);
-    tally.control("Bob uploads", put(bobs, "0", "c0", 2 * BLOCK_BYTES));
-    tally.attack("one block too many", put(bobs, "0", "e0", 3 * BLOCK_BYTES), 400, 413);
-    tally.attack("a block that is not named", put(bobs, "0", "80", 2 * BLOCK_BYTES), 400, 413);
-    tally.attack("a block that is missing", put(bobs, "0", "c0", BLOCK_BYTES), 400);
-    tally.attack("a long bitmap", put(bobs, "0", "c0".repeat(2_000), 2 * BLOCK_BYTES), 400, 401);
+    tally.attack("one block too many", verdict(put(bobs, "0", "e0", 3 * BLOCK_BYTES)), 400);
+    tally.attack("a block that is not named", verdict(put(bobs, "0", "40", 2 * BLOCK_BYTES)), 409);
+    tally.attack("a block that is missing", verdict(put(bobs, "0", "c0", BLOCK_BYTES)), 400, 409);
+    tally.attack(
+        "a long bitmap", verdict(put(bobs, "0", "c0".repeat(2_000), 2 * BLOCK_BYTES)), 400);
+    tally.control("Bob uploads", () -> verdict(put(bobs, "0", "c0", 2 * BLOCK_BYTES)).is(200));
+    tally.attack(
+        "other blocks for a stored segment", verdict(put(bobs, "0", "80", BLOCK_BYTES)), 409);
     for (String segment : List.of("1", "-1", "99999999999", "0/../1", "%30")) {
-      tally.attack("segment " + segment, put(bobs, segment, "c0", 2 * BLOCK_BYTES), 400, 401, 404);
+      tally.attack(
+          "segment " + segment, verdict(put(bobs, segment, "c0", 2 * BLOCK_BYTES)), 400, 401, 404);
     }
     String alices = "/v1/uploads/" + scene.name("snapshot") + "/0";
     Call own = put(bobs, "0", "c0", 2 * BLOCK_BYTES);
-    tally.attack("Alice's snapshot in Bob's upload", own.as("PUT", alices, own.body()), 400, 401);
+    tally.attack("Alice's snapshot in Bob's upload", own.as("POST", alices, own.body()), 400, 401);
     tally.attack("an upload that has started", own, 400, 401);
     tally.attack(
         "Alice's snapshot with Bob's ticket", bobs.call("POST " + alices, bobs.ticket()), 400, 401);
@@ -206,7 +212,7 @@ record TicketAttacks(Scene scene) {
   void byRepeatedUploads(Tally tally, Path clusterDirectory) throws Exception {
     Offer bobs = upload(1);
     for (int i = 0; i < UPLOADS; i++) {
-      tally.control("an upload", put(bobs, "0", "80", BLOCK_BYTES));
+      tally.control("an upload", () -> verdict(put(bobs, "0", "80", BLOCK_BYTES)).is(200));
     }
     Path store = clusterDirectory.resolve("regions").resolve(scene.name("region")).resolve("store");
     try (Stream<Path> files = Files.walk(store)) {
@@ -226,7 +232,11 @@ record TicketAttacks(Scene scene) {
         "the end", scene.bob.rest("POST", "/v1/imports/" + bobs.job() + "/complete", complete));
     scene.client(scene.bob).awaitSucceeded(bobs.job());
     tally.attack(
-        "an upload into a complete image", put(bobs, "0", "80", BLOCK_BYTES), 401, 404, 409);
+        "an upload into a complete image",
+        verdict(put(bobs, "0", "80", BLOCK_BYTES)),
+        401,
+        404,
+        409);
   }
 
   /** Sealed segments are for agents, which prove with a signature who they are. */

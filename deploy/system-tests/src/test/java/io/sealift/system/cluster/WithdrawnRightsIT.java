@@ -11,16 +11,19 @@ import io.sealift.cli.client.RestFailure;
 import io.sealift.protocol.StrictJson;
 import io.sealift.signature.AccessKey;
 import io.sealift.tls.CertificateTrust;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,38 +36,49 @@ class WithdrawnRightsIT {
 
   @TempDir Path work;
 
-  private static InputStream open(HttpClient client, String address, String authorization)
+  private static InputStream open(HttpRequest.Builder request, String authorization)
       throws IOException, InterruptedException {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create(address)).header("Authorization", authorization).build();
     HttpResponse<InputStream> response =
-        client.send(request, HttpResponse.BodyHandlers.ofInputStream());
+        HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .build()
+            .send(
+                request.header("Authorization", authorization).build(),
+                HttpResponse.BodyHandlers.ofInputStream());
     assertThat(response.statusCode()).isEqualTo(200);
     return response.body();
   }
 
-  private static InputStream download(ClusterClient client, String imageId) throws Exception {
-    JsonNode offer = client.post("/v1/images/%s/download".formatted(imageId));
-    JsonNode disk = offer.path("disks").path(0);
-    HttpClient pinned =
-        HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .sslContext(CertificateTrust.pinned(offer.path("certificateSha256").asText()))
-            .build();
-    String path = "/v1/downloads/%s/0".formatted(disk.path("snapshotId").asText());
-    HttpRequest announcement =
-        HttpRequest.newBuilder(URI.create("https://" + offer.path("endpoint").asText() + path))
-            .header("Authorization", "Sealift-Ticket " + disk.path("ticket").asText())
-            .POST(
-                HttpRequest.BodyPublishers.ofString("{\"key\":\"%s=\"}".formatted("A".repeat(43))))
-            .build();
-    JsonNode ready =
-        StrictJson.mapper()
-            .readTree(pinned.send(announcement, HttpResponse.BodyHandlers.ofString()).body());
-    return open(
-        HttpClient.newHttpClient(),
-        "http://" + ready.path("endpoint").asText() + path,
-        "Sealift-Transfer " + ready.path("transferId").asText());
+  /** The download of an image's first segment, with one ticket. */
+  private record Download(JsonNode offer) {
+    private String path() {
+      return "/v1/downloads/%s/0".formatted(offer.at("/disks/0/snapshotId").asText());
+    }
+
+    HttpResponse<String> announce() throws IOException, InterruptedException {
+      HttpRequest announcement =
+          HttpRequest.newBuilder(URI.create("https://" + offer.path("endpoint").asText() + path()))
+              .header("Authorization", "Sealift-Ticket " + offer.at("/disks/0/ticket").asText())
+              .POST(HttpRequest.BodyPublishers.ofString(TransferFrames.START))
+              .build();
+      return HttpClient.newBuilder()
+          .version(HttpClient.Version.HTTP_1_1)
+          .sslContext(CertificateTrust.pinned(offer.path("certificateSha256").asText()))
+          .build()
+          .send(announcement, HttpResponse.BodyHandlers.ofString());
+    }
+
+    /** Asks for all blocks of the disk. They are more than the connection can buffer. */
+    InputStream start(TransferFrames frames) throws IOException, InterruptedException {
+      JsonNode ready = StrictJson.mapper().readTree(announce().body());
+      // The disk ends with one more block, which is empty.
+      String bitmap = "f".repeat(DISK.blocksPerSegment() / 4) + "00";
+      String all = frames.seal(TransferFrames.WANT_BLOCKS, 0, bitmap);
+      return open(
+          HttpRequest.newBuilder(URI.create("http://" + ready.path("endpoint").asText() + path()))
+              .POST(HttpRequest.BodyPublishers.ofString(all, StandardCharsets.ISO_8859_1)),
+          "Sealift-Transfer " + ready.path("transferId").asText());
+    }
   }
 
   private static CompletableFuture<Boolean> ended(InputStream stream) {
@@ -98,15 +112,22 @@ class WithdrawnRightsIT {
               ClusterClient.withEncrypted(ClusterClient.copy(shared, NORTH), NORTH, "")
                   .put("maxBytesPerSecond", SLOW));
       String token = carol.post("/v1/tokens").path("token").asText();
-      String events = cluster.endpoint().resolve("/v1/jobs/%s/events".formatted(job)).toString();
+      URI events = cluster.endpoint().resolve("/v1/jobs/%s/events".formatted(job));
+      Download download = new Download(carol.post("/v1/images/%s/download".formatted(own)));
 
-      try (InputStream stream = open(HttpClient.newHttpClient(), events, "Bearer " + token);
-          InputStream download = download(carol, own)) {
-        assertThat(download.readNBytes(1)).hasSize(1);
+      try (TransferFrames frames = new TransferFrames();
+          InputStream stream = open(HttpRequest.newBuilder(events), "Bearer " + token);
+          InputStream blocks = download.start(frames)) {
+        ByteArrayOutputStream arrived = new ByteArrayOutputStream();
+        arrived.write(blocks.readNBytes(2 * TestDisk.BLOCK_BYTES));
         owner.post("/v1/accounts/carol/keys/%s/disable".formatted(first.id()));
 
         assertThat(ended(stream).get(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
-        assertThatThrownBy(download::readAllBytes).isInstanceOf(IOException.class);
+        Awaitility.await().atMost(LIMIT).until(() -> download.announce().statusCode() == 401);
+        blocks.transferTo(arrived);
+        TransferFrames.Received received = frames.open(arrived.toByteArray());
+        assertThat(received.status()).as(received.reason()).isEqualTo(401);
+        assertThat(received.blocks()).isBetween(1, DISK.blocksPerSegment() - 1);
       }
       assertThat(again.job(job).path("state").asText()).isEqualTo("RUNNING");
 

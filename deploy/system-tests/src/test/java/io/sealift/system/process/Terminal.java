@@ -75,15 +75,20 @@ public final class Terminal {
 
   /** Runs with {@code --json} in this process, which costs less; it must end well. */
   public JsonNode here(String... arguments) {
+    return runHere(Stream.concat(Stream.of(arguments), Stream.of("--json")).toArray(String[]::new))
+        .json();
+  }
+
+  /** Runs in this process, well or not. */
+  public Ended runHere(String... arguments) {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     int code =
         Sealift.program(environment, InputStream.nullInputStream())
             .setOut(new PrintWriter(out))
             .setErr(new PrintWriter(err))
-            .execute(
-                Stream.concat(Stream.of(arguments), Stream.of("--json")).toArray(String[]::new));
-    return new Ended(code, out.toString(), err.toString()).json();
+            .execute(arguments);
+    return new Ended(code, out.toString(), err.toString());
   }
 
   /** Exports an image of a region, and compares it with the disk it came from. */
