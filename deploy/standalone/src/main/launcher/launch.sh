@@ -32,7 +32,7 @@ java_options() {
       options+=(-Xmx1g -XX:+UseSerialGC) ;;
     "image import" | "image export")
       # Only the second compiler uses the processor's instructions for digests. It must leave most other code alone.
-      options+=(-Xmx384m -XX:+UseSerialGC -XX:CompileThresholdScaling=4)
+      options+=(-Xmx384m -Xmn32m -XX:+UseSerialGC -XX:CompileThresholdScaling=4)
       options+=(-XX:Tier4InvocationThreshold=60000 -XX:Tier4CompileThreshold=60000)
       # They print their errors themselves, and to start the log takes as long as a short command.
       options+=(-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider -Dslf4j.internal.verbosity=WARN)
@@ -64,7 +64,8 @@ java_options() {
 # services, which takes a fifth of a short command's time. So commands that only call a cluster have the few jars that
 # they need. The archive fits all class paths that begin with these jars.
 class_path() {
-  local IFS=: jars=("$library"/{sealift,picocli,jackson,slf4j,logback,jna}-*.jar) ciphers=("$library"/bcprov-*.jar)
+  local IFS=: jars=("$library"/{sealift,picocli,jackson,slf4j,logback,jna}-*.jar)
+  local ciphers=("$library"/*-native-ciphers.jar "$library"/bcprov-*.jar)
   case "${1-}" in
     image | job | snapshot | key | status | region | agent | account | resource-group | context | login | version)
       # These compare and compress blocks.
@@ -72,6 +73,7 @@ class_path() {
     *) jars+=("$library/*") ;;
   esac
   # The ciphers' jar is signed. On the class path, Java would check the signature at each start, and not archive it.
+  # Reading its native code would start the check, too, so a copy of that code comes first.
   path=(-Xbootclasspath/a:"${ciphers[*]}" -cp "${jars[*]}")
 }
 
