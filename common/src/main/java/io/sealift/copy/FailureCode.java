@@ -22,7 +22,7 @@ public enum FailureCode {
   SOURCE_GONE(Cure.USER),
   /** A share was revoked, the account was disabled, or the region no longer accepts such copies. */
   RIGHT_WITHDRAWN(Cure.USER),
-  /** A source block does not match its checksum or tag. */
+  /** A source block does not match its tag. */
   SOURCE_CORRUPT(Cure.USER),
   /** The network altered a block. */
   TRANSFER_CORRUPT(Cure.ANOTHER_TRY),

@@ -20,6 +20,7 @@ import io.sealift.agent.kms.Kms;
 import io.sealift.agent.pull.Links;
 import io.sealift.agent.pull.Sources;
 import io.sealift.agent.server.AnnouncementHandler;
+import io.sealift.agent.server.BlockServer;
 import io.sealift.agent.server.ControlServer;
 import io.sealift.agent.server.DownloadHandler;
 import io.sealift.agent.server.Futures;
@@ -45,7 +46,6 @@ import io.sealift.agent.task.Tasks;
 import io.sealift.agent.transfer.AgentAuthenticator;
 import io.sealift.agent.transfer.AgentSigner;
 import io.sealift.agent.transfer.BlockClient;
-import io.sealift.agent.transfer.BlockServer;
 import io.sealift.agent.transfer.SourceAgents;
 import io.sealift.agent.transfer.TicketGate;
 import io.sealift.copy.AgentName;
@@ -166,7 +166,8 @@ final class AgentServices implements AutoCloseable {
             tasks, ids, metrics, dependencies, new RunningAttempts(telemetry.registry()));
     this.sweeper = sweeper(snapshots, reporter);
     TicketGate gate =
-        new TicketGate(settings.region(), tickets, new AgentAuthenticator(agents, tickets, steady));
+        new TicketGate(
+            settings.region(), tickets, new AgentAuthenticator(agents, tickets, steady), signer);
     this.transfers = transfers(gate, unfinished, snapshots, dependencies, metrics);
     this.blockServer =
         new BlockServer(
@@ -234,9 +235,12 @@ final class AgentServices implements AutoCloseable {
   }
 
   private static BlockServer.PackedSegments packed(CommittedSnapshots snapshots) {
-    return (job, snapshot, segment, bitmap, request) ->
-        new SealedPart(segment, request)
-            .answer(snapshots.on(KeyWork.of("compress", Optional.of(job))), snapshot, job);
+    return (job, snapshot, segment, bitmap, request) -> {
+      CommittedSnapshots audited = snapshots.on(KeyWork.of("compress", Optional.of(job)));
+      return request.isEmpty()
+          ? SealedPart.check(audited, snapshot, segment, bitmap)
+          : new SealedPart(segment, request).answer(audited, snapshot, job);
+    };
   }
 
   private static Optional<ImportExportDirectory> exchange(RegionAgentSettings settings)

@@ -24,6 +24,7 @@ import io.sealift.protocol.SnapshotPlan;
 import io.sealift.protocol.SourceSnapshot;
 import io.sealift.protocol.TargetDirective;
 import io.sealift.protocol.TaskMessage;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -170,8 +171,7 @@ class SealedCopyTest {
     assertThat(failed.code()).isEqualTo(FailureCode.SOURCE_CORRUPT);
     assertThat(failed.reason())
         .isEqualTo(
-            "block 1 of segment 0 of snapshot s-source in region north does not match its checksum"
-                + " at the source");
+            "block 1 of segment 0 of snapshot s-source in region north is damaged at the source");
     assertThat(southFiles()).isEmpty();
   }
 
@@ -281,6 +281,39 @@ class SealedCopyTest {
     try (FaultProxy proxy = cluster.throughProxy(fault, 10_000, 1)) {
       expect(cluster.south.run(task), SegmentSealed.class);
       assertThat(proxy.connections()).isEqualTo(2);
+    }
+  }
+
+  /** An attacker sends the same wrong head or block each time. */
+  @ParameterizedTest
+  @CsvSource({"VERBATIM, 20, the head", "VERBATIM, 4200, block 1", "RESEALED, 4200, block 1"})
+  void theSameWrongBytesDoNotMakeTheSourceDamaged(CopyMode mode, int at, String part)
+      throws Exception {
+    SourceSnapshot source = imported();
+    TaskMessage.CopySegment task = firstSegment(mode, source);
+    Path file =
+        TestCluster.file(cluster.north, source.snapshotId(), 0, receipts().get(0).attempt());
+    String right = Files.readString(file, StandardCharsets.ISO_8859_1).substring(at, at + 32);
+    String wrong = (char) (right.charAt(0) ^ 1) + right.substring(1);
+    try (FaultProxy proxy = cluster.throughProxy(FaultProxy.Fault.CUT, 0, 0)) {
+      proxy.rewriting(request -> request, answer -> answer.replace(right, wrong));
+
+      AttemptFailed failed = failed(task);
+
+      assertThat(failed.code()).isEqualTo(FailureCode.TRANSFER_CORRUPT);
+      assertThat(failed.reason()).startsWith(part).endsWith("was altered on its way");
+    }
+    assertThat(southFiles()).isEmpty();
+  }
+
+  @Test
+  void aForgedFileLengthDoesNoHarm() throws Exception {
+    TaskMessage.CopySegment task = firstSegment(CopyMode.VERBATIM, imported());
+    try (FaultProxy proxy = cluster.throughProxy(FaultProxy.Fault.CUT, 0, 0)) {
+      proxy.rewriting(
+          request -> request, answer -> answer.replaceFirst("(bytes \\d+-\\d+/)", "$19"));
+
+      expect(cluster.south.run(task), SegmentSealed.class);
     }
   }
 

@@ -7,7 +7,6 @@ import io.sealift.protocol.SegmentReceipt;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.zip.CRC32C;
 
 /**
  * The head of a segment file. It is well formed, but only {@link SegmentOpener} can prove that it
@@ -118,24 +117,6 @@ public final class SegmentHead {
   public SegmentReceipt receipt(AttemptId attempt) {
     return new SegmentReceipt(
         segment(), attempt, sealedBlocks(), fileLength() - headLength(), fileLength(), digest());
-  }
-
-  /**
-   * Whether the checksum of this ciphertext matches the block. This detects accidental damage but
-   * not forgery; {@link SegmentOpener} detects both. Does not move the buffer's position.
-   */
-  public boolean matches(int block, ByteBuffer ciphertext) {
-    if (!isSealed(block) || ciphertext.remaining() != storedLength(block)) {
-      return false;
-    }
-    CRC32C checksum = new CRC32C();
-    checksum.update(ciphertext.duplicate());
-    return (int) checksum.getValue() == crc(block);
-  }
-
-  /** Does the same for a range of an array. */
-  public boolean matches(int block, byte[] ciphertext, int offset, int length) {
-    return matches(block, ByteBuffer.wrap(ciphertext, offset, length));
   }
 
   /** Refuses the head of another segment or content, or of a disk with another geometry. */

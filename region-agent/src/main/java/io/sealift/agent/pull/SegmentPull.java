@@ -6,6 +6,7 @@ import io.sealift.agent.envelope.EnvelopeException;
 import io.sealift.agent.envelope.SealedMessage;
 import io.sealift.agent.envelope.SegmentHead;
 import io.sealift.agent.envelope.SegmentSealer;
+import io.sealift.agent.envelope.TamperedBlockException;
 import io.sealift.agent.snapshot.SealedPart;
 import io.sealift.agent.transfer.BlockClient;
 import io.sealift.agent.transfer.ByteRange;
@@ -19,27 +20,25 @@ import io.sealift.copy.StopSignal;
 import io.sealift.delta.LinkSpeed;
 import io.sealift.delta.OlderVersion;
 import io.sealift.delta.PartRequest;
-import io.sealift.protocol.Endpoint;
+import io.sealift.disk.Blocks;
+import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.SegmentReceipt;
 import io.sealift.protocol.SourceSnapshot;
 import io.sealift.protocol.Transfer;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Pulls one sealed segment from its region, block by block, from any agent that serves it. If a
- * connection breaks, the next one continues at the same byte. A block that does not match its
- * checksum is fetched again a few times. Confined to one thread.
+ * connection breaks, the next one continues at the same byte. A block that does not open is fetched
+ * again a few times. Confined to one thread.
  */
 public final class SegmentPull implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(SegmentPull.class);
@@ -163,35 +162,53 @@ public final class SegmentPull implements AutoCloseable {
       needed = List.of(new ByteRange(0, headLength()));
     }
     byte[] bytes = new byte[headLength()];
-    Set<Integer> seen = new HashSet<>();
     for (int fetch = 0; fetch < MAX_FETCHES; fetch++) {
       readAt(0, ByteBuffer.wrap(bytes));
       try {
         SegmentHead head = SegmentHead.parse(bytes);
-        if (head.digest().equals(wanted.receipt().digest())
-            && fileLength() == wanted.receipt().storedBytes()) {
+        if (head.digest().equals(wanted.receipt().digest())) {
           return new PulledHead(bytes, head);
         }
       } catch (EnvelopeException e) {
         LOGGER.atDebug().setCause(e).log("pulled head is malformed");
       }
-      seen.add(checksum(ByteBuffer.wrap(bytes)));
+
       LOGGER
           .atWarn()
           .addKeyValue("source", wanted.name())
           .log("bad segment head, fetching it again");
       disconnect();
     }
-    throw corrupt("the head of " + wanted.name(), seen);
+    throw damaged("the head", 0);
   }
 
   /**
-   * Fills the buffer with the block's ciphertext without checking it, for a caller that opens the
-   * block at once. If the block does not open, {@link #block} finds out whether the source or the
-   * network is at fault.
+   * Reads a block's ciphertext into the buffer, and lets the caller open it. Only that proves the
+   * block.
    */
-  void unchecked(SegmentHead head, int block, ByteBuffer target) throws FailureException {
-    readAt(head.offset(block), target);
+  void block(SegmentHead head, int block, ByteBuffer target, Opener opener)
+      throws FailureException {
+    for (int fetch = 0; fetch < MAX_FETCHES; fetch++) {
+      readAt(head.offset(block), target.rewind());
+      try {
+        opener.open();
+        return;
+      } catch (TamperedBlockException e) {
+        LOGGER
+            .atWarn()
+            .addKeyValue("source", wanted.name())
+            .addKeyValue("blockIndex", block)
+            .log("bad block, fetching it again");
+        disconnect();
+      }
+    }
+    throw damaged("block " + block, block);
+  }
+
+  /** Opens the block that has arrived. */
+  @FunctionalInterface
+  interface Opener {
+    void open() throws FailureException;
   }
 
   /**
@@ -219,10 +236,7 @@ public final class SegmentPull implements AutoCloseable {
                   wanted.source().region(),
                   stop,
                   agent ->
-                      receive(
-                          agent.blockEndpoint(),
-                          pull,
-                          request.maxAnswerBytes() + SealedMessage.OVERHEAD)));
+                      receive(agent, pull, request.maxAnswerBytes() + SealedMessage.OVERHEAD)));
     } catch (FailureException e) {
       if (e.code() != FailureCode.UNSUPPORTED
           && e.code() != FailureCode.SOURCE_CORRUPT
@@ -234,7 +248,7 @@ public final class SegmentPull implements AutoCloseable {
     }
   }
 
-  private byte[] receive(Endpoint agent, BlockClient.PackedPull pull, long maxLength)
+  private byte[] receive(AgentRegistered agent, BlockClient.PackedPull pull, long maxLength)
       throws FailureException {
     try (SegmentBody answer = sources.blocks().pull(agent, pull, stop)) {
       timer.lap(StageTimer.Stage.SOURCE);
@@ -254,41 +268,37 @@ public final class SegmentPull implements AutoCloseable {
     return lastReadNanos;
   }
 
-  /** Fills the buffer with the block's ciphertext, which matches its checksum. */
-  void block(SegmentHead head, int block, ByteBuffer target) throws FailureException {
-    int start = target.position();
-    Set<Integer> seen = new HashSet<>();
-    for (int fetch = 0; fetch < MAX_FETCHES; fetch++) {
-      target.position(start);
-      readAt(head.offset(block), target);
-      target.position(start);
-      if (head.matches(block, target)) {
-        return;
-      }
-      seen.add(checksum(target));
-      LOGGER
-          .atWarn()
-          .addKeyValue("source", wanted.name())
-          .addKeyValue("blockIndex", block)
-          .log("bad block, fetching it again");
-      disconnect();
+  /**
+   * Asks the source to check its own head and block. An attacker can send the same wrong bytes each
+   * time, so only a signed refusal means that the source is damaged.
+   */
+  private FailureException damaged(String part, int block) {
+    String what = part + " of " + wanted.name();
+    BitSet one = new BitSet();
+    one.set(block);
+    int segment = wanted.receipt().segment();
+    BlockClient.PackedPull check =
+        new BlockClient.PackedPull(
+            wanted.source().snapshotId(),
+            segment,
+            new Blocks(wanted.geometry(), segment, one).bitmap(),
+            "",
+            wanted.ticket());
+    try {
+      sources.agents().first(wanted.source().region(), stop, agent -> receive(agent, check, 1));
+      return new FailureException(FailureCode.TRANSFER_CORRUPT, what + " was altered on its way");
+    } catch (FailureException e) {
+      return switch (e.code()) {
+        case SOURCE_CORRUPT ->
+            new FailureException(e.code(), what + " is damaged at the source", e);
+        case UNSUPPORTED ->
+            new FailureException(
+                FailureCode.TRANSFER_CORRUPT,
+                what + " arrived damaged, and the source cannot check it",
+                e);
+        default -> e;
+      };
     }
-    throw corrupt("block %d of %s".formatted(block, wanted.name()), seen);
-  }
-
-  // If each fetch returned the same wrong bytes, the source holds them. Otherwise the network
-  // altered them.
-  private static FailureException corrupt(String what, Set<Integer> seen) {
-    return seen.size() == 1
-        ? new FailureException(
-            FailureCode.SOURCE_CORRUPT, what + " does not match its checksum at the source")
-        : new FailureException(FailureCode.TRANSFER_CORRUPT, what + " was altered on its way");
-  }
-
-  private static int checksum(ByteBuffer bytes) {
-    CRC32C checksum = new CRC32C();
-    checksum.update(bytes.duplicate());
-    return (int) checksum.getValue();
   }
 
   private void readAt(long offset, ByteBuffer target) throws FailureException {
@@ -348,7 +358,7 @@ public final class SegmentPull implements AutoCloseable {
                 stop,
                 agent -> {
                   serving = agent.name();
-                  return sources.blocks().pull(agent.blockEndpoint(), pull, stop);
+                  return sources.blocks().pull(agent, pull, stop);
                 });
     body = opened;
     timer.lap(StageTimer.Stage.SOURCE);
@@ -361,10 +371,6 @@ public final class SegmentPull implements AutoCloseable {
         .map(range -> new ByteRange(Math.max(offset, range.first()), range.end()))
         .limit(BlockClient.Pull.MAX_RANGES)
         .toList();
-  }
-
-  private long fileLength() {
-    return body == null ? 0 : body.fileLength();
   }
 
   private void disconnect() {

@@ -1,6 +1,5 @@
 package io.sealift.agent.server;
 
-import io.sealift.agent.transfer.HttpLimits;
 import io.sealift.telemetry.Telemetry;
 import io.sealift.tls.TlsCertificate;
 import io.vertx.core.Future;

@@ -1,7 +1,5 @@
 package io.sealift.agent.server;
 
-import io.sealift.agent.transfer.BodyReader;
-import io.sealift.agent.transfer.WrappedBytes;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.StopSignal;

@@ -1,6 +1,6 @@
 /**
- * The control port (grants, uploads, downloads) and the management port (metrics, health). The
- * block port is in the package {@code transfer}.
+ * The block port (segments, users' transfers), the control port (grants, announcements) and the
+ * management port (metrics, health).
  */
 @NullMarked
 package io.sealift.agent.server;

@@ -10,6 +10,7 @@ import io.sealift.copy.StopSignal;
 import io.sealift.delta.Pages;
 import io.sealift.delta.PartRequest;
 import io.sealift.delta.SegmentSender;
+import io.sealift.disk.Blocks;
 import io.sealift.protocol.MessageFormatException;
 import io.sealift.signature.Hashes;
 import java.nio.charset.StandardCharsets;
@@ -45,6 +46,27 @@ public record SealedPart(int segment, String header) {
           new SegmentSender(disk, disk.dataBlocks(segment), new Pages(dataKey.pageSeed(job)))
               .answer(request, PartRequest.MAX_BYTES, StopSignal.NONE);
       return SealedMessage.seal(dataKey, answerSubject(), Salts.draw(), answer);
+    }
+  }
+
+  /**
+   * Opens the head of a committed segment and the first of these blocks, at the sender. Fails with
+   * {@code SOURCE_CORRUPT} if one of them is damaged. Returns an answer without meaning.
+   */
+  public static byte[] check(
+      CommittedSnapshots snapshots, SnapshotId snapshot, int segment, String bitmap)
+      throws FailureException, MessageFormatException {
+    OpenedSnapshot opened = snapshots.openAgain(snapshot);
+    try (StoredDisk disk = snapshots.disk(opened, (number, cause) -> {})) {
+      if (opened.manifest().segment(segment).isEmpty()) {
+        throw new MessageFormatException("the segment holds no data");
+      }
+      Blocks named = Blocks.parse(disk.geometry(), segment, bitmap).first(1);
+      disk.copy(
+          disk.dataBlocks(segment).and(named.toBitSet()),
+          (block, plain, length) -> {},
+          StopSignal.NONE);
+      return new byte[1];
     }
   }
 

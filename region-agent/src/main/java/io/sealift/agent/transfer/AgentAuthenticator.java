@@ -44,7 +44,7 @@ public record AgentAuthenticator(
     }
     AgentRegistered agent = registered(caller);
     byte[] signed = call.signedBy(caller.agentId(), expires);
-    if (!verifies(agent.signingPublicKey(), signed, decode(matcher.group(3)))) {
+    if (!verifies(agent, signed, matcher.group(3))) {
       throw new TicketRefusedException("agent signature does not match");
     }
     return agent;
@@ -72,20 +72,13 @@ public record AgentAuthenticator(
     return heard.agent();
   }
 
-  // An agent can register any text as its key.
-  private static boolean verifies(String key, byte[] signed, byte[] signature) {
+  /** Whether the agent signed this text. False if its key or the signature is malformed. */
+  static boolean verifies(AgentRegistered agent, byte[] text, String signature) {
     try {
-      return Ed25519.verifies(Ed25519.decode(key), signed, signature);
+      return Ed25519.verifies(
+          Ed25519.decode(agent.signingPublicKey()), text, Base64.getUrlDecoder().decode(signature));
     } catch (IllegalArgumentException e) {
       return false;
-    }
-  }
-
-  private static byte[] decode(String signature) throws TicketRefusedException {
-    try {
-      return Base64.getUrlDecoder().decode(signature);
-    } catch (IllegalArgumentException e) {
-      throw new TicketRefusedException("agent signature is missing or malformed");
     }
   }
 }

@@ -30,9 +30,12 @@ public final class AgentSigner {
   /** Returns the value of the {@link SignedCall#HEADER} header for one call. */
   public String header(SignedCall call) {
     long expires = tickets.timeOf(call.ticket()).getEpochSecond() + VALID_SECONDS;
-    byte[] signature = Ed25519.sign(keyPair.getPrivate(), call.signedBy(agentId, expires));
-    return "%s.%d.%s"
-        .formatted(
-            agentId, expires, Base64.getUrlEncoder().withoutPadding().encodeToString(signature));
+    return "%s.%d.%s".formatted(agentId, expires, sign(call.signedBy(agentId, expires)));
+  }
+
+  String sign(byte[] text) {
+    return Base64.getUrlEncoder()
+        .withoutPadding()
+        .encodeToString(Ed25519.sign(keyPair.getPrivate(), text));
   }
 }

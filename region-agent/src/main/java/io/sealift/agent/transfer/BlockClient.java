@@ -2,18 +2,14 @@ package io.sealift.agent.transfer;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.StopSignal;
 import io.sealift.http.BlockConnection;
 import io.sealift.http.BlockConnection.Timeouts;
-import io.sealift.http.ResponseHead;
-import io.sealift.protocol.BlockBitmap;
+import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.Endpoint;
 import io.sealift.telemetry.MetricNames;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -28,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BlockClient implements AutoCloseable {
   private static final int MAX_IDLE_PER_ENDPOINT = 32;
-  private static final int MAX_ERROR_BYTES = 256;
 
   /**
    * The parts of a segment's file to pull.
@@ -95,20 +90,21 @@ public final class BlockClient implements AutoCloseable {
   }
 
   /** Requests parts of a segment's file. Returns when the head of the first answer was read. */
-  public SegmentBody pull(Endpoint endpoint, Pull pull, StopSignal stop) throws FailureException {
-    String head = head(endpoint, new SignedCall("GET", pull.path(), pull.ticket()));
+  public SegmentBody pull(AgentRegistered source, Pull pull, StopSignal stop)
+      throws FailureException {
+    SourceCall call = signed(source, new SignedCall("GET", pull.path(), pull.ticket()));
+    List<ByteRange> ranges = pull.ranges();
     return exchange(
-        endpoint,
-        pull.ranges().stream()
-            .map(range -> head + "Range: " + range + "\r\n\r\n")
-            .collect(Collectors.joining()),
+        source.blockEndpoint(),
+        ranges.stream().map(range -> call.head(range.toString())).collect(Collectors.joining()),
         stop,
         connection ->
             new SegmentBody(
                 this,
                 connection,
-                pull.ranges(),
-                readPart(connection, pull.ranges().get(0), stop),
+                call,
+                ranges,
+                call.readPart(connection, ranges.get(0), stop),
                 stop));
   }
 
@@ -116,75 +112,24 @@ public final class BlockClient implements AutoCloseable {
    * Requests blocks of a segment, compressed and sealed in one message. Fails with {@code
    * UNSUPPORTED} if the source can only send them unchanged.
    */
-  public SegmentBody pull(Endpoint endpoint, PackedPull pull, StopSignal stop)
+  public SegmentBody pull(AgentRegistered source, PackedPull pull, StopSignal stop)
       throws FailureException {
-    String head =
-        head(
-                endpoint,
-                new SignedCall("GET", pull.path(), pull.ticket(), pull.blocks(), pull.pages()))
-            + "%s: %s\r\n".formatted(BlockBitmap.HEADER, pull.blocks())
-            + (pull.pages().isEmpty()
-                ? ""
-                : "%s: %s\r\n".formatted(BlockServer.PAGES_HEADER, pull.pages()));
+    SourceCall call =
+        signed(
+            source, new SignedCall("GET", pull.path(), pull.ticket(), pull.blocks(), pull.pages()));
     return exchange(
-        endpoint,
-        head + "\r\n",
+        source.blockEndpoint(),
+        call.head(""),
         stop,
         connection -> {
-          ResponseHead response = connection.readHead(stop);
-          long length = response.contentLength();
-          if (response.status() != 200 || length <= 0) {
-            throw refused(connection, response, stop);
-          }
-          return new SegmentBody(this, connection, List.of(new ByteRange(0, length)), length, stop);
+          long length = call.readMessage(connection, stop);
+          return new SegmentBody(
+              this, connection, call, List.of(new ByteRange(0, length)), length, stop);
         });
   }
 
-  private String head(Endpoint endpoint, SignedCall call) {
-    return "GET %s HTTP/1.1\r\nHost: %s\r\nAuthorization: %s%s\r\n%s: %s\r\n"
-        .formatted(
-            call.path(),
-            endpoint,
-            SignedCall.TICKET_SCHEME,
-            call.ticket(),
-            SignedCall.HEADER,
-            signer.header(call));
-  }
-
-  /** Reads the head of the answer for this range. Returns the length of the whole file. */
-  long readPart(BlockConnection connection, ByteRange range, StopSignal stop)
-      throws FailureException {
-    ResponseHead response = connection.readHead(stop);
-    if (response.status() != 206) {
-      throw refused(connection, response, stop);
-    }
-    String contentRange = response.field("Content-Range");
-    String total = contentRange.replaceFirst(".*/", "");
-    long fileLength = total.matches("\\d{1,18}") ? Long.parseLong(total) : 0;
-    if (response.contentLength() != range.length()
-        || !contentRange.equals(range.contentRange(fileLength))) {
-      throw connection.failure("it answered with another range");
-    }
-    return fileLength;
-  }
-
-  private static FailureException refused(
-      BlockConnection connection, ResponseHead response, StopSignal stop) throws FailureException {
-    ByteBuffer body =
-        ByteBuffer.allocate((int) Math.max(0, Math.min(MAX_ERROR_BYTES, response.contentLength())));
-    connection.readFully(body, stop);
-    String reason =
-        new String(body.array(), StandardCharsets.US_ASCII)
-            .strip()
-            .replaceAll("[^\\x20-\\x7e]", "?");
-    String message = "cannot pull from %s: %s".formatted(connection.endpoint(), reason);
-    return switch (response.status()) {
-      case 401 -> new FailureException(FailureCode.TICKET_REFUSED, message);
-      case 404 -> new FailureException(FailureCode.SOURCE_GONE, message);
-      case 422 -> new FailureException(FailureCode.SOURCE_CORRUPT, message);
-      case 409 -> new FailureException(FailureCode.UNSUPPORTED, message);
-      default -> connection.failure("it answered %d: %s".formatted(response.status(), reason));
-    };
+  private SourceCall signed(AgentRegistered source, SignedCall call) {
+    return new SourceCall(source, call, signer.header(call));
   }
 
   /** Reads the head of the first answer. */

@@ -19,7 +19,8 @@ public record ByteRange(long first, long end) {
     }
   }
 
-  static Optional<ByteRange> parse(String header) {
+  /** Reads a {@code Range} header. Empty if it has another form. */
+  public static Optional<ByteRange> parse(String header) {
     Matcher matcher = FORM.matcher(header);
     if (!matcher.matches()) {
       return Optional.empty();
@@ -34,7 +35,7 @@ public record ByteRange(long first, long end) {
   }
 
   /** Returns the {@code Content-Range} header for a file of this length. */
-  String contentRange(long fileLength) {
+  public String contentRange(long fileLength) {
     return "bytes %d-%d/%d".formatted(first, end - 1, fileLength);
   }
 

@@ -14,6 +14,7 @@ import java.util.List;
 public final class SegmentBody implements AutoCloseable {
   private final BlockClient client;
   private final BlockConnection connection;
+  private final SourceCall call;
   private final List<ByteRange> ranges;
   private final long fileLength;
   private final StopSignal stop;
@@ -24,10 +25,12 @@ public final class SegmentBody implements AutoCloseable {
   SegmentBody(
       BlockClient client,
       BlockConnection connection,
+      SourceCall call,
       List<ByteRange> ranges,
       long fileLength,
       StopSignal stop) {
     this.connection = connection;
+    this.call = call;
     this.ranges = ranges;
     this.fileLength = fileLength;
     this.stop = stop;
@@ -61,7 +64,7 @@ public final class SegmentBody implements AutoCloseable {
     if (position == ranges.get(range).end() && range + 1 < ranges.size()) {
       range++;
       position = ranges.get(range).first();
-      client.readPart(connection, ranges.get(range), stop);
+      call.readPart(connection, ranges.get(range), stop);
     }
     if (target.remaining() > ranges.get(range).end() - position) {
       throw connection.failure("the answer is shorter than the segment");

@@ -15,6 +15,14 @@ public record SignedCall(String method, String path, String ticket, String block
   /** Header with the signature: {@code <agentId>.<expiry, epoch seconds>.<signature>}. */
   public static final String HEADER = "Sealift-Agent";
 
+  /** Header of a refusal, with the source's signature over {@link #refusal}. */
+  public static final String REFUSAL_HEADER = "Sealift-Refusal";
+
+  /** Names some pages of the requested blocks. */
+  public static final String PAGES_HEADER = "Sealift-Pages";
+
+  static final int MAX_REASON_CHARS = 256;
+
   /** Start of the {@code Authorization} header. The ticket follows. */
   public static final String TICKET_SCHEME = "Sealift-Ticket ";
 
@@ -28,6 +36,34 @@ public record SignedCall(String method, String path, String ticket, String block
     return "%s\n%s\n%s\n%s\n%d\n%s\n%s"
         .formatted(method, path, ticket, agentId, expiresEpochSecond, blocks, pages)
         .getBytes(StandardCharsets.UTF_8);
+  }
+
+  /**
+   * Returns the text that a source signs to refuse this call. It contains the whole request, so an
+   * attacker cannot alter a request and pass on the refusal that this causes.
+   *
+   * @param signature the caller's {@link #HEADER}, which changes each second
+   */
+  byte[] refusal(String signature, String range, int status, String reason) {
+    return String.join(
+            "\n",
+            "sealift refusal v1",
+            method,
+            path,
+            ticket,
+            blocks,
+            pages,
+            signature,
+            range,
+            Integer.toString(status),
+            reason)
+        .getBytes(StandardCharsets.UTF_8);
+  }
+
+  /** Makes a text the reason of a refusal: one short line of printable ASCII. */
+  static String reason(String text) {
+    String line = text.strip().replaceAll("[^\\x20-\\x7e]", "?");
+    return line.substring(0, Math.min(line.length(), MAX_REASON_CHARS)).strip();
   }
 
   // Omits the ticket. In parts of the protocol it is a secret that anyone could use, so it must not

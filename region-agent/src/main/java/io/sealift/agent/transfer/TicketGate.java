@@ -16,12 +16,14 @@ import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /**
  * Accepts requests that have a valid ticket for this region, and finds out which agent sent them.
  * Safe for use by many threads.
  */
-public record TicketGate(RegionId region, TicketVerifier tickets, AgentAuthenticator agents) {
+public record TicketGate(
+    RegionId region, TicketVerifier tickets, AgentAuthenticator agents, AgentSigner signer) {
   /** Returns the request's ticket, which must be of this kind and for this region. */
   public <T extends TransferTicket> T require(HttpServerRequest request, Class<T> kind)
       throws RefusedException {
@@ -76,12 +78,35 @@ public record TicketGate(RegionId region, TicketVerifier tickets, AgentAuthentic
             String.valueOf(request.path()),
             text(request),
             header(request, BlockBitmap.HEADER),
-            header(request, BlockServer.PAGES_HEADER));
+            header(request, SignedCall.PAGES_HEADER));
     try {
       return agents.authenticate(header(request, SignedCall.HEADER), call, target);
     } catch (TicketRefusedException e) {
       throw new RefusedException(401, String.valueOf(e.getMessage()));
     }
+  }
+
+  /** Answers a request at the block port with a refusal, signed for the request as it arrived. */
+  public void refuse(HttpServerRequest request, RefusedException refused) {
+    UnaryOperator<String> all = name -> String.join(",", request.headers().getAll(name));
+    String authorization = all.apply("Authorization");
+    SignedCall call =
+        new SignedCall(
+            request.method().name(),
+            request.uri(),
+            authorization.startsWith(SignedCall.TICKET_SCHEME)
+                ? authorization.substring(SignedCall.TICKET_SCHEME.length())
+                : "",
+            all.apply(BlockBitmap.HEADER),
+            all.apply(SignedCall.PAGES_HEADER));
+    String reason = SignedCall.reason(refused.line());
+    byte[] text =
+        call.refusal(all.apply(SignedCall.HEADER), all.apply("Range"), refused.status(), reason);
+    request
+        .response()
+        .setStatusCode(refused.status())
+        .putHeader(SignedCall.REFUSAL_HEADER, signer.sign(text))
+        .end(reason + "\n");
   }
 
   public String text(HttpServerRequest request) throws RefusedException {

@@ -1,6 +1,6 @@
 /**
- * Moves sealed segments between agents: the server that sends files without copying them, the
- * client that pulls them, and the rate limits. Does not handle data keys.
+ * Signed calls between agents, the client that pulls sealed segments, and the rate limits. Does not
+ * handle data keys.
  */
 @NullMarked
 package io.sealift.agent.transfer;

@@ -13,6 +13,7 @@ import io.sealift.copy.SealId;
 import io.sealift.copy.SnapshotGeometry;
 import java.util.Arrays;
 import java.util.List;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -208,18 +209,11 @@ class TamperedSegmentTest {
   }
 
   @Test
-  void aChecksumFindsEveryAlteredByteOfABlockWithoutAKey() throws EnvelopeException {
-    SegmentHead head = SegmentHead.parse(file.head());
-    byte[] bytes = file.bytes().clone();
-    assertThat(head.matches(1, bytes, 4096, 4096)).isTrue();
+  void theHeadHasTheChecksumOfEachBlock() throws EnvelopeException {
+    CRC32C checksum = new CRC32C();
+    checksum.update(file.bytes(), 4096, 4096);
 
-    for (int at = 4096; at < 8192; at++) {
-      bytes[at] ^= 1;
-      assertThat(head.matches(1, bytes, 4096, 4096)).isFalse();
-      bytes[at] ^= 1;
-    }
-    assertThat(head.matches(1, bytes, 4096, 4095)).isFalse();
-    assertThat(head.matches(0, bytes, 4096, 0)).isFalse();
+    assertThat(SegmentHead.parse(file.head()).crc(1)).isEqualTo((int) checksum.getValue());
   }
 
   @ParameterizedTest

@@ -80,7 +80,8 @@ abstract class BlockReceiverContract {
       for (int i = 0; i < 2; i++) {
         BlockClient.Pull pull =
             new BlockClient.Pull(SNAPSHOT, TransferFixture.SEGMENT, parts, fixture.ticket());
-        try (SegmentBody body = fixture.client.pull(proxy.endpoint(), pull, StopSignal.NONE)) {
+        try (SegmentBody body =
+            fixture.client.pull(fixture.sourceAt(proxy.endpoint()), pull, StopSignal.NONE)) {
           for (ByteRange part : parts) {
             assertThat(body.isAt(part.first())).isTrue();
             ByteBuffer received = memory((int) part.length());
@@ -101,7 +102,7 @@ abstract class BlockReceiverContract {
     assertThatThrownBy(
             () ->
                 fixture.client.pull(
-                    fixture.endpoint,
+                    fixture.source,
                     new BlockClient.Pull(
                         SNAPSHOT, TransferFixture.SEGMENT, List.of(tooLong), fixture.ticket()),
                     StopSignal.NONE))
@@ -113,7 +114,8 @@ abstract class BlockReceiverContract {
     try (FaultProxy proxy = new FaultProxy(fixture.endpoint, FaultProxy.Fault.CUT, 0, 0)) {
       for (int i = 0; i < 3; i++) {
         try (SegmentBody body =
-            fixture.client.pull(proxy.endpoint(), wanted(0, fixture.ticket()), StopSignal.NONE)) {
+            fixture.client.pull(
+                fixture.sourceAt(proxy.endpoint()), wanted(0, fixture.ticket()), StopSignal.NONE)) {
           body.readFully(memory(fixture.content.length));
         }
       }
@@ -168,7 +170,7 @@ abstract class BlockReceiverContract {
 
     fixture
         .client(colleague)
-        .pull(fixture.endpoint, wanted(0, fixture.ticket()), StopSignal.NONE)
+        .pull(fixture.source, wanted(0, fixture.ticket()), StopSignal.NONE)
         .close();
   }
 
@@ -177,14 +179,14 @@ abstract class BlockReceiverContract {
     AgentId name = new AgentId("stranger");
     BlockClient stranger = fixture.client(new AgentSigner(name, fixture.verifier));
     refused(
-        () -> stranger.pull(fixture.endpoint, wanted(0, fixture.ticket()), StopSignal.NONE),
+        () -> stranger.pull(fixture.source, wanted(0, fixture.ticket()), StopSignal.NONE),
         "agent stranger is not registered in region south");
   }
 
   @Test
   void anAgentThatIsSilentForLongerThanAnyTicketIsRefusedUntilItIsHeardAgain() throws Exception {
     fixture.now = fixture.now.plus(TicketVerifier.MOST_VALIDITY);
-    fixture.client.pull(fixture.endpoint, wanted(0, fixture.ticket()), StopSignal.NONE).close();
+    fixture.client.pull(fixture.source, wanted(0, fixture.ticket()), StopSignal.NONE).close();
 
     fixture.now = fixture.now.plusSeconds(1);
     refused(
@@ -192,14 +194,14 @@ abstract class BlockReceiverContract {
         "agent puller of region south has not been heard for over 60 minutes");
 
     fixture.register("puller", SOUTH, fixture.puller);
-    fixture.client.pull(fixture.endpoint, wanted(0, fixture.ticket()), StopSignal.NONE).close();
+    fixture.client.pull(fixture.source, wanted(0, fixture.ticket()), StopSignal.NONE).close();
   }
 
   @Test
   void anAgentCannotSignAsAnother() {
     BlockClient impostor = fixture.client(new AgentSigner(new AgentId("puller"), fixture.verifier));
     refused(
-        () -> impostor.pull(fixture.endpoint, wanted(0, fixture.ticket()), StopSignal.NONE),
+        () -> impostor.pull(fixture.source, wanted(0, fixture.ticket()), StopSignal.NONE),
         "agent signature does not match");
   }
 
@@ -211,7 +213,7 @@ abstract class BlockReceiverContract {
     assertThatThrownBy(
             () ->
                 fixture.client.pull(
-                    fixture.endpoint,
+                    fixture.source,
                     new BlockClient.Pull(
                         new SnapshotId("s-2"),
                         TransferFixture.SEGMENT,
@@ -236,7 +238,7 @@ abstract class BlockReceiverContract {
     ByteBuffer received = memory(fixture.content.length);
     Future<Void> drained;
     try (SegmentBody body =
-        fixture.client.pull(fixture.endpoint, wanted(0, fixture.ticket()), StopSignal.NONE)) {
+        fixture.client.pull(fixture.source, wanted(0, fixture.ticket()), StopSignal.NONE)) {
       drained = fixture.server.drain(Duration.ofMinutes(1));
       body.readFully(received);
     }
@@ -248,7 +250,8 @@ abstract class BlockReceiverContract {
   void aTruncatedAnswerIsUnreachable() throws Exception {
     try (FaultProxy proxy = new FaultProxy(fixture.endpoint, FaultProxy.Fault.CUT, 100_000, 1);
         SegmentBody body =
-            fixture.client.pull(proxy.endpoint(), wanted(0, fixture.ticket()), StopSignal.NONE)) {
+            fixture.client.pull(
+                fixture.sourceAt(proxy.endpoint()), wanted(0, fixture.ticket()), StopSignal.NONE)) {
       assertThatThrownBy(() -> body.readFully(memory(fixture.content.length)))
           .isInstanceOfSatisfying(
               FailureException.class,
@@ -260,7 +263,8 @@ abstract class BlockReceiverContract {
   void aStalledSourceTimesOut() throws Exception {
     try (FaultProxy proxy = new FaultProxy(fixture.endpoint, FaultProxy.Fault.STALL, 100_000, 1);
         SegmentBody body =
-            fixture.client.pull(proxy.endpoint(), wanted(0, fixture.ticket()), StopSignal.NONE)) {
+            fixture.client.pull(
+                fixture.sourceAt(proxy.endpoint()), wanted(0, fixture.ticket()), StopSignal.NONE)) {
       assertThatThrownBy(() -> body.readFully(memory(fixture.content.length)))
           .hasMessageContaining("no byte came for 2 s");
     }
@@ -278,7 +282,8 @@ abstract class BlockReceiverContract {
     BlockClient patient =
         new BlockClient(fixture.puller, BlockConnection.Timeouts.DEFAULT, fixture.meters);
     try (FaultProxy proxy = new FaultProxy(fixture.endpoint, FaultProxy.Fault.STALL, 100_000, 1);
-        SegmentBody body = patient.pull(proxy.endpoint(), wanted(0, fixture.ticket()), stop)) {
+        SegmentBody body =
+            patient.pull(fixture.sourceAt(proxy.endpoint()), wanted(0, fixture.ticket()), stop)) {
       CompletableFuture<Long> stoppedAt =
           CompletableFuture.supplyAsync(
               () -> {
@@ -300,7 +305,10 @@ abstract class BlockReceiverContract {
     proxy.close();
     assertThatThrownBy(
             () ->
-                fixture.client.pull(proxy.endpoint(), wanted(0, fixture.ticket()), StopSignal.NONE))
+                fixture.client.pull(
+                    fixture.sourceAt(proxy.endpoint()),
+                    wanted(0, fixture.ticket()),
+                    StopSignal.NONE))
         .isInstanceOfSatisfying(
             FailureException.class,
             e -> assertThat(e.code()).isEqualTo(FailureCode.SOURCE_UNREACHABLE));
@@ -325,7 +333,7 @@ abstract class BlockReceiverContract {
   }
 
   private ThrowingCallable pullWith(String ticket) {
-    return () -> fixture.client.pull(fixture.endpoint, wanted(0, ticket), StopSignal.NONE);
+    return () -> fixture.client.pull(fixture.source, wanted(0, ticket), StopSignal.NONE);
   }
 
   private static void refused(ThrowingCallable call, String reason) {
@@ -337,7 +345,7 @@ abstract class BlockReceiverContract {
 
   private byte[] pullAll(long firstByte, StopSignal stop) throws FailureException {
     try (SegmentBody body =
-        fixture.client.pull(fixture.endpoint, wanted(firstByte, fixture.ticket()), stop)) {
+        fixture.client.pull(fixture.source, wanted(firstByte, fixture.ticket()), stop)) {
       ByteBuffer bytes = memory((int) (body.fileLength() - firstByte));
       body.readFully(bytes);
       byte[] received = new byte[bytes.flip().remaining()];

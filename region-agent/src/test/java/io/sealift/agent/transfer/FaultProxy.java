@@ -7,10 +7,12 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 
 /**
  * A TCP proxy that harms the answers of a block port: it changes a byte, cuts the stream or stalls
@@ -24,6 +26,8 @@ public final class FaultProxy implements AutoCloseable {
     STALL
   }
 
+  private volatile UnaryOperator<String> requests = UnaryOperator.identity();
+  private volatile UnaryOperator<String> answers = UnaryOperator.identity();
   private final Endpoint upstream;
   private final Fault fault;
   private final long position;
@@ -43,6 +47,13 @@ public final class FaultProxy implements AutoCloseable {
     this.position = position;
     this.harmsLeft = new AtomicInteger(harms);
     threads.execute(this::accept);
+  }
+
+  /** Rewrites the bytes of each read from the client and from the source, as Latin-1 text. */
+  public FaultProxy rewriting(UnaryOperator<String> request, UnaryOperator<String> answer) {
+    requests = request;
+    answers = answer;
+    return this;
   }
 
   /** Where to connect. */
@@ -67,15 +78,15 @@ public final class FaultProxy implements AutoCloseable {
         connections.incrementAndGet();
         Socket source = new Socket(InetAddress.getByName(upstream.host()), upstream.port());
         boolean harm = harmsLeft.getAndDecrement() > 0;
-        threads.execute(() -> forward(client, source, Long.MAX_VALUE));
-        threads.execute(() -> forward(source, client, harm ? position : Long.MAX_VALUE));
+        threads.execute(() -> forward(client, source, Long.MAX_VALUE, requests));
+        threads.execute(() -> forward(source, client, harm ? position : Long.MAX_VALUE, answers));
       }
     } catch (IOException e) {
       threads.shutdownNow();
     }
   }
 
-  private void forward(Socket from, Socket to, long harmAt) {
+  private void forward(Socket from, Socket to, long harmAt, UnaryOperator<String> rewrite) {
     byte[] buffer = new byte[64 << 10];
     long sent = 0;
     try (from;
@@ -97,7 +108,10 @@ public final class FaultProxy implements AutoCloseable {
             return;
           }
         }
-        out.write(buffer, 0, count);
+        out.write(
+            rewrite
+                .apply(new String(buffer, 0, count, StandardCharsets.ISO_8859_1))
+                .getBytes(StandardCharsets.ISO_8859_1));
         sent += count;
       }
     } catch (IOException e) {

@@ -37,7 +37,7 @@ class PackedAnswerTest {
 
   private SegmentBody pull(String blocks) throws FailureException {
     return client.pull(
-        fixture.endpoint,
+        fixture.source,
         new BlockClient.PackedPull(
             TransferFixture.SNAPSHOT, TransferFixture.SEGMENT, blocks, "", fixture.ticket()),
         StopSignal.NONE);

@@ -1,6 +1,7 @@
 package io.sealift.agent.transfer;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.sealift.agent.server.BlockServer;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.AgentName;
 import io.sealift.copy.CopyJobId;
@@ -55,6 +56,8 @@ final class TransferFixture implements AutoCloseable {
   final TicketVerifier verifier = new TicketVerifier();
   final AgentRegistry agents = new AgentRegistry();
   final AgentSigner puller = new AgentSigner(new AgentId("puller"), verifier);
+  final AgentSigner sourceSigner = new AgentSigner(new AgentId("source"), verifier);
+  final AgentRegistered source;
   final byte[] content = new byte[CONTENT_LENGTH];
   final BlockServer server;
   final Endpoint endpoint;
@@ -71,7 +74,8 @@ final class TransferFixture implements AutoCloseable {
     server =
         new BlockServer(
             vertx,
-            new TicketGate(NORTH, verifier, new AgentAuthenticator(agents, verifier, () -> now)),
+            new TicketGate(
+                NORTH, verifier, new AgentAuthenticator(agents, verifier, () -> now), sourceSigner),
             segments,
             new BlockServer.Packing(
                 (job, snapshot, segment, bitmap, pages) ->
@@ -88,30 +92,38 @@ final class TransferFixture implements AutoCloseable {
             .toCompletableFuture()
             .get(10, TimeUnit.SECONDS);
     endpoint = new Endpoint("127.0.0.1", port);
+    source = sourceAt(endpoint);
     client = client(puller);
   }
 
   void register(String agentId, RegionId region, AgentSigner agentSigner) {
-    Endpoint nowhere = new Endpoint("127.0.0.1", 1);
-    agents.heard(
-        new AgentRegistered(
-            new AgentId(agentId),
-            region,
-            new StoreIdentity(new StoreId("st-1"), Optional.empty()),
-            "test",
-            nowhere,
-            nowhere,
-            "00",
-            "",
-            agentSigner.publicKey(),
-            1,
-            1,
-            1,
-            1,
-            "",
-            1,
-            clock.instant()),
-        now);
+    agents.heard(registration(agentId, region, agentSigner, new Endpoint("127.0.0.1", 1)), now);
+  }
+
+  /** The source, as reached through a proxy. */
+  AgentRegistered sourceAt(Endpoint at) {
+    return registration("source", NORTH, sourceSigner, at);
+  }
+
+  AgentRegistered registration(
+      String agentId, RegionId region, AgentSigner agentSigner, Endpoint at) {
+    return new AgentRegistered(
+        new AgentId(agentId),
+        region,
+        new StoreIdentity(new StoreId("st-1"), Optional.empty()),
+        "test",
+        at,
+        at,
+        "00",
+        "",
+        agentSigner.publicKey(),
+        1,
+        1,
+        1,
+        1,
+        "",
+        1,
+        clock.instant());
   }
 
   BlockClient client(AgentSigner agentSigner) {

@@ -28,7 +28,7 @@ class WrongClockTest {
 
       try (BlockClient client = fixture.client(puller);
           SegmentBody body =
-              client.pull(fixture.endpoint, wanted(0, fixture.ticket()), StopSignal.NONE)) {
+              client.pull(fixture.source, wanted(0, fixture.ticket()), StopSignal.NONE)) {
         assertThat(body.fileLength()).isEqualTo(fixture.content.length);
       }
     }

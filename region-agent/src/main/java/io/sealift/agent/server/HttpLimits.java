@@ -1,4 +1,4 @@
-package io.sealift.agent.transfer;
+package io.sealift.agent.server;
 
 import io.sealift.connection.ConnectionGuard;
 import io.vertx.core.Handler;

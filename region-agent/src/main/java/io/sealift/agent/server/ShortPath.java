@@ -1,4 +1,4 @@
-package io.sealift.agent.transfer;
+package io.sealift.agent.server;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;

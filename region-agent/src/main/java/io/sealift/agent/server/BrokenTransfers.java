@@ -1,4 +1,4 @@
-package io.sealift.agent.transfer;
+package io.sealift.agent.server;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;

@@ -1,4 +1,4 @@
-package io.sealift.agent.transfer;
+package io.sealift.agent.server;
 
 import io.netty.buffer.Unpooled;
 import io.vertx.core.buffer.Buffer;

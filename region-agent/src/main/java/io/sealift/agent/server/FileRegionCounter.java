@@ -1,4 +1,4 @@
-package io.sealift.agent.transfer;
+package io.sealift.agent.server;
 
 import io.micrometer.core.instrument.Counter;
 import io.netty.channel.ChannelHandler;

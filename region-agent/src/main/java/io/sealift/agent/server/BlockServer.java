@@ -1,8 +1,12 @@
-package io.sealift.agent.transfer;
+package io.sealift.agent.server;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.agent.store.StoreException;
+import io.sealift.agent.transfer.ByteRange;
+import io.sealift.agent.transfer.RefusedException;
+import io.sealift.agent.transfer.SignedCall;
+import io.sealift.agent.transfer.TicketGate;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
@@ -42,9 +46,6 @@ import org.slf4j.LoggerFactory;
 public final class BlockServer {
   private static final Logger LOGGER = LoggerFactory.getLogger(BlockServer.class);
 
-  /** Names some pages of the requested blocks. */
-  public static final String PAGES_HEADER = "Sealift-Pages";
-
   private static final int DAMAGED = 422;
 
   /** The blocks cannot be opened here, but may be pulled unchanged. */
@@ -77,7 +78,7 @@ public final class BlockServer {
      *
      * @param job the job that needs them
      * @param bitmap the blocks, as {@link BlockBitmap} writes them
-     * @param pages the value of {@link #PAGES_HEADER}, or an empty text
+     * @param pages the value of {@link SignedCall#PAGES_HEADER}, or an empty text
      */
     byte[] pack(CopyJobId job, SnapshotId snapshot, int segment, String bitmap, String pages)
         throws FailureException, MessageFormatException;
@@ -172,7 +173,7 @@ public final class BlockServer {
     respond(request, vertx.executeBlocking(() -> answer(request), false));
   }
 
-  private static void respond(HttpServerRequest request, Future<Runnable> answer) {
+  private void respond(HttpServerRequest request, Future<Runnable> answer) {
     answer.onSuccess(Runnable::run).onFailure(problem -> refuse(request, problem));
   }
 
@@ -197,7 +198,7 @@ public final class BlockServer {
     }
     String bitmap = TicketGate.header(request, BlockBitmap.HEADER);
     if (!bitmap.isEmpty()) {
-      String pages = TicketGate.header(request, PAGES_HEADER);
+      String pages = TicketGate.header(request, SignedCall.PAGES_HEADER);
       Callable<Runnable> packing =
           () -> packed(request, pack(ticket.jobId(), snapshot, segment, bitmap, pages));
       return () -> respond(request, packers.executeBlocking(packing, false));
@@ -335,7 +336,7 @@ public final class BlockServer {
     }
   }
 
-  private static void refuse(HttpServerRequest request, Throwable problem) {
+  private void refuse(HttpServerRequest request, Throwable problem) {
     var response = request.response();
     if (response.closed()) {
       return;
@@ -346,10 +347,10 @@ public final class BlockServer {
           .addKeyValue("path", request.path())
           .addKeyValue("reason", refused.getMessage())
           .log("pull refused");
-      response.setStatusCode(refused.status()).end(refused.line());
+      gate.refuse(request, refused);
     } else {
       LOGGER.atError().setCause(problem).log("pull failed");
-      response.setStatusCode(500).end("internal error\n");
+      gate.refuse(request, new RefusedException(500, "internal error"));
     }
   }
 }

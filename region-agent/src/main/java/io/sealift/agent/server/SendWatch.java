@@ -1,4 +1,4 @@
-package io.sealift.agent.transfer;
+package io.sealift.agent.server;
 
 import io.sealift.copy.SnapshotId;
 import io.vertx.core.Context;

@@ -1,0 +1,86 @@
+package io.sealift.agent.transfer;
+
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.FailureException;
+import io.sealift.copy.StopSignal;
+import io.sealift.http.BlockConnection;
+import io.sealift.http.ResponseHead;
+import io.sealift.protocol.AgentMessage.AgentRegistered;
+import io.sealift.protocol.BlockBitmap;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * A signed request to one agent's block port. Believes a refusal only if this agent signed it for
+ * this request: the port has no TLS, and a refusal can fail a copy for good.
+ *
+ * @param signature the value of {@link SignedCall#HEADER}
+ */
+record SourceCall(AgentRegistered source, SignedCall call, String signature) {
+  /** The head of the request. Takes the value of {@code Range}, or an empty text. */
+  String head(String range) {
+    return "GET %s HTTP/1.1\r\n".formatted(call.path())
+        + field("Host", source.blockEndpoint().toString())
+        + field("Authorization", SignedCall.TICKET_SCHEME + call.ticket())
+        + field(SignedCall.HEADER, signature)
+        + field(BlockBitmap.HEADER, call.blocks())
+        + field(SignedCall.PAGES_HEADER, call.pages())
+        + field("Range", range)
+        + "\r\n";
+  }
+
+  private static String field(String name, String value) {
+    return value.isEmpty() ? "" : name + ": " + value + "\r\n";
+  }
+
+  /** Reads the head of the answer for this range. Returns the length of the whole file. */
+  long readPart(BlockConnection connection, ByteRange range, StopSignal stop)
+      throws FailureException {
+    ResponseHead response = connection.readHead(stop);
+    if (response.status() != 206) {
+      throw refused(connection, response, range.toString(), stop);
+    }
+    String contentRange = response.field("Content-Range");
+    String total = contentRange.replaceFirst(".*/", "");
+    long fileLength = total.matches("\\d{1,18}") ? Long.parseLong(total) : 0;
+    if (response.contentLength() != range.length()
+        || !contentRange.equals(range.contentRange(fileLength))) {
+      throw connection.failure("it answered with another range");
+    }
+    return fileLength;
+  }
+
+  /** Reads the head of an answer that is one sealed message. Returns its length. */
+  long readMessage(BlockConnection connection, StopSignal stop) throws FailureException {
+    ResponseHead response = connection.readHead(stop);
+    if (response.status() != 200 || response.contentLength() <= 0) {
+      throw refused(connection, response, "", stop);
+    }
+    return response.contentLength();
+  }
+
+  private FailureException refused(
+      BlockConnection connection, ResponseHead response, String range, StopSignal stop)
+      throws FailureException {
+    long length = Math.max(0, Math.min(SignedCall.MAX_REASON_CHARS, response.contentLength()));
+    ByteBuffer body = ByteBuffer.allocate((int) length);
+    connection.readFully(body, stop);
+    String reason = SignedCall.reason(new String(body.array(), StandardCharsets.US_ASCII));
+    if (!AgentAuthenticator.verifies(
+        source,
+        call.refusal(signature, range, response.status(), reason),
+        response.field(SignedCall.REFUSAL_HEADER))) {
+      return connection.failure("the answer is not signed by agent " + source.agentId());
+    }
+    String message = "cannot pull from %s: %s".formatted(connection.endpoint(), reason);
+    return new FailureException(
+        switch (response.status()) {
+          case 401 -> FailureCode.TICKET_REFUSED;
+          case 404 -> FailureCode.SOURCE_GONE;
+          case 409 -> FailureCode.UNSUPPORTED;
+          case 422 -> FailureCode.SOURCE_CORRUPT;
+          default -> FailureCode.SOURCE_UNREACHABLE;
+        },
+        message);
+  }
+}
