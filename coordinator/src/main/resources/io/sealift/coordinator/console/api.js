@@ -88,7 +88,7 @@ async function events(path, told, signal) {
   }
 }
 
-/** Uploads encrypted bytes. `fetch` cannot tell how much was sent. */
+/** Uploads encrypted bytes, and returns the bytes of the answer. `fetch` cannot tell how much was sent. */
 const upload = (path, headers, body, onShare, signal) => new Promise((resolve, reject) => {
   signal.throwIfAborted();
   const request = new XMLHttpRequest();
@@ -96,9 +96,10 @@ const upload = (path, headers, body, onShare, signal) => new Promise((resolve, r
   request.open('PUT', path);
   Object.entries({ ...headers, 'content-type': 'application/octet-stream', 'x-sealift-console': sessionStorage.getItem(SECRET) || 'none' })
     .forEach(([name, value]) => request.setRequestHeader(name, value));
-  request.responseType = 'json';
+  request.responseType = 'arraybuffer';
   request.upload.onprogress = ({ loaded, total }) => onShare(loaded / total);
-  request.onload = () => (request.status === 200 ? resolve(request.response) : failed(request.status, request.response || undefined));
+  request.onload = () => (request.status === 200 ? resolve(request.response)
+    : new Response(request.response).json().then((json) => failed(request.status, json), () => failed(request.status)));
   request.onerror = request.onabort = () => failed(0);
   signal.addEventListener('abort', () => request.abort());
   request.send(body);

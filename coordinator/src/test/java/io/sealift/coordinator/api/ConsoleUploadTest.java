@@ -6,10 +6,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.TestAgents;
-import io.sealift.copy.AttemptId;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.Endpoint;
-import io.sealift.protocol.SegmentReceipt;
 import io.sealift.protocol.SegmentTransfer;
 import io.sealift.protocol.StrictJson;
 import io.sealift.signature.AccessKey;
@@ -34,6 +32,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -42,8 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Segments that web pages upload through a coordinator to an agent, which is a real server. */
 final class ConsoleUploadTest extends WithApi {
   private static final String PASSWORD = "password";
-  private static final String HELD =
-      "{\"sealedKey\":\"key\",\"held\":{\"blocks\":\"c0\",\"tags\":\"AAAA\"}}";
+  private static final String START = "{\"sealedKey\":\"key\",\"transfer\":\"PLAIN\"}";
   private static final int MOST_OF_ONE_ACCOUNT = 22;
 
   private final Vertx vertx = Vertx.vertx();
@@ -51,7 +49,10 @@ final class ConsoleUploadTest extends WithApi {
   private final BlockingQueue<HttpServerRequest> arrived = new LinkedBlockingQueue<>();
   private volatile CompletableFuture<Void> answers = CompletableFuture.completedFuture(null);
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
-  private volatile boolean isRefusing;
+  private volatile Consumer<HttpServerRequest> agent =
+      request ->
+          request.bodyHandler(
+              body -> request.response().setChunked(true).end("frames for " + body));
 
   @BeforeEach
   void startAgent(@TempDir Path directory) throws Exception {
@@ -126,31 +127,10 @@ final class ConsoleUploadTest extends WithApi {
     return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(certificate));
   }
 
-  /** Answers when the whole body has arrived. */
   private void store(HttpServerRequest request) {
     request.connection().closeHandler(gone -> closed.complete(null));
     arrived.add(request);
-    if (isRefusing) {
-      request
-          .response()
-          .setStatusCode(409)
-          .putHeader("connection", "close")
-          .end("the target was cancelled\n");
-      return;
-    }
-    request.bodyHandler(body -> request.response().end(receipt(body)));
-  }
-
-  private static Buffer receipt(Buffer body) {
-    try {
-      return Buffer.buffer(
-          StrictJson.mapper()
-              .writeValueAsBytes(
-                  new SegmentReceipt(
-                      0, new AttemptId("a-1"), 1, body.length(), body.length(), "0".repeat(64))));
-    } catch (java.io.IOException e) {
-      throw new AssertionError(e);
-    }
+    agent.accept(request);
   }
 
   private String head(AccessKey key, String length) throws Exception {
@@ -172,7 +152,9 @@ final class ConsoleUploadTest extends WithApi {
     String head = head(ApiFixture.ALICE_KEY, "Content-Length: 5\r\n");
     int before = api.audits.records().size();
 
-    assertThat(api.exchange(head + "12345")).startsWith("HTTP/1.1 200").contains("plainBytes\":5");
+    assertThat(api.exchange(head + "12345"))
+        .startsWith("HTTP/1.1 200")
+        .endsWith("frames for 12345");
 
     assertThat(api.audits.records()).hasSize(before);
   }
@@ -207,11 +189,29 @@ final class ConsoleUploadTest extends WithApi {
 
   @Test
   void anEarlyRefusalArrivesWhileTheBodyIsStillMissing() throws Exception {
-    isRefusing = true;
+    agent = request -> request.response().setChunked(true).end("sealed refusal");
 
     assertThat(api.exchange(head(ApiFixture.ALICE_KEY, "Content-Length: 5\r\n") + "1"))
-        .startsWith("HTTP/1.1 409")
-        .contains("the target was cancelled");
+        .startsWith("HTTP/1.1 200")
+        .endsWith("sealed refusal");
+  }
+
+  @Test
+  void theTextOfAnAnswerWithoutFramesReachesNoUser() throws Exception {
+    agent = request -> request.response().setStatusCode(409).end("call me");
+
+    assertThat(api.exchange(head(ApiFixture.ALICE_KEY, "Content-Length: 5\r\n") + "12345"))
+        .startsWith("HTTP/1.1 503")
+        .doesNotContain("call me");
+  }
+
+  @Test
+  void anEndlessAnswerDoesNotFillTheMemory() throws Exception {
+    agent = request -> request.response().setChunked(true).write(Buffer.buffer(new byte[1 << 20]));
+
+    assertThat(api.exchange(head(ApiFixture.ALICE_KEY, "Content-Length: 5\r\n") + "12345"))
+        .startsWith("HTTP/1.1 503");
+    closed.get(20, TimeUnit.SECONDS);
   }
 
   @Test
@@ -244,20 +244,20 @@ final class ConsoleUploadTest extends WithApi {
   }
 
   private String announcement() throws Exception {
-    return head(ApiFixture.ALICE_KEY, "Content-Length: " + HELD.length() + "\r\n")
+    return head(ApiFixture.ALICE_KEY, "Content-Length: " + START.length() + "\r\n")
             .replace("PUT /", "POST /")
             .replace("octet-stream", "json")
             .replace("Transfer: t-1", "Ticket: ticket")
-        + HELD;
+        + START;
   }
 
   @Test
-  void fingerprintsReachTheAgentAndItsAnswerNamesTheEqualBlocks() throws Exception {
+  void anAnnouncementReachesTheAgent() throws Exception {
     String request = announcement();
     int before = api.audits.records().size();
 
-    assertThat(api.exchange(request)).contains("{\"transferId\":\"t-1\",\"equal\":\"80\"}");
-    assertThat(announced).containsExactly(HELD);
+    assertThat(api.exchange(request)).contains("{\"transferId\":\"t-1\"}");
+    assertThat(announced).containsExactly(START);
     assertThat(api.audits.records()).hasSize(before);
   }
 

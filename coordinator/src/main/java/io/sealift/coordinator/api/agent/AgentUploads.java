@@ -9,11 +9,12 @@ import io.sealift.copy.AgentName;
 import io.sealift.copy.TraceParent;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.Endpoint;
-import io.sealift.protocol.SegmentReceipt;
 import io.sealift.protocol.SegmentTransfer;
 import io.sealift.protocol.StrictJson;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
@@ -38,9 +39,6 @@ import java.util.function.Function;
  */
 public final class AgentUploads {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
-
-  /** An agent reads a segment of the older version before it answers. */
-  private static final Duration COMPARISON_PATIENCE = Duration.ofSeconds(30);
 
   private static final int IDLE_SECONDS = 60;
   private static final int MAX_UPLOADS = 64;
@@ -75,7 +73,7 @@ public final class AgentUploads {
    */
   public record Segment(AgentName agent, String path) {}
 
-  /** Announces an upload. The agent's answer names the blocks that it already has. */
+  /** Announces an upload at the agent's control port. */
   public CompletionStage<SegmentTransfer.Ready> announce(
       AccountId account,
       TraceParent trace,
@@ -85,13 +83,15 @@ public final class AgentUploads {
     return withPlace(
             account,
             segment,
-            agent ->
-                calls.post(agent, trace, segment.path(), COMPARISON_PATIENCE, ticket, json(start)))
+            agent -> calls.post(agent, trace, segment.path(), PATIENCE, ticket, json(start)))
         .thenApply(AgentUploads::ready);
   }
 
-  /** Sends the request's body on, as an upload that was announced. Returns the agent's answer. */
-  public CompletionStage<SegmentReceipt> relay(
+  /**
+   * Sends the request's body on, as an upload that was announced. Returns the agent's sealed
+   * frames, which only the page can open.
+   */
+  public CompletionStage<Buffer> relay(
       AccountId account, HttpExchange exchange, Segment segment, String transferId) {
     return withPlace(
         account,
@@ -127,23 +127,19 @@ public final class AgentUploads {
     if (answer.statusCode() != OK) {
       throw refused(answer.statusCode(), answer.body());
     }
-    return read(answer.body(), SegmentTransfer.Ready.class);
-  }
-
-  private static <T> T read(String json, Class<T> type) {
     try {
-      return StrictJson.mapper().readValue(json, type);
+      return StrictJson.mapper().readValue(answer.body(), SegmentTransfer.Ready.class);
     } catch (IOException e) {
       throw RefusedException.unavailable("agent", "its answer is malformed");
     }
   }
 
-  private CompletionStage<SegmentReceipt> send(
+  private CompletionStage<Buffer> send(
       HttpExchange exchange, Endpoint endpoint, String path, String transferId) {
-    CompletableFuture<SegmentReceipt> answer = new CompletableFuture<>();
+    CompletableFuture<Buffer> answer = new CompletableFuture<>();
     RequestOptions options =
         new RequestOptions()
-            .setMethod(HttpMethod.PUT)
+            .setMethod(HttpMethod.POST)
             .setHost(endpoint.host())
             .setPort(endpoint.port())
             .setURI(path)
@@ -162,42 +158,48 @@ public final class AgentUploads {
                     .onFailure(
                         problem ->
                             answer.completeExceptionally(
-                                problem instanceof RefusedException
-                                    ? problem
-                                    : RefusedException.unavailable(
-                                        "agent", "the connection to it broke, try again"))));
+                                RefusedException.unavailable(
+                                    "agent", "the connection to it broke, try again"))));
     return answer;
   }
 
-  private static Future<SegmentReceipt> send(HttpExchange exchange, HttpClientRequest request) {
+  private static Future<Buffer> send(HttpExchange exchange, HttpClientRequest request) {
     // Without this handler, the library logs every connection that breaks.
     request.exceptionHandler(gone -> {});
     if (exchange.request().response().closed()) {
       // The body would never end.
       request.reset();
-      return Future.failedFuture(RefusedException.invalid("request", "the connection was closed"));
+      return Future.failedFuture("the page closed its connection");
     }
     // Only a closed connection makes the agent stop waiting for the rest of the body.
     exchange.request().response().closeHandler(gone -> request.reset());
     exchange.request().pipe().endOnFailure(false).to(request);
-    // A refused upload must not keep its connection.
-    return request.response().compose(AgentUploads::answer).onFailure(refused -> request.reset());
+    // A transfer has a connection of its own. After a refusal, its body may still be on its way.
+    return request
+        .response()
+        .compose(AgentUploads::frames)
+        .andThen(ended -> request.connection().close());
   }
 
-  private static Future<SegmentReceipt> answer(HttpClientResponse response) {
-    String length = response.getHeader(HttpHeaders.CONTENT_LENGTH);
-    if (length == null || Long.parseLong(length) > MAX_ANSWER_BYTES) {
-      return Future.failedFuture(RefusedException.unavailable("agent", "its answer is malformed"));
+  /** The block port has no TLS, so any other answer may be forged. Its text is never shown. */
+  private static Future<Buffer> frames(HttpClientResponse response) {
+    if (response.statusCode() != OK) {
+      return Future.failedFuture("the answer has no frames");
     }
-    return response
-        .body()
-        .map(
-            body -> {
-              if (response.statusCode() != OK) {
-                throw refused(response.statusCode(), body.toString());
+    Promise<Buffer> all = Promise.promise();
+    Buffer frames = Buffer.buffer();
+    response
+        .handler(
+            part -> {
+              if (frames.length() + part.length() > MAX_ANSWER_BYTES) {
+                all.tryFail("the answer is too long");
+              } else {
+                frames.appendBuffer(part);
               }
-              return read(body.toString(), SegmentReceipt.class);
-            });
+            })
+        .exceptionHandler(all::tryFail)
+        .endHandler(end -> all.tryComplete(frames));
+    return all.future();
   }
 
   private static RefusedException refused(int status, String reason) {

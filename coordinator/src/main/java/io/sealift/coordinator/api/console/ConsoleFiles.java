@@ -57,6 +57,7 @@ final class ConsoleFiles {
           "import/dialog.js",
           "import/disk.js",
           "import/file.js",
+          "import/frames.js",
           "import/hpke.js",
           "import/qcow2.js",
           "import/running.js",

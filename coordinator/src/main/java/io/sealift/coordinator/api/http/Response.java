@@ -62,6 +62,11 @@ public sealed interface Response {
     return new Raw(200, mediaType, Buffer.buffer(body), Map.of());
   }
 
+  /** Status 200 with bytes. */
+  static Response bytes(Buffer body) {
+    return new Raw(200, "application/octet-stream", body, Map.of());
+  }
+
   /** Returns the same response with a serialized body. */
   default Response serialized() {
     if (!(this instanceof Json json)) {

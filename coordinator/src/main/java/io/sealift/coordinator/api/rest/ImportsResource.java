@@ -86,7 +86,6 @@ public final class ImportsResource {
    *
    * @param transferId allows one upload, within a minute
    */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   private record UploadReady(String transferId) {}
 
   private record Found(TargetCopy target, List<TransferOffers.Upload> disks) {}
@@ -195,7 +194,7 @@ public final class ImportsResource {
             .toList());
   }
 
-  /** Announces a segment of a web page to an agent, which compares it with the older version. */
+  /** Announces a segment of a web page to an agent. */
   private CompletionStage<Response> announceSegment(Call call) {
     UploadAnnouncement body = call.body(UploadAnnouncement.class);
     return uploads
@@ -209,11 +208,11 @@ public final class ImportsResource {
         .thenApply(ready -> Response.ok(new UploadReady(ready.transferId())));
   }
 
-  /** Sends a segment from a web page on to an agent. */
+  /** Sends the sealed frames of a web page on to an agent, and returns the agent's frames. */
   private CompletionStage<Response> uploadSegment(Call call) {
     return uploads
         .relay(call.account(), call.exchange(), segment(call), call.header(TRANSFER))
-        .thenApply(Response::ok);
+        .thenApply(frames -> Response.bytes(frames));
   }
 
   private static AgentUploads.Segment segment(Call call) {

@@ -1,8 +1,9 @@
 // Imports a disk: encrypts its blocks for an agent of the region, and uploads them one segment after the other.
-import { api, isMissing } from '../api.js';
+import { api, ApiFailure, isMissing } from '../api.js';
 import { FULL } from '../copy/request.js';
 import { token } from '../format.js';
 import { refuseIf } from './file.js';
+import { openAnswer, sealUpload } from './frames.js';
 import { join, seal } from './hpke.js';
 
 const KEPT = 'sealift-imports';
@@ -15,10 +16,6 @@ const COMPARING_TRIES = 2;
 const NEAR = 10;
 const BUSY = 409;
 const BROKEN = 500;
-const TAG_BYTES = 16;
-// The first four bytes of a nonce.
-const MESSAGE = 0;
-const FINGERPRINT = 1;
 
 const pause = (tries = 1) => new Promise((resolve) => setTimeout(resolve, PAUSE * 2 ** (tries - 1)));
 const isPassing = ({ status }) => status === 0 || status >= BROKEN;
@@ -64,50 +61,37 @@ function dataBlocks(bytes, size) {
 
 const sizeOf = (blocks, bytes, size) => blocks.reduce((sum, block) => sum + Math.min(size, bytes.length - block * size), 0);
 
-function bitmapOf(blocks, count) {
-  const bits = new Uint8Array(Math.ceil(count / 8));
-  blocks.forEach((block) => {
-    bits[block >> 3] |= 0x80 >> (block & 7);
-  });
-  return hex(bits);
-}
-
-const hasBlock = (bitmap, block) => (parseInt(bitmap[block >> 2], 16) & (8 >> (block & 3))) !== 0;
-
-function encrypt(key, purpose, number, bytes, additionalData = new Uint8Array()) {
-  const iv = new DataView(new ArrayBuffer(12));
-  iv.setUint32(0, purpose);
-  iv.setUint32(8, number);
-  return crypto.subtle.encrypt({ name: 'AES-GCM', iv, additionalData }, key, bytes);
-}
-
 /**
- * Sends the blocks of a segment that the agent does not have, and returns their size. Each call uses a new key, which
- * only the agent gets. So the coordinator cannot read a block, and cannot test a guess against a fingerprint.
+ * Announces one transfer, sends it, and returns what the agent told. Each call uses a new key, which only the agent
+ * gets. So the coordinator cannot read a block, test a guess against a proof, or forge an answer.
  */
-async function sendBlocks(offer, { segment, bytes, blocks }, mayCompare, onShare, signal) {
-  const { geometry: { blockSizeBytes: size }, snapshotId, baseSnapshotId, ticket } = offer.disks[0];
-  const path = `/v1/uploads/${snapshotId}/${segment}`;
+async function exchange(offer, segment, withProofs, sent, onShare, signal) {
+  const { snapshotId, ticket } = offer.disks[0];
+  const path = `/v1/uploads/${snapshotId}/${segment.number}`;
   const url = `${path}?region=${offer.region}&agentId=${offer.agentId}`;
-  const bitmap = bitmapOf(blocks, Math.ceil(bytes.length / size));
-  const plain = (block) => bytes.subarray(block * size, (block + 1) * size);
   const secret = crypto.getRandomValues(new Uint8Array(32));
-  const key = await crypto.subtle.importKey('raw', secret, 'AES-GCM', false, ['encrypt']);
-  const announcement = { sealedKey: encoded(await seal(decoded(offer.publicKey), PURPOSE, path, secret)) };
-  if (mayCompare && baseSnapshotId) {
-    const tags = [];
-    for (const block of blocks) tags.push(new Uint8Array((await encrypt(key, FINGERPRINT, block, plain(block))).slice(-TAG_BYTES)));
-    announcement.held = { blocks: bitmap, tags: encoded(join(...tags)) };
-  }
-  const { transferId, equal } = await api.post(url, announcement, signal, { 'sealift-ticket': ticket });
-  const changed = blocks.filter((block) => !(equal && hasBlock(equal, block)));
-  // The agent must agree on the omitted blocks, because their numbers came through the coordinator.
-  const omitted = new DataView(new ArrayBuffer(4 * (blocks.length - changed.length)));
-  blocks.filter((block) => !changed.includes(block)).forEach((block, i) => omitted.setUint32(4 * i, block));
-  const messages = [await encrypt(key, MESSAGE, 0, new TextEncoder().encode(bitmap), omitted)];
-  for (const block of changed) messages.push(await encrypt(key, MESSAGE, messages.length, plain(block), omitted));
-  await api.upload(url, { 'sealift-transfer': transferId }, new Blob(messages), onShare, signal);
-  return sizeOf(changed, bytes, size);
+  const body = await sealUpload(secret, segment, withProofs, sent);
+  const sealedKey = encoded(await seal(decoded(offer.publicKey), PURPOSE, path, secret));
+  const { transferId } = await api.post(url, { sealedKey, transfer: withProofs ? 'PLAIN' : 'FULL' }, signal, { 'sealift-ticket': ticket });
+  return openAnswer(secret, segment, await api.upload(url, { 'sealift-transfer': transferId }, body, onShare, signal));
+}
+
+/** The failure of a transfer that did not end with "done". */
+function failureOf({ status, reason } = { status: BROKEN, reason: '' }) {
+  const general = status >= BROKEN ? 'UNAVAILABLE' : status === BUSY ? 'CONFLICT' : 'INVALID';
+  const { code = general, message = reason } = reason.startsWith('{') ? JSON.parse(reason) : {};
+  return new ApiFailure(status, code, message);
+}
+
+/** Sends the blocks of a segment that the agent does not have, and returns their size. */
+async function sendBlocks(offer, segment, mayCompare, onShare, signal) {
+  const compares = mayCompare && Boolean(offer.disks[0].baseSnapshotId);
+  // A transfer without blocks ends with "done", or with the request for the missing ones.
+  let told = compares ? await exchange(offer, segment, true, [], () => {}, signal) : { wanted: segment.blocks };
+  const { wanted = [] } = told;
+  if (wanted.length > 0) told = await exchange(offer, segment, compares, wanted, onShare, signal);
+  if (!told.isDone) throw failureOf(told.refusal);
+  return sizeOf(wanted, segment.bytes, segment.size);
 }
 
 /**
@@ -197,7 +181,7 @@ async function uploadAlone(name, disk, wish, onProgress, signal) {
       try {
         // A slow older version must not fail the import.
         const mayCompare = known.transfer !== FULL && tries <= COMPARING_TRIES;
-        const sent = await sendBlocks(offer, { segment, bytes, blocks }, mayCompare, (share) => onProgress(from + share * bytes.length), signal);
+        const sent = await sendBlocks(offer, { number: segment, bytes, size: geometry.blockSizeBytes, blocks }, mayCompare, (share) => onProgress(from + share * bytes.length), signal);
         sizes.sent += sent;
         equalBytes += sizeOf(blocks, bytes, geometry.blockSizeBytes) - sent;
         return;

@@ -1,0 +1,96 @@
+// The sealed frames of one upload, as docs/agent-http.md describes them. A page cannot keep a request open, so it sends
+// its answers in advance.
+const BLOCK_LIST = 1;
+const PROOFS = 3;
+const WANT_BLOCKS = 4;
+const BLOCK = 5;
+const DONE = 8;
+const REFUSAL = 9;
+const HEADER_BYTES = 5;
+const TAG_BYTES = 16;
+// The first four bytes of a nonce.
+const FROM_CLIENT = 0;
+const PROOF = 1;
+const FROM_AGENT = 2;
+
+const text = (bytes) => new TextDecoder().decode(bytes);
+const keyOf = (secret, use) => crypto.subtle.importKey('raw', secret, 'AES-GCM', false, [use]);
+
+function cipher(purpose, number, additionalData = new Uint8Array()) {
+  const iv = new DataView(new ArrayBuffer(12));
+  iv.setUint32(0, purpose);
+  iv.setUint32(8, number);
+  return { name: 'AES-GCM', iv, additionalData };
+}
+
+function associated(kind, length, block = 0) {
+  const data = new DataView(new ArrayBuffer(HEADER_BYTES + 4));
+  data.setUint8(0, kind);
+  data.setUint32(1, length);
+  data.setUint32(HEADER_BYTES, block);
+  return data.buffer;
+}
+
+function bitmapOf(blocks, count) {
+  const bits = new Uint8Array(Math.ceil(count / 8));
+  blocks.forEach((block) => {
+    bits[block >> 3] |= 0x80 >> (block & 7);
+  });
+  return Array.from(bits, (byte) => byte.toString(16).padStart(2, '0')).join('');
+}
+
+const hasBlock = (bitmap, block) => (parseInt(bitmap[block >> 2], 16) & (8 >> (block & 3))) !== 0;
+
+/**
+ * Returns the body of an upload.
+ *
+ * @param secret 32 random bytes, for this body only
+ * @param segment {bytes, size, blocks}: its bytes, the size of a block, and the blocks that are not empty
+ * @param withProofs whether the agent compares the blocks with an older version
+ * @param sent the blocks to send, in ascending order
+ */
+export async function sealUpload(secret, { bytes, size, blocks }, withProofs, sent) {
+  const key = await keyOf(secret, 'encrypt');
+  const plain = (block) => bytes.subarray(block * size, (block + 1) * size);
+  const parts = [];
+  let number = 0;
+  const add = async (kind, message, block) => {
+    const data = associated(kind, message.length, block);
+    parts.push(data.slice(0, HEADER_BYTES), await crypto.subtle.encrypt(cipher(FROM_CLIENT, number++, data), key, message));
+  };
+  await add(BLOCK_LIST, new TextEncoder().encode(bitmapOf(blocks, Math.ceil(bytes.length / size))));
+  if (withProofs) {
+    const proofs = new Uint8Array(blocks.length * TAG_BYTES);
+    for (const [i, block] of blocks.entries()) {
+      const sealed = await crypto.subtle.encrypt(cipher(PROOF, block), key, plain(block));
+      proofs.set(new Uint8Array(sealed.slice(-TAG_BYTES)), i * TAG_BYTES);
+    }
+    await add(PROOFS, proofs);
+  }
+  for (const block of sent) await add(BLOCK, plain(block), block);
+  return new Blob(parts);
+}
+
+/**
+ * Reads the agent's answer up to the first frame that does not open.
+ *
+ * @param answer an ArrayBuffer
+ * @return {isDone?, wanted?, refusal?}: `wanted` are the blocks that the agent asked for, and `refusal` is {status, reason}
+ */
+export async function openAnswer(secret, { blocks }, answer) {
+  const key = await keyOf(secret, 'decrypt');
+  const view = new DataView(answer);
+  const told = {};
+  for (let at = 0, number = 0; at + HEADER_BYTES <= answer.byteLength; number++) {
+    const kind = view.getUint8(at);
+    const length = view.getUint32(at + 1);
+    const sealed = answer.slice(at + HEADER_BYTES, at + HEADER_BYTES + length + TAG_BYTES);
+    const message = await crypto.subtle.decrypt(cipher(FROM_AGENT, number, associated(kind, length)), key, sealed).catch(() => undefined);
+    if (!message) break;
+    if (kind === DONE) told.isDone = true;
+    if (kind === WANT_BLOCKS) told.wanted = blocks.filter((block) => hasBlock(text(message), block));
+    if (kind === REFUSAL) told.refusal = { status: new DataView(message).getUint16(0), reason: text(message.slice(2)).trim() };
+    at += HEADER_BYTES + sealed.byteLength;
+  }
+  return told;
+}
