@@ -1,5 +1,10 @@
 package io.sealift.system.architecture;
 
+import java.util.Collections;
+import java.util.stream.Stream;
+import java.util.List;
+import java.io.IOException;
+import java.util.ArrayList;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.conditions.ArchConditions.callMethod;
@@ -30,6 +35,8 @@ class ArchitectureTest {
           // The coordinator's contract suites come as an archive beside its classes.
           .withImportOption(location -> !location.contains("-tests.jar"))
           .importPackages("io.sealift");
+
+  private static final List<String> MODULES = List.of("common", "coordinator", "region-agent", "deploy/standalone", "deploy/benchmarks");
 
   /** These packages use no clock, random numbers, threads, input or output. */
   private static final String[] PURE = {
@@ -122,8 +129,29 @@ class ArchitectureTest {
             .resideInAPackage("io.sealift.coordinator.."));
   }
 
+  /** Only the commands that act as an agent, or create its certificates, may know it. */
   @Test
-  void theCoordinatorTouchesNoDisk() {
+  void theCommandLineDoesNotReachIntoTheAgent() {
+    holds(noClasses().that().resideInAPackage("io.sealift.cli..").and().resideOutsideOfPackages("io.sealift.cli.role", "io.sealift.cli.init")
+      .should().dependOnClassesThat().resideInAPackage("io.sealift.agent.."));
+  }
+
+  /** Reads the sources, because the benchmarks are not on the class path. */
+  @Test
+  void noTwoClassesShareAName() throws IOException {
+    List<String> names = new ArrayList<>();
+    for (String module : MODULES) {
+      try (Stream<Path> files = Files.walk(Path.of("../..", module, "src/main/java"))) {
+        files.map(file -> String.valueOf(file.getFileName()))
+            .filter(name -> name.matches("[A-Z].*\\.java"))
+            .forEach(names::add);
+      }
+    }
+
+    assertThat(names.stream().filter(name -> Collections.frequency(names, name) > 1)).isEmpty();
+  }
+
+  @Test void theCoordinatorTouchesNoDisk() {
     holds(
         noClasses()
             .that()
