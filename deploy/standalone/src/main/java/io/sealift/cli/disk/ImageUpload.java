@@ -1,6 +1,7 @@
 package io.sealift.cli.disk;
 
-import io.sealift.cli.client.Pauses;
+import io.sealift.schedule.Retries;
+import io.sealift.schedule.Backoff;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.StopSignal;
@@ -24,8 +25,6 @@ import java.util.concurrent.atomic.AtomicLong;
  * two files or two states of a file.
  */
 public final class ImageUpload {
-  private static final long FIRST_RECEIPT_PAUSE_MILLIS = 20;
-  private static final long LAST_RECEIPT_PAUSE_MILLIS = 300;
 
   private final List<DiskFile> disks;
   private final int connections;
@@ -68,7 +67,7 @@ public final class ImageUpload {
       TransferOffer first, TransferOffer.Source offers, TransferProgress progress)
       throws IOException, InterruptedException {
     long deadline = System.nanoTime() + patience.toNanos();
-    Pauses pauses = new Pauses(FIRST_RECEIPT_PAUSE_MILLIS, LAST_RECEIPT_PAUSE_MILLIS);
+    Retries retries = new Retries(Backoff.POLL);
     for (TransferOffer offer = first; ; offer = offers.fetch()) {
       requireFits(offer);
       List<SegmentTransfers.Piece> open = pieces(offer);
@@ -82,7 +81,7 @@ public final class ImageUpload {
       } else if (System.nanoTime() > deadline) {
         throw new IOException("the agent has not confirmed the last segments to the coordinator");
       } else {
-        pauses.sleep();
+        retries.pause();
       }
     }
     for (DiskFile disk : disks) {

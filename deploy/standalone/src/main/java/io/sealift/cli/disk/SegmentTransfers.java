@@ -1,6 +1,7 @@
 package io.sealift.cli.disk;
 
-import io.sealift.cli.client.Pauses;
+import io.sealift.schedule.Retries;
+import io.sealift.schedule.Backoff;
 import io.sealift.cli.client.RestFailure;
 import io.sealift.copy.FailureException;
 import java.io.IOException;
@@ -24,8 +25,6 @@ import javax.net.ssl.SSLException;
  * no segment arrives within the given patience. It fails at once if retrying does not help.
  */
 final class SegmentTransfers {
-  private static final long FIRST_PAUSE_MILLIS = 200;
-  private static final long LAST_PAUSE_MILLIS = 2_000;
   private static final long SHOW_MILLIS = 200;
   private static final int MAX_ATTEMPTS = 100;
   private static final int MAX_TLS_ATTEMPTS = 4;
@@ -122,7 +121,7 @@ final class SegmentTransfers {
 
   private boolean moveWithRetries(Piece piece, Mover mover)
       throws IOException, InterruptedException {
-    Pauses pauses = new Pauses(FIRST_PAUSE_MILLIS, LAST_PAUSE_MILLIS);
+    Retries retries = new Retries(Backoff.CONNECTION);
     for (int attempt = 1; ; attempt++) {
       Session current = session();
       try {
@@ -138,7 +137,7 @@ final class SegmentTransfers {
           retryReason = Objects.requireNonNullElse(e.getMessage(), "no connection to the agent");
         }
       }
-      pauses.sleep();
+      retries.pause();
       renew(current);
     }
   }
