@@ -1,6 +1,6 @@
 package io.sealift.agent.server;
 
-import io.sealift.agent.transfer.RefusedException;
+import io.sealift.agent.transfer.HttpRefusalException;
 import io.sealift.connection.FairPlaces;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.StopSignal;
@@ -59,10 +59,10 @@ final class AnnouncedTransfers {
     this.nanoTime = nanoTime;
   }
 
-  synchronized void add(String id, Announced transfer) throws RefusedException {
+  synchronized void add(String id, Announced transfer) throws HttpRefusalException {
     dropLate();
     if (!places.take(transfer.ticket().account())) {
-      throw new RefusedException(503, "too many transfers at once");
+      throw new HttpRefusalException(503, "too many transfers at once");
     }
     waiting.put(
         SegmentTransfer.SCHEME + id,

@@ -2,7 +2,7 @@ package io.sealift.agent.server;
 
 import io.sealift.agent.grant.GrantKeyPair;
 import io.sealift.agent.server.AnnouncedTransfers.Announced;
-import io.sealift.agent.transfer.RefusedException;
+import io.sealift.agent.transfer.HttpRefusalException;
 import io.sealift.agent.transfer.TicketGate;
 import io.sealift.cipher.TransferCipher;
 import io.sealift.copy.IdSource;
@@ -51,10 +51,10 @@ public final class AnnouncementHandler {
   /** Checks the ticket of an announcement. Then the transfer may start. */
   SegmentTransfer.Ready accept(
       HttpServerRequest request, byte[] body, TraceParent trace, Endpoint blockPort)
-      throws RefusedException {
+      throws HttpRefusalException {
     Matcher path = PATH.matcher(request.path());
     if (!path.matches()) {
-      throw new RefusedException(404, "no such resource");
+      throw new HttpRefusalException(404, "no such resource");
     }
     TransferTicket.OfUser ticket =
         UserTransfers.ticket(
@@ -79,15 +79,15 @@ public final class AnnouncementHandler {
         String.valueOf(request.getHeader(HttpHeaders.AUTHORIZATION)), request.path());
   }
 
-  private static SegmentTransfer.Start read(byte[] body) throws RefusedException {
+  private static SegmentTransfer.Start read(byte[] body) throws HttpRefusalException {
     try {
       return StrictJson.mapper().readValue(body, SegmentTransfer.Start.class);
     } catch (IOException e) {
-      throw new RefusedException(400, "the body is malformed");
+      throw new HttpRefusalException(400, "the body is malformed");
     }
   }
 
-  private byte[] key(SegmentTransfer.Start start, String path) throws RefusedException {
+  private byte[] key(SegmentTransfer.Start start, String path) throws HttpRefusalException {
     Optional<byte[]> key =
         start.sealedKey().isPresent()
             ? keyPair.openTransferKey(decode(start.sealedKey().get()), path)
@@ -95,15 +95,15 @@ public final class AnnouncementHandler {
     return key.filter(bytes -> bytes.length == TransferCipher.KEY_LENGTH)
         .orElseThrow(
             () ->
-                new RefusedException(
+                new HttpRefusalException(
                     400, "key must have %d bytes".formatted(TransferCipher.KEY_LENGTH)));
   }
 
-  private static byte[] decode(String base64) throws RefusedException {
+  private static byte[] decode(String base64) throws HttpRefusalException {
     try {
       return Base64.getDecoder().decode(base64);
     } catch (IllegalArgumentException e) {
-      throw new RefusedException(400, "the body is malformed");
+      throw new HttpRefusalException(400, "the body is malformed");
     }
   }
 }

@@ -5,7 +5,7 @@ import io.sealift.agent.attempt.ReportFailedException;
 import io.sealift.agent.envelope.EnvelopeException;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.store.StoreException;
-import io.sealift.agent.transfer.RefusedException;
+import io.sealift.agent.transfer.HttpRefusalException;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.TraceParent;
@@ -63,12 +63,12 @@ final class Answers {
     end(200, "application/json", body);
   }
 
-  void refuse(RefusedException refusal) {
+  void refuse(HttpRefusalException refusal) {
     TraceScope.run(trace, () -> log(refusal));
     end(refusal.status(), "text/plain; charset=utf-8", refusal.line());
   }
 
-  private void log(RefusedException refusal) {
+  private void log(HttpRefusalException refusal) {
     LOGGER
         .atInfo()
         .addKeyValue("path", request.path())
@@ -82,23 +82,23 @@ final class Answers {
   }
 
   private void failNow(Throwable problem) {
-    if (problem instanceof RefusedException refusal) {
+    if (problem instanceof HttpRefusalException refusal) {
       refuse(refusal);
     } else if (problem instanceof KmsException key) {
       refuse(403, key.code(), key);
     } else if (problem instanceof StoreException store) {
       switch (store.code()) {
         case SOURCE_CORRUPT -> refuse(422, store.code(), store);
-        case SOURCE_GONE -> refuse(new RefusedException(404, message(store)));
-        case NO_SPACE -> refuse(new RefusedException(507, message(store)));
-        default -> refuse(new RefusedException(500, message(store)));
+        case SOURCE_GONE -> refuse(new HttpRefusalException(404, message(store)));
+        case NO_SPACE -> refuse(new HttpRefusalException(507, message(store)));
+        default -> refuse(new HttpRefusalException(500, message(store)));
       }
     } else if (problem instanceof EnvelopeException) {
-      refuse(new RefusedException(500, message(problem)));
+      refuse(new HttpRefusalException(500, message(problem)));
     } else if (problem instanceof FailureException stopped) {
-      refuse(new RefusedException(status(stopped.code()), message(problem)));
+      refuse(new HttpRefusalException(status(stopped.code()), message(problem)));
     } else if (problem instanceof ReportFailedException) {
-      refuse(new RefusedException(503, "the segment could not be reported"));
+      refuse(new HttpRefusalException(503, "the segment could not be reported"));
     } else {
       LOGGER.atError().addKeyValue("path", request.path()).setCause(problem).log("request failed");
       end(500, "text/plain; charset=utf-8", "internal error\n");

@@ -4,7 +4,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.transfer.ByteRange;
-import io.sealift.agent.transfer.RefusedException;
+import io.sealift.agent.transfer.HttpRefusalException;
 import io.sealift.agent.transfer.SignedCall;
 import io.sealift.agent.transfer.TicketGate;
 import io.sealift.copy.CopyJobId;
@@ -178,23 +178,23 @@ public final class BlockServer {
   }
 
   /** Checks the request and prepares its answer. The result sends the answer. */
-  private Runnable answer(HttpServerRequest request) throws RefusedException {
+  private Runnable answer(HttpServerRequest request) throws HttpRefusalException {
     if (stopping) {
-      throw new RefusedException(503, "agent is stopping");
+      throw new HttpRefusalException(503, "agent is stopping");
     }
     Matcher matcher = PATH.matcher(String.valueOf(request.path()));
     if (!matcher.matches() || request.query() != null) {
-      throw new RefusedException(404, "no such resource");
+      throw new HttpRefusalException(404, "no such resource");
     }
     if (!request.method().equals(HttpMethod.GET)) {
-      throw new RefusedException(405, "only GET is served here");
+      throw new HttpRefusalException(405, "only GET is served here");
     }
     SnapshotId snapshot = new SnapshotId(matcher.group(1));
     int segment = Integer.parseInt(matcher.group(2));
     TransferTicket.Pull ticket = authorized(request, snapshot, segment);
     Optional<String> damage = broken.take(snapshot, segment);
     if (damage.isPresent()) {
-      throw new RefusedException(DAMAGED, damage.get());
+      throw new HttpRefusalException(DAMAGED, damage.get());
     }
     String bitmap = TicketGate.header(request, BlockBitmap.HEADER);
     if (!bitmap.isEmpty()) {
@@ -210,9 +210,9 @@ public final class BlockServer {
   }
 
   /** Answers with packed blocks, if there is memory for them until they are sent. */
-  private Runnable packed(HttpServerRequest request, byte[] blocks) throws RefusedException {
+  private Runnable packed(HttpServerRequest request, byte[] blocks) throws HttpRefusalException {
     if (!sending.tryAcquire(blocks.length)) {
-      throw new RefusedException(503, "agent is sending too many other compressed blocks");
+      throw new HttpRefusalException(503, "agent is sending too many other compressed blocks");
     }
     return () ->
         request
@@ -223,25 +223,25 @@ public final class BlockServer {
   }
 
   private byte[] pack(CopyJobId job, SnapshotId snapshot, int segment, String bitmap, String pages)
-      throws RefusedException {
+      throws HttpRefusalException {
     try {
       return packed.pack(job, snapshot, segment, bitmap, pages);
     } catch (StoreException e) {
       throw refused(e);
     } catch (FailureException e) {
-      throw new RefusedException(UNABLE, String.valueOf(e.getMessage()));
+      throw new HttpRefusalException(UNABLE, String.valueOf(e.getMessage()));
     } catch (MessageFormatException e) {
-      throw new RefusedException(400, String.valueOf(e.getMessage()));
+      throw new HttpRefusalException(400, String.valueOf(e.getMessage()));
     }
   }
 
   private TransferTicket.Pull authorized(
-      HttpServerRequest request, SnapshotId snapshot, int segment) throws RefusedException {
+      HttpServerRequest request, SnapshotId snapshot, int segment) throws HttpRefusalException {
     TransferTicket.Pull pull = gate.require(request, TransferTicket.Pull.class);
     if (!pull.snapshotId().equals(snapshot)
         || segment < pull.firstSegment()
         || segment >= pull.endSegment()) {
-      throw new RefusedException(401, "ticket is for something else");
+      throw new HttpRefusalException(401, "ticket is for something else");
     }
     AgentRegistered agent = gate.caller(request, pull.target());
     LOGGER
@@ -252,11 +252,11 @@ public final class BlockServer {
     return pull;
   }
 
-  private Path find(SnapshotId snapshot, int segment) throws RefusedException {
+  private Path find(SnapshotId snapshot, int segment) throws HttpRefusalException {
     try {
       return segments
           .find(snapshot, segment)
-          .orElseThrow(() -> new RefusedException(404, "no such committed segment"));
+          .orElseThrow(() -> new HttpRefusalException(404, "no such committed segment"));
     } catch (StoreException e) {
       LOGGER
           .atWarn()
@@ -271,27 +271,28 @@ public final class BlockServer {
    * Distinguishes a damaged segment, which stays damaged, from a store that may become available
    * again.
    */
-  private static RefusedException refused(StoreException problem) {
-    return new RefusedException(
+  private static HttpRefusalException refused(StoreException problem) {
+    return new HttpRefusalException(
         problem.code() == FailureCode.SOURCE_CORRUPT ? DAMAGED : 500,
         String.valueOf(problem.getMessage()));
   }
 
-  private static long lengthOf(Path file) throws RefusedException {
+  private static long lengthOf(Path file) throws HttpRefusalException {
     try {
       return Files.size(file);
     } catch (IOException e) {
-      throw new RefusedException(404, "no such committed segment");
+      throw new HttpRefusalException(404, "no such committed segment");
     }
   }
 
-  private static ByteRange range(HttpServerRequest request, long length) throws RefusedException {
+  private static ByteRange range(HttpServerRequest request, long length)
+      throws HttpRefusalException {
     String header = TicketGate.header(request, "Range");
     ByteRange range =
         ByteRange.parse(header)
-            .orElseThrow(() -> new RefusedException(400, "range must be bytes=<first>-<last>"));
+            .orElseThrow(() -> new HttpRefusalException(400, "range must be bytes=<first>-<last>"));
     if (range.end() > length) {
-      throw new RefusedException(416, "range ends after the segment's end");
+      throw new HttpRefusalException(416, "range ends after the segment's end");
     }
     return range;
   }
@@ -341,7 +342,7 @@ public final class BlockServer {
     if (response.closed()) {
       return;
     }
-    if (problem instanceof RefusedException refused) {
+    if (problem instanceof HttpRefusalException refused) {
       LOGGER
           .atInfo()
           .addKeyValue("path", request.path())
@@ -350,7 +351,7 @@ public final class BlockServer {
       gate.refuse(request, refused);
     } else {
       LOGGER.atError().setCause(problem).log("pull failed");
-      gate.refuse(request, new RefusedException(500, "internal error"));
+      gate.refuse(request, new HttpRefusalException(500, "internal error"));
     }
   }
 }

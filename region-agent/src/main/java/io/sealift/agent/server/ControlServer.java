@@ -7,7 +7,7 @@ import io.sealift.agent.grant.SourceClient;
 import io.sealift.agent.importexport.ImportExportDirectory;
 import io.sealift.agent.kms.Kms;
 import io.sealift.agent.snapshot.CommittedSnapshots;
-import io.sealift.agent.transfer.RefusedException;
+import io.sealift.agent.transfer.HttpRefusalException;
 import io.sealift.agent.transfer.TicketGate;
 import io.sealift.copy.TraceParent;
 import io.sealift.protocol.Endpoint;
@@ -114,9 +114,9 @@ public final class ControlServer {
     Answers answers = new Answers(request, trace(request), vertx);
     String path = String.valueOf(request.path());
     if (stopping) {
-      answers.refuse(new RefusedException(503, "agent is stopping"));
+      answers.refuse(new HttpRefusalException(503, "agent is stopping"));
     } else if (request.query() != null) {
-      answers.refuse(new RefusedException(400, "a query is not allowed here"));
+      answers.refuse(new HttpRefusalException(400, "a query is not allowed here"));
     } else if (path.equals(SourceClient.GRANTS) && request.method().equals(HttpMethod.POST)) {
       answer(answers, () -> json(handlers.grants.handle(request, answers.trace())));
     } else if (path.startsWith(SourceClient.MANIFESTS) && request.method().equals(HttpMethod.GET)) {
@@ -130,7 +130,7 @@ public final class ControlServer {
     } else if (AnnouncementHandler.handles(request)) {
       receiveShort(request, answers, body -> transfers.announce(request, body, answers, blockPort));
     } else if (!transfers.digest(request, answers)) {
-      answers.refuse(new RefusedException(404, "no such resource"));
+      answers.refuse(new HttpRefusalException(404, "no such resource"));
     }
   }
 
@@ -171,7 +171,7 @@ public final class ControlServer {
       HttpServerRequest request, Answers answers, Consumer<byte[]> receiver) {
     try {
       KeyUseHandler.requireShort(request);
-    } catch (RefusedException e) {
+    } catch (HttpRefusalException e) {
       answers.refuse(e);
       return;
     }

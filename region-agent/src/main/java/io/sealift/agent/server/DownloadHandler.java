@@ -3,7 +3,7 @@ package io.sealift.agent.server;
 import io.sealift.agent.attempt.AttemptMetrics;
 import io.sealift.agent.kms.KeyWork;
 import io.sealift.agent.snapshot.CommittedSnapshots;
-import io.sealift.agent.transfer.RefusedException;
+import io.sealift.agent.transfer.HttpRefusalException;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.StopSignal;
@@ -18,7 +18,7 @@ import io.sealift.ticket.TransferTicket;
 /** Sends one segment of a committed snapshot to a user. Safe for use by many threads. */
 public record DownloadHandler(CommittedSnapshots snapshots, AttemptMetrics metrics) {
   void handle(AnnouncedTransfers.Announced transfer, int segment, SealedChannel channel)
-      throws RefusedException, FailureException {
+      throws HttpRefusalException, FailureException {
     SnapshotId snapshot = transfer.ticket().snapshotId();
     try (Disk disk = open(transfer.ticket(), transfer.trace())) {
       var unused =
@@ -30,7 +30,7 @@ public record DownloadHandler(CommittedSnapshots snapshots, AttemptMetrics metri
 
   /** Computes the digest of a segment. Digests of plain bytes are never stored. */
   String digest(TransferTicket.OfUser ticket, int segment, TraceParent trace, StopSignal stop)
-      throws RefusedException, FailureException {
+      throws HttpRefusalException, FailureException {
     try (Disk disk = open(ticket, trace)) {
       return disk.digest(dataBlocks(disk, segment), stop);
     }
@@ -41,13 +41,13 @@ public record DownloadHandler(CommittedSnapshots snapshots, AttemptMetrics metri
   }
 
   private static Blocks dataBlocks(Disk disk, int segment)
-      throws RefusedException, FailureException {
+      throws HttpRefusalException, FailureException {
     if (segment < disk.geometry().segmentCount()) {
       Blocks blocks = disk.dataBlocks(segment);
       if (!blocks.isEmpty()) {
         return blocks;
       }
     }
-    throw new RefusedException(404, "no such segment with data");
+    throw new HttpRefusalException(404, "no such segment with data");
   }
 }

@@ -2,7 +2,7 @@ package io.sealift.agent.server;
 
 import io.sealift.agent.importexport.FileRefusedException;
 import io.sealift.agent.importexport.ImportExportDirectory;
-import io.sealift.agent.transfer.RefusedException;
+import io.sealift.agent.transfer.HttpRefusalException;
 import io.sealift.agent.transfer.TicketGate;
 import io.sealift.protocol.BucketFile;
 import io.sealift.protocol.FileInspection;
@@ -17,11 +17,11 @@ import java.util.Optional;
 record FileInspectionHandler(TicketGate gate, Optional<ImportExportDirectory> exchange) {
   static final String PATH = "/v1/file-inspections";
 
-  FileInspection.Result handle(HttpServerRequest request, byte[] body) throws RefusedException {
+  FileInspection.Result handle(HttpServerRequest request, byte[] body) throws HttpRefusalException {
     TransferTicket.InspectFiles ticket = gate.require(request, TransferTicket.InspectFiles.class);
     FileInspection wanted = TicketGate.body(ticket.bodySha256(), body, FileInspection.class);
     if (wanted.files().size() > FileInspection.MAX_FILES) {
-      throw new RefusedException(400, "an inspection has at most 17 files");
+      throw new HttpRefusalException(400, "an inspection has at most 17 files");
     }
     return exchange
         .map(present -> inspect(present, wanted))

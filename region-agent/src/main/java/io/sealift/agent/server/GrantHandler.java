@@ -7,7 +7,7 @@ import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.snapshot.OpenedSnapshot;
 import io.sealift.agent.store.StoreException;
-import io.sealift.agent.transfer.RefusedException;
+import io.sealift.agent.transfer.HttpRefusalException;
 import io.sealift.agent.transfer.TicketGate;
 import io.sealift.copy.TraceParent;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
@@ -26,7 +26,7 @@ record GrantHandler(TicketGate gate, CommittedSnapshots snapshots) {
   private static final Logger LOGGER = LoggerFactory.getLogger(GrantHandler.class);
 
   SealedGrant handle(HttpServerRequest request, TraceParent trace)
-      throws RefusedException, StoreException, KmsException {
+      throws HttpRefusalException, StoreException, KmsException {
     TransferTicket.Grant ticket = gate.require(request, TransferTicket.Grant.class);
     AgentRegistered agent = gate.caller(request, ticket.target());
     requireCertificate(request, agent);
@@ -44,16 +44,16 @@ record GrantHandler(TicketGate gate, CommittedSnapshots snapshots) {
           .log("data key granted");
       return grant;
     } catch (IllegalArgumentException e) {
-      throw new RefusedException(400, "the agent's registered grant key is not an X25519 key");
+      throw new HttpRefusalException(400, "the agent's registered grant key is not an X25519 key");
     }
   }
 
   /** A stolen signature is not enough: the caller must also hold the agent's TLS key. */
   private static void requireCertificate(HttpServerRequest request, AgentRegistered agent)
-      throws RefusedException {
+      throws HttpRefusalException {
     String shown = ClientCertificates.sha256(request.connection().sslSession()).orElse("");
     if (!shown.equals(agent.certificateSha256())) {
-      throw new RefusedException(
+      throw new HttpRefusalException(
           401, "client certificate is not the one that the agent registered");
     }
   }

@@ -5,7 +5,7 @@ import io.sealift.agent.kms.EncryptionContext;
 import io.sealift.agent.kms.KeyWork;
 import io.sealift.agent.kms.Kms;
 import io.sealift.agent.kms.KmsException;
-import io.sealift.agent.transfer.RefusedException;
+import io.sealift.agent.transfer.HttpRefusalException;
 import io.sealift.agent.transfer.TicketGate;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SealId;
@@ -35,15 +35,15 @@ record KeyUseHandler(TicketGate gate, Kms kms, SecureRandom random) {
   private static final SnapshotId NO_SNAPSHOT = new SnapshotId("s-0");
 
   /** Refuses a body that is too long, or that has no declared length. */
-  static void requireShort(HttpServerRequest request) throws RefusedException {
+  static void requireShort(HttpServerRequest request) throws HttpRefusalException {
     String length = TicketGate.header(request, "Content-Length");
     if (!length.matches("[0-9]{1,6}") || Integer.parseInt(length) > MAX_BODY_BYTES) {
-      throw new RefusedException(413, "the body must have a length of at most 96 KiB");
+      throw new HttpRefusalException(413, "the body must have a length of at most 96 KiB");
     }
   }
 
   KeyUse.Done handle(HttpServerRequest request, byte[] body, TraceParent trace)
-      throws RefusedException, KmsException {
+      throws HttpRefusalException, KmsException {
     TransferTicket.UseKey ticket = gate.require(request, TransferTicket.UseKey.class);
     KeyUse use = TicketGate.body(ticket.bodySha256(), body, KeyUse.class);
     if (use instanceof KeyUse.Try trial) {
@@ -71,13 +71,13 @@ record KeyUseHandler(TicketGate gate, Kms kms, SecureRandom random) {
     }
   }
 
-  private KeyUse.Done carryOut(KeyUse use, Kms mine) throws RefusedException, KmsException {
+  private KeyUse.Done carryOut(KeyUse use, Kms mine) throws HttpRefusalException, KmsException {
     if (use instanceof KeyUse.Generate generate) {
       return generate(generate, mine);
     } else if (use instanceof KeyUse.Encrypt encrypt) {
       byte[] plain = decode(encrypt.plaintext());
       if (plain.length > KeyUse.MAX_PLAIN_BYTES) {
-        throw new RefusedException(400, "plaintext has more than 6 KiB");
+        throw new HttpRefusalException(400, "plaintext has more than 6 KiB");
       }
       return sealed(mine.seal(encrypt.keyId(), encrypt.account(), plain, encrypt.context()));
     } else if (use instanceof KeyUse.Decrypt decrypt) {
@@ -102,9 +102,9 @@ record KeyUseHandler(TicketGate gate, Kms kms, SecureRandom random) {
   }
 
   private KeyUse.Done generate(KeyUse.Generate generate, Kms mine)
-      throws RefusedException, KmsException {
+      throws HttpRefusalException, KmsException {
     if (generate.bytes() < 1 || generate.bytes() > MAX_GENERATED_BYTES) {
-      throw new RefusedException(400, "a data key must have 1 to 1024 bytes");
+      throw new HttpRefusalException(400, "a data key must have 1 to 1024 bytes");
     }
     byte[] drawn = new byte[generate.bytes()];
     random.nextBytes(drawn);
@@ -127,11 +127,11 @@ record KeyUseHandler(TicketGate gate, Kms kms, SecureRandom random) {
         sealed.keyId(), sealed.keyVersion(), Optional.empty(), Optional.of(sealed.blob()));
   }
 
-  private static byte[] decode(String base64) throws RefusedException {
+  private static byte[] decode(String base64) throws HttpRefusalException {
     try {
       return Base64.getDecoder().decode(base64);
     } catch (IllegalArgumentException e) {
-      throw new RefusedException(400, "plaintext is not base64");
+      throw new HttpRefusalException(400, "plaintext is not base64");
     }
   }
 }

@@ -3,7 +3,7 @@ package io.sealift.agent.server;
 import io.sealift.agent.grant.SourceClient;
 import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.store.StoreException;
-import io.sealift.agent.transfer.RefusedException;
+import io.sealift.agent.transfer.HttpRefusalException;
 import io.sealift.agent.transfer.TicketGate;
 import io.sealift.ticket.TransferTicket;
 import io.vertx.core.http.HttpServerRequest;
@@ -11,10 +11,10 @@ import java.nio.charset.StandardCharsets;
 
 /** Sends a snapshot's manifest to an agent that has a ticket for the snapshot's segments. */
 record ManifestHandler(TicketGate gate, CommittedSnapshots snapshots) {
-  String handle(HttpServerRequest request) throws RefusedException, StoreException {
+  String handle(HttpServerRequest request) throws HttpRefusalException, StoreException {
     TransferTicket.Pull ticket = gate.require(request, TransferTicket.Pull.class);
     if (!request.path().equals(SourceClient.MANIFESTS + ticket.snapshotId())) {
-      throw new RefusedException(401, "ticket is for something else");
+      throw new HttpRefusalException(401, "ticket is for something else");
     }
     gate.caller(request, ticket.target());
     return new String(snapshots.manifestFile(ticket.snapshotId()), StandardCharsets.UTF_8);

@@ -14,7 +14,7 @@ import io.sealift.agent.snapshot.SealingWriter;
 import io.sealift.agent.snapshot.UnfinishedSnapshot;
 import io.sealift.agent.snapshot.UnfinishedSnapshots;
 import io.sealift.agent.store.AttemptFile;
-import io.sealift.agent.transfer.RefusedException;
+import io.sealift.agent.transfer.HttpRefusalException;
 import io.sealift.copy.AttemptId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.FailureCode;
@@ -82,11 +82,11 @@ public final class UploadHandler {
 
   /** Receives the segment. The last message names the attempt whose file holds it. */
   void handle(AttemptContext context, Announced transfer, int segment, SealedChannel channel)
-      throws RefusedException, FailureException, ReportFailedException {
+      throws HttpRefusalException, FailureException, ReportFailedException {
     TransferTicket.Upload ticket = (TransferTicket.Upload) transfer.ticket();
     try (UnfinishedSnapshot target = open(ticket, segment, transfer.trace())) {
       if (unfinished.store().manifest(ticket.snapshotId()).isPresent()) {
-        throw new RefusedException(409, "the image is complete and takes no more uploads");
+        throw new HttpRefusalException(409, "the image is complete and takes no more uploads");
       }
       AtomicLong received = new AtomicLong();
       ChannelSource source =
@@ -197,7 +197,7 @@ public final class UploadHandler {
    */
   String digest(
       TransferTicket.Upload ticket, SegmentFileName file, TraceParent trace, StopSignal stop)
-      throws RefusedException, FailureException {
+      throws HttpRefusalException, FailureException {
     try (UnfinishedSnapshot target = open(ticket, file.segment(), trace);
         Disk disk = target.disk(file)) {
       return disk.digest(disk.dataBlocks(file.segment()), stop);
@@ -205,9 +205,9 @@ public final class UploadHandler {
   }
 
   private UnfinishedSnapshot open(TransferTicket.Upload ticket, int segment, TraceParent trace)
-      throws RefusedException, FailureException {
+      throws HttpRefusalException, FailureException {
     if (segment >= ticket.geometry().segmentCount()) {
-      throw new RefusedException(404, "no such segment");
+      throw new HttpRefusalException(404, "no such segment");
     }
     return unfinished.on(KeyWork.of(ticket).in(trace)).open(ticket.prepared(), ticket.geometry());
   }

@@ -2,7 +2,7 @@ package io.sealift.agent.server;
 
 import io.sealift.agent.attempt.AttemptContext;
 import io.sealift.agent.server.AnnouncedTransfers.Announced;
-import io.sealift.agent.transfer.RefusedException;
+import io.sealift.agent.transfer.HttpRefusalException;
 import io.sealift.agent.transfer.TicketGate;
 import io.sealift.cipher.TransferCipher;
 import io.sealift.copy.AttemptId;
@@ -85,7 +85,8 @@ public final class UserTransfers implements AutoCloseable {
     Answers answers =
         new Answers(request, found.map(Announced::trace).orElseGet(traces::begin), vertx);
     if (found.isEmpty()) {
-      answers.refuse(new RefusedException(401, "the transfer is not announced, or has started"));
+      answers.refuse(
+          new HttpRefusalException(401, "the transfer is not announced, or has started"));
     } else {
       carry(request, found.get(), answers);
     }
@@ -156,7 +157,7 @@ public final class UserTransfers implements AutoCloseable {
 
   private Content digest(
       HttpServerRequest request, TransferTicket.OfUser ticket, Matcher path, TraceParent trace)
-      throws RefusedException, FailureException {
+      throws HttpRefusalException, FailureException {
     int segment = Integer.parseInt(path.group(2));
     StopSignal stop = gate.standing(request, ticket);
     return new Content(
@@ -169,12 +170,12 @@ public final class UserTransfers implements AutoCloseable {
   /** Returns the request's ticket, which must be for this snapshot. */
   static TransferTicket.OfUser ticket(
       TicketGate gate, HttpServerRequest request, boolean isUpload, SnapshotId snapshot)
-      throws RefusedException {
+      throws HttpRefusalException {
     Class<? extends TransferTicket.OfUser> kind =
         isUpload ? TransferTicket.Upload.class : TransferTicket.Download.class;
     TransferTicket.OfUser ticket = gate.require(request, kind);
     if (!ticket.snapshotId().equals(snapshot)) {
-      throw new RefusedException(401, "ticket is for something else");
+      throw new HttpRefusalException(401, "ticket is for something else");
     }
     return ticket;
   }
@@ -202,7 +203,7 @@ public final class UserTransfers implements AutoCloseable {
                 }
               });
     } catch (RejectedExecutionException e) {
-      answers.refuse(new RefusedException(503, "too many transfers at once"));
+      answers.refuse(new HttpRefusalException(503, "too many transfers at once"));
       end.run();
     }
   }

@@ -26,27 +26,27 @@ public record TicketGate(
     RegionId region, TicketVerifier tickets, AgentAuthenticator agents, AgentSigner signer) {
   /** Returns the request's ticket, which must be of this kind and for this region. */
   public <T extends TransferTicket> T require(HttpServerRequest request, Class<T> kind)
-      throws RefusedException {
+      throws HttpRefusalException {
     try {
       TransferTicket ticket = tickets.verify(text(request));
       if (!kind.isInstance(ticket) || !ticket.region().equals(region)) {
-        throw new RefusedException(401, "ticket is for something else");
+        throw new HttpRefusalException(401, "ticket is for something else");
       }
       return kind.cast(ticket);
     } catch (TicketRefusedException e) {
-      throw new RefusedException(401, String.valueOf(e.getMessage()));
+      throw new HttpRefusalException(401, String.valueOf(e.getMessage()));
     }
   }
 
   /** Reads a JSON body. A ticket for a body allows only the one with this hash. */
-  public static <T> T body(String sha256, byte[] body, Class<T> type) throws RefusedException {
+  public static <T> T body(String sha256, byte[] body, Class<T> type) throws HttpRefusalException {
     if (!sha256.equals(Acs3Signature.contentSha256(body))) {
-      throw new RefusedException(401, "ticket is for something else");
+      throw new HttpRefusalException(401, "ticket is for something else");
     }
     try {
       return StrictJson.mapper().readValue(body, type);
     } catch (IOException e) {
-      throw new RefusedException(400, "the body is malformed");
+      throw new HttpRefusalException(400, "the body is malformed");
     }
   }
 
@@ -55,7 +55,7 @@ public record TicketGate(
    * tenth of a second after the signer's key, or a right that the ticket needs, was withdrawn.
    */
   public StopSignal standing(HttpServerRequest request, TransferTicket ticket)
-      throws RefusedException {
+      throws HttpRefusalException {
     String text = text(request);
     return () -> {
       try {
@@ -71,7 +71,7 @@ public record TicketGate(
    * ticket is for.
    */
   public AgentRegistered caller(HttpServerRequest request, RegionId target)
-      throws RefusedException {
+      throws HttpRefusalException {
     SignedCall call =
         new SignedCall(
             request.method().name(),
@@ -82,12 +82,12 @@ public record TicketGate(
     try {
       return agents.authenticate(header(request, SignedCall.HEADER), call, target);
     } catch (TicketRefusedException e) {
-      throw new RefusedException(401, String.valueOf(e.getMessage()));
+      throw new HttpRefusalException(401, String.valueOf(e.getMessage()));
     }
   }
 
   /** Answers a request at the block port with a refusal, signed for the request as it arrived. */
-  public void refuse(HttpServerRequest request, RefusedException refused) {
+  public void refuse(HttpServerRequest request, HttpRefusalException refused) {
     UnaryOperator<String> all = name -> String.join(",", request.headers().getAll(name));
     String authorization = all.apply("Authorization");
     SignedCall call =
@@ -109,20 +109,20 @@ public record TicketGate(
         .end(reason + "\n");
   }
 
-  public String text(HttpServerRequest request) throws RefusedException {
+  public String text(HttpServerRequest request) throws HttpRefusalException {
     String authorization = header(request, "Authorization");
     if (!authorization.startsWith(SignedCall.TICKET_SCHEME)) {
-      throw new RefusedException(401, "ticket is missing");
+      throw new HttpRefusalException(401, "ticket is missing");
     }
     return authorization.substring(SignedCall.TICKET_SCHEME.length());
   }
 
   /** Parses the list of blocks that a request names. */
-  public static BitSet blocks(String header, int blockCount) throws RefusedException {
+  public static BitSet blocks(String header, int blockCount) throws HttpRefusalException {
     try {
       return BlockBitmap.parse(header, blockCount);
     } catch (MessageFormatException e) {
-      throw new RefusedException(400, String.valueOf(e.getMessage()));
+      throw new HttpRefusalException(400, String.valueOf(e.getMessage()));
     }
   }
 
@@ -130,10 +130,10 @@ public record TicketGate(
    * Returns the value of a header, or an empty text if there is none. Refuses a header that appears
    * twice.
    */
-  public static String header(HttpServerRequest request, String name) throws RefusedException {
+  public static String header(HttpServerRequest request, String name) throws HttpRefusalException {
     List<String> values = request.headers().getAll(name);
     if (values.size() > 1) {
-      throw new RefusedException(400, "header %s appears twice".formatted(name));
+      throw new HttpRefusalException(400, "header %s appears twice".formatted(name));
     }
     return values.isEmpty() ? "" : values.get(0);
   }

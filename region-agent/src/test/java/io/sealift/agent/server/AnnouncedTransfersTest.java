@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.agent.server.AnnouncedTransfers.Announced;
-import io.sealift.agent.transfer.RefusedException;
+import io.sealift.agent.transfer.HttpRefusalException;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
@@ -21,7 +21,7 @@ class AnnouncedTransfersTest {
   private final AtomicLong now = new AtomicLong();
   private final AnnouncedTransfers transfers = new AnnouncedTransfers(now::get);
 
-  private void announce(String id, String account) throws RefusedException {
+  private void announce(String id, String account) throws HttpRefusalException {
     transfers.add(
         id,
         new Announced(
@@ -65,7 +65,7 @@ class AnnouncedTransfersTest {
                 announce("a" + i, "acme");
               }
             })
-        .isInstanceOf(RefusedException.class)
+        .isInstanceOf(HttpRefusalException.class)
         .hasMessage("too many transfers at once");
 
     announce("b", "other");

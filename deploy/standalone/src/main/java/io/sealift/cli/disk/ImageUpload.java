@@ -1,7 +1,5 @@
 package io.sealift.cli.disk;
 
-import io.sealift.schedule.Retries;
-import io.sealift.schedule.Backoff;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.StopSignal;
@@ -9,6 +7,8 @@ import io.sealift.disk.Blocks;
 import io.sealift.disk.Disk;
 import io.sealift.disk.FileDisk;
 import io.sealift.protocol.Transfer;
+import io.sealift.schedule.Backoff;
+import io.sealift.schedule.Retries;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.sealift.cli.disk;
 
-import io.sealift.schedule.Retries;
-import io.sealift.schedule.Backoff;
 import io.sealift.cli.client.RestFailure;
 import io.sealift.copy.FailureException;
+import io.sealift.schedule.Backoff;
+import io.sealift.schedule.Retries;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -1,10 +1,5 @@
 package io.sealift.system.architecture;
 
-import java.util.Collections;
-import java.util.stream.Stream;
-import java.util.List;
-import java.io.IOException;
-import java.util.ArrayList;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.conditions.ArchConditions.callMethod;
@@ -19,12 +14,17 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The rules of ARCHITECTURE.md's modules, on all classes of all modules. */
@@ -36,7 +36,8 @@ class ArchitectureTest {
           .withImportOption(location -> !location.contains("-tests.jar"))
           .importPackages("io.sealift");
 
-  private static final List<String> MODULES = List.of("common", "coordinator", "region-agent", "deploy/standalone", "deploy/benchmarks");
+  private static final List<String> MODULES =
+      List.of("common", "coordinator", "region-agent", "deploy/standalone", "deploy/benchmarks");
 
   /** These packages use no clock, random numbers, threads, input or output. */
   private static final String[] PURE = {
@@ -132,8 +133,15 @@ class ArchitectureTest {
   /** Only the commands that act as an agent, or create its certificates, may know it. */
   @Test
   void theCommandLineDoesNotReachIntoTheAgent() {
-    holds(noClasses().that().resideInAPackage("io.sealift.cli..").and().resideOutsideOfPackages("io.sealift.cli.role", "io.sealift.cli.init")
-      .should().dependOnClassesThat().resideInAPackage("io.sealift.agent.."));
+    holds(
+        noClasses()
+            .that()
+            .resideInAPackage("io.sealift.cli..")
+            .and()
+            .resideOutsideOfPackages("io.sealift.cli.role", "io.sealift.cli.init")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.sealift.agent.."));
   }
 
   /** Reads the sources, because the benchmarks are not on the class path. */
@@ -142,7 +150,8 @@ class ArchitectureTest {
     List<String> names = new ArrayList<>();
     for (String module : MODULES) {
       try (Stream<Path> files = Files.walk(Path.of("../..", module, "src/main/java"))) {
-        files.map(file -> String.valueOf(file.getFileName()))
+        files
+            .map(file -> String.valueOf(file.getFileName()))
             .filter(name -> name.matches("[A-Z].*\\.java"))
             .forEach(names::add);
       }
@@ -151,7 +160,8 @@ class ArchitectureTest {
     assertThat(names.stream().filter(name -> Collections.frequency(names, name) > 1)).isEmpty();
   }
 
-  @Test void theCoordinatorTouchesNoDisk() {
+  @Test
+  void theCoordinatorTouchesNoDisk() {
     holds(
         noClasses()
             .that()

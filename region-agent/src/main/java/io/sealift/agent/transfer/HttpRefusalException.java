@@ -1,11 +1,11 @@
 package io.sealift.agent.transfer;
 
 /** A refused request: an HTTP status and one line of plain text. */
-public final class RefusedException extends Exception {
+public final class HttpRefusalException extends Exception {
   private final int status;
 
   /** Takes a message that the client may read. */
-  public RefusedException(int status, String message) {
+  public HttpRefusalException(int status, String message) {
     super(message);
     this.status = status;
   }
