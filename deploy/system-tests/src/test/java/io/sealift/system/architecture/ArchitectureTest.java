@@ -250,7 +250,7 @@ class ArchitectureTest {
         noClasses()
             .that()
             .resideOutsideOfPackages(
-                "io.sealift.agent.transfer..", "io.sealift.coordinator.api.framing..")
+                "io.sealift.agent.server..", "io.sealift.coordinator.api.framing..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.netty.."));
