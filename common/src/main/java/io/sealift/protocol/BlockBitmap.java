@@ -15,11 +15,6 @@ public final class BlockBitmap {
 
   private BlockBitmap() {}
 
-  /** Returns how many characters a bitmap of a segment with this number of blocks has. */
-  public static int textLength(int blockCount) {
-    return 2 * bytesFor(blockCount);
-  }
-
   public static String format(BitSet blocks, int blockCount) {
     byte[] bytes = new byte[bytesFor(blockCount)];
     blocks.stream().forEach(block -> bytes[block / 8] |= (byte) (0x80 >>> (block % 8)));
