@@ -24,7 +24,7 @@ class TransferModesIT {
     try (RunningCluster cluster = new RunningCluster(work.resolve("cluster"), work, "a,b")) {
       Terminal terminal = cluster.terminal();
       assertThat(moved(terminal, "plain")).containsOnly(100L);
-      assertThat(moved(terminal, "compact")).allMatch(percent -> percent < 60).endsWith(1L);
+      assertThat(moved(terminal, "compact")).allMatch(percent -> percent < 60).endsWith(0L);
       assertThat(moved(terminal, "auto")).allMatch(percent -> percent <= 100);
 
       String full =
