@@ -14,6 +14,7 @@ import picocli.CommandLine.Option;
 /** The options of the command line. */
 final class BenchOptions {
   private static final String VERSIONS = "versions";
+  private static final String DEBIAN = "debian";
   private static final String SCALE = "scale";
   private static final Set<Peer> QUICK_PEERS =
       Set.of(Peer.SOCAT, Peer.OPENSSL, Peer.QEMU_LUKS, Peer.RCLONE, Peer.RESTIC);
@@ -87,10 +88,15 @@ final class BenchOptions {
       split = ",",
       paramLabel = "TEXT",
       description =
-          "Run only cases with one of these texts in their name. versions: only the new versions of"
-              + " a Debian disk. scale: only the limits of a large cluster. Default: all but"
-              + " scale.")
+          "Run only cases with one of these texts in their name. debian: only imports and exports"
+              + " of a Debian disk. versions: only its new versions. scale: only the limits of a"
+              + " large cluster. Default: all but scale.")
   List<String> only = List.of();
+
+  /** Whether to measure imports and exports of a Debian disk. */
+  boolean wantsDebian() {
+    return only.isEmpty() ? !quick : only.contains(DEBIAN);
+  }
 
   /** Whether to measure new versions of a disk. */
   boolean wantsVersions() {
@@ -104,7 +110,7 @@ final class BenchOptions {
 
   /** Whether to measure copies of whole images. */
   boolean wantsImages() {
-    return only.isEmpty() || !List.of(VERSIONS, SCALE).containsAll(only);
+    return only.isEmpty() || !List.of(VERSIONS, DEBIAN, SCALE).containsAll(only);
   }
 
   /** Whether to measure images in this place. A quick run uses only one place. */
@@ -115,6 +121,13 @@ final class BenchOptions {
   /** Whether to measure images of this kind. A quick run uses only one kind. */
   boolean wants(ImageKind kind) {
     return kinds.isEmpty() ? !quick || kind == ImageKind.RANDOM : kinds.contains(kind);
+  }
+
+  /**
+   * Whether to measure commands as new processes. They are compared with each other, so all run.
+   */
+  boolean wantsCommands() {
+    return wantsCase("status, import, export");
   }
 
   /** Whether to measure a copy beside a scrub. A quick run does that only on request. */

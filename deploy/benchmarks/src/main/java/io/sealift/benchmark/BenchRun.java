@@ -59,7 +59,7 @@ final class BenchRun {
     if (options.wantsImages() && (options.wants(BenchOptions.Place.DISK) || !inMemory)) {
       measureIn(BenchOptions.Place.DISK, disk, sizes);
     }
-    if (options.wantsVersions()) {
+    if (options.wantsDebian() || options.wantsVersions()) {
       new VersionRun(options, rounds, progress)
           .measure(inMemory ? options.memoryDirectory : disk, inMemory, this::add);
     }
@@ -92,7 +92,7 @@ final class BenchRun {
       if (place == BenchOptions.Place.MEMORY && options.wantsCase(SENT)) {
         ImageMaker maker = new ImageMaker(work);
         TestImage older = maker.small();
-        new UserRun(options, rounds, cluster, work, List.of())
+        new UserRun(rounds, cluster, work, List.of())
             .sentBytes(older, maker.newVersionOf(older))
             .report(SENT + " for a new version of 128 MiB", this::add);
       }

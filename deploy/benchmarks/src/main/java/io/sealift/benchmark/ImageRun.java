@@ -77,9 +77,10 @@ final class ImageRun {
       agentRatios(new Ratios(copies, limits), hasGoals).report(title + "agents", done);
       cluster.resume();
       wholeJobs(image, source, limits, hasGoals).report(title + "whole jobs", done);
-      new UserRun(options, rounds, cluster, work, limits)
-          .commands(image, source, memory(image))
-          .report(title + "new processes", done);
+      UserRun user = new UserRun(rounds, cluster, work, limits);
+      if (options.wantsCommands()) {
+        user.commands(image, source, memory(image)).report(title + "new processes", done);
+      }
       if (isRandom && options.wantsScrub()) {
         Ratios scrub = new Ratios(besideScrub(image, source), limits);
         scrub.require(hasGoals ? Requirements.speeds() : List.of());

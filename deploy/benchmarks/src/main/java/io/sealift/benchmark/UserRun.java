@@ -26,8 +26,7 @@ import java.util.concurrent.TimeoutException;
  *
  * @param limits the parts of the floors
  */
-record UserRun(
-    BenchOptions options, Rounds rounds, BenchCluster cluster, Path work, List<Outcome> limits) {
+record UserRun(Rounds rounds, BenchCluster cluster, Path work, List<Outcome> limits) {
   private static final double MIB = 1 << 20;
 
   /**
@@ -49,7 +48,7 @@ record UserRun(
               commands.exportOf(NewProcesses.nameOf(Floor.EXPORT, true), tinySource, tinySource),
               commands.importOf(NewProcesses.nameOf(Floor.IMPORT, false), image, source, small),
               commands.exportOf(NewProcesses.nameOf(Floor.EXPORT, false), source, smallSource));
-      Ratios ratios = new Ratios(rounds.measure(wanted(cases), source.dataBytes(), memory), limits);
+      Ratios ratios = new Ratios(rounds.measure(cases, source.dataBytes(), memory), limits);
       for (Floor way : List.of(Floor.IMPORT, Floor.EXPORT)) {
         String fixed = NewProcesses.nameOf(way, true);
         ratios.toTime(fixed, NewProcesses.STATUS, memory.map(any -> Requirements.TINY_TO_STATUS));
@@ -78,11 +77,6 @@ record UserRun(
       toCopy(ratios, "export" + name, (double) sent.exported() / sent.copied());
     }
     return ratios;
-  }
-
-  /** The cases are only compared with each other, so one chosen case brings all. */
-  private List<Case> wanted(List<Case> cases) {
-    return options.wantsVersions() || !options.chosen(cases).isEmpty() ? cases : List.of();
   }
 
   private static void toCopy(Ratios ratios, String name, double ratio) {

@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 /**
  * Measures how much of a new version of a disk is sent, and how long that takes, if the target has
  * the older version. Each copy is encrypted with another key. A rate limit takes the place of a
- * link of 100 Mbit/s.
+ * link of 100 Mbit/s. Also measures imports and exports of these disks.
  */
 final class VersionRun {
   /** Our name in the table. */
@@ -60,21 +60,33 @@ final class VersionRun {
         done.accept(group(List.of(new Outcome.NotMeasured("all versions", obstacle.get()))));
         return;
       }
-      Optional<FirstTouch> memory = Optional.of(new FirstTouch(work, GIB)).filter(any -> inMemory);
-      TestImage random = new ImageMaker(work).random(GIB);
-      List<Outcome> limits = rounds.measure(Floor.parts(random, work), GIB, memory);
-      Files.delete(random.file());
-      ImageRun.withFloors(limits).report("limits for the Debian disk", done);
-      try (BenchCluster cluster = BenchCluster.start(work.resolve("cluster"))) {
-        UserRun user = new UserRun(options, rounds, cluster, work, limits);
-        TestImage rebuilt = DebianVersion.REBUILT.in(disks);
-        try (SourceImage source = SourceImage.importInto(cluster, rebuilt)) {
-          user.commands(rebuilt, source, memory).report("Debian disk: new processes", done);
-        }
-        user.sentBytes(DebianVersion.OLDER.in(disks), rebuilt)
-            .report("bytes sent for the rebuilt Debian disk", done);
-        done.accept(group(measure(cluster, disks, work.resolve("other"))));
+      if (options.wantsDebian()) {
+        measureUsers(
+            work, disks, Optional.of(new FirstTouch(work, GIB)).filter(any -> inMemory), done);
       }
+      if (options.wantsVersions()) {
+        try (BenchCluster cluster = BenchCluster.start(work.resolve("cluster"))) {
+          done.accept(group(measure(cluster, disks, work.resolve("other"))));
+        }
+      }
+    }
+  }
+
+  private void measureUsers(
+      Path work, Path disks, Optional<FirstTouch> memory, Consumer<Group> done)
+      throws IOException, InterruptedException, TimeoutException {
+    TestImage random = new ImageMaker(work).random(GIB);
+    List<Outcome> limits = rounds.measure(Floor.parts(random, work), GIB, memory);
+    Files.delete(random.file());
+    ImageRun.withFloors(limits).report("limits for the Debian disk", done);
+    try (BenchCluster cluster = BenchCluster.start(work.resolve("users"))) {
+      UserRun user = new UserRun(rounds, cluster, work, limits);
+      TestImage rebuilt = DebianVersion.REBUILT.in(disks);
+      try (SourceImage source = SourceImage.importInto(cluster, rebuilt)) {
+        user.commands(rebuilt, source, memory).report("Debian disk: new processes", done);
+      }
+      user.sentBytes(DebianVersion.OLDER.in(disks), rebuilt)
+          .report("bytes sent for the rebuilt Debian disk", done);
     }
   }
 
