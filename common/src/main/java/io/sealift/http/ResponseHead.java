@@ -23,8 +23,7 @@ public record ResponseHead(int status, long contentLength, Map<String, String> f
   static final int MAX_BYTES = 8 << 10;
 
   private static final Pattern STATUS = Pattern.compile("HTTP/1\\.1 (\\d{3})( [\\x20-\\x7e]*)?");
-  private static final Pattern FIELD =
-      Pattern.compile("([A-Za-z0-9-]{1,64}):[ \\t]*([\\x20-\\x7e]*?)[ \\t]*");
+  private static final Pattern FIELD = Pattern.compile("([A-Za-z0-9-]{1,64}):([\\t\\x20-\\x7e]*+)");
   private static final Pattern LENGTH = Pattern.compile("\\d{1,18}");
 
   public ResponseHead {
@@ -82,7 +81,7 @@ public record ResponseHead(int status, long contentLength, Map<String, String> f
     for (int i = 1; i < lines.length; i++) {
       Matcher field = FIELD.matcher(lines[i]);
       if (!field.matches()
-          || fields.put(field.group(1).toLowerCase(Locale.ROOT), field.group(2)) != null) {
+          || fields.put(field.group(1).toLowerCase(Locale.ROOT), field.group(2).strip()) != null) {
         throw complaint.apply("its answer's head is malformed");
       }
     }

@@ -37,5 +37,12 @@ public final class SegmentTransfer {
    * @param endpoint the agent's block port
    * @param transferId allows one request there, within a minute
    */
-  public record Ready(Endpoint endpoint, String transferId) {}
+  public record Ready(Endpoint endpoint, String transferId) {
+    public Ready {
+      // The id goes into the head of a request, and the agent may be hostile.
+      if (!transferId.matches("[a-z0-9-]{1,64}")) {
+        throw new IllegalArgumentException("the id of the transfer is malformed");
+      }
+    }
+  }
 }

@@ -28,6 +28,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -223,6 +224,29 @@ class UserTransferTest {
       assertThat(UserCalls.open(KEY, UserCalls.untilRefusal(running)).statusCode()).isEqualTo(401);
     }
     assertThat(cluster.north.reporter.published(SegmentSealed.class)).isEmpty();
+  }
+
+  /** An upload waits, while another one sends its segment, or completes the image. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void anUploadThatWasOvertakenLeavesNoFile(int segment) throws Exception {
+    Message list = Message.of(UserCalls.BLOCK_LIST, "80");
+    byte[] all = UserCalls.seal(KEY, List.of(list, Message.block(0, new byte[4096])));
+    int first = 2 + UserCalls.OVERHEAD;
+    try (BlockConnection slow =
+        started("/v1/uploads/s-import/" + segment, ticket(), Arrays.copyOf(all, first))) {
+      assertThat(upload(ticket(), 0, blocks(0)).statusCode()).isEqualTo(200);
+      if (segment == 1) {
+        SegmentReceipt receipt =
+            cluster.north.reporter.published(SegmentSealed.class).get(0).receipt();
+        cluster.commit(cluster.north, CopyMode.IMPORTED, plan, prepared, List.of(receipt));
+      }
+
+      slow.sendChunk(ByteBuffer.wrap(all, first, all.length - first), StopSignal.NONE);
+
+      assertThat(UserCalls.open(KEY, UserCalls.untilRefusal(slow)).statusCode()).isEqualTo(409);
+    }
+    assertThat(cluster.north.services.store().files(SNAPSHOT, segment)).hasSize(1 - segment);
   }
 
   private static byte[] text(String text) {

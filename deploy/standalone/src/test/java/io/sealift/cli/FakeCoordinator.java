@@ -57,7 +57,8 @@ final class FakeCoordinator implements AutoCloseable {
   final AtomicInteger paused = new AtomicInteger();
 
   /** How the cluster's settings send the blocks of an import. */
-  volatile String transfer = "auto";
+  /** Not "auto": a busy machine would look like a slow link, and change the bytes that cross. */
+  volatile String transfer = "plain";
 
   int blockSizeBytes = 64 << 10;
   long segmentSizeBytes = 256 << 10;

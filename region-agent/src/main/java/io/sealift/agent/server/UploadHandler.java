@@ -85,9 +85,7 @@ public final class UploadHandler {
       throws HttpRefusalException, FailureException, ReportFailedException {
     TransferTicket.Upload ticket = (TransferTicket.Upload) transfer.ticket();
     try (UnfinishedSnapshot target = open(ticket, segment, transfer.trace())) {
-      if (unfinished.store().manifest(ticket.snapshotId()).isPresent()) {
-        throw new HttpRefusalException(409, "the image is complete and takes no more uploads");
-      }
+      requireUnfinished(ticket);
       AtomicLong received = new AtomicLong();
       ChannelSource source =
           new ChannelSource(
@@ -128,7 +126,8 @@ public final class UploadHandler {
       TransferTicket.Upload ticket,
       ChannelSource source) {}
 
-  private SegmentReceipt seal(Upload upload, UnfinishedSnapshot target) throws FailureException {
+  private SegmentReceipt seal(Upload upload, UnfinishedSnapshot target)
+      throws HttpRefusalException, FailureException {
     Blocks blocks = upload.source().blocks();
     AttemptId attempt = upload.context().attempt();
     try (AttemptFile file = target.create(blocks.segment(), attempt);
@@ -137,8 +136,21 @@ public final class UploadHandler {
       SegmentReceipt receipt = writer.finish(attempt);
       upload.context().check();
       upload.transfer().standing().check();
+      // The user decides how long an upload takes, so both may have changed meanwhile.
+      requireUnfinished(upload.ticket());
+      if (!unfinished.store().files(upload.ticket().snapshotId(), blocks.segment()).isEmpty()) {
+        throw new HttpRefusalException(
+            409, "another upload of the segment was faster; send it again");
+      }
       file.complete();
       return receipt;
+    }
+  }
+
+  private void requireUnfinished(TransferTicket.Upload ticket)
+      throws HttpRefusalException, FailureException {
+    if (unfinished.store().manifest(ticket.snapshotId()).isPresent()) {
+      throw new HttpRefusalException(409, "the image is complete and takes no more uploads");
     }
   }
 

@@ -107,9 +107,7 @@ final class AgentClient {
             Optional.of(Base64.getEncoder().encodeToString(key)), Optional.empty(), transfer);
     byte[] body = StrictJson.mapper().writeValueAsBytes(start);
     JsonNode answer = call("POST", path, disk, body);
-    SegmentTransfer.Ready ready =
-        new SegmentTransfer.Ready(
-            Endpoint.parse(text(answer, "endpoint")), text(answer, "transferId"));
+    SegmentTransfer.Ready ready = ready(answer);
     BlockConnection.Timeouts timeouts = new BlockConnection.Timeouts(CONNECT_TIMEOUT, stallLimit);
     try (AgentWire wire = AgentWire.open(ready, path, timeouts);
         SealedChannel channel =
@@ -118,6 +116,17 @@ final class AgentClient {
       work.on(channel);
     } catch (RefusedByPeerException e) {
       throw refusal(e.status(), String.valueOf(e.getMessage()).getBytes(UTF_8));
+    }
+  }
+
+  /** The agent chooses only the port. So it cannot send the client to another machine. */
+  SegmentTransfer.Ready ready(JsonNode answer) throws IOException {
+    try {
+      int port = Endpoint.parse(text(answer, "endpoint")).port();
+      return new SegmentTransfer.Ready(
+          new Endpoint(endpoint.host(), port), text(answer, "transferId"));
+    } catch (IllegalArgumentException e) {
+      throw new IOException("the agent's answer is malformed", e);
     }
   }
 

@@ -1,12 +1,15 @@
 package io.sealift.cli.disk;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.http.BlockConnection;
 import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.SegmentTransfer;
+import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -68,5 +71,19 @@ class AgentClientTest {
               })
           .hasMessageContaining("took no byte");
     }
+  }
+
+  @Test
+  void anAgentChoosesNeitherTheHostNorOtherBytesOfARequest() throws IOException {
+    ObjectNode answer =
+        StrictJson.mapper()
+            .createObjectNode()
+            .put("endpoint", "victim:2375")
+            .put("transferId", "t1");
+
+    assertThat(client.ready(answer).endpoint()).isEqualTo(new Endpoint("127.0.0.1", 2375));
+    assertThatThrownBy(() -> client.ready(answer.put("transferId", "x\r\n\r\nPOST /")))
+        .isInstanceOf(IOException.class)
+        .hasMessage("the agent's answer is malformed");
   }
 }
