@@ -63,7 +63,7 @@ const sizeOf = (blocks, bytes, size) => blocks.reduce((sum, block) => sum + Math
 
 /**
  * Announces one transfer, sends it, and returns what the agent told. Each call uses a new key, which only the agent
- * gets. So the coordinator cannot read a block, test a guess against a proof, or forge an answer.
+ * gets. So the coordinator cannot read a block, or test a guess against a proof.
  */
 async function exchange(offer, segment, withProofs, sent, onShare, signal) {
   const { snapshotId, ticket } = offer.disks[0];
