@@ -16,8 +16,7 @@ final class BenchOptions {
   private static final String VERSIONS = "versions";
   private static final String DEBIAN = "debian";
   private static final String SCALE = "scale";
-  private static final Set<Peer> QUICK_PEERS =
-      Set.of(Peer.SOCAT, Peer.OPENSSL, Peer.QEMU_LUKS, Peer.RCLONE, Peer.RESTIC);
+  private static final Set<Peer> QUICK_PEERS = Set.of(Peer.SOCAT, Peer.OPENSSL);
 
   /** Where the images are stored. */
   enum Place {

@@ -32,6 +32,9 @@ final class BenchRun {
   private static final Duration WARM_UP = Duration.ofMinutes(2);
   private static final Duration QUICK_WARM_UP = Duration.ofSeconds(8);
 
+  /** Leaves a slow machine time for one round of the remaining cases within 5 minutes. */
+  private static final Duration QUICK_BUDGET = Duration.ofSeconds(200);
+
   private final BenchOptions options;
   private final Consumer<String> progress;
   private final Consumer<Group> done;
@@ -43,7 +46,10 @@ final class BenchRun {
     this.progress = progress;
     this.done = done;
     int count = options.rounds > 0 ? options.rounds : options.quick ? QUICK_ROUNDS : ROUNDS;
-    this.rounds = new Rounds(count, options.quick ? QUICK_WARM_UP : WARM_UP, progress);
+    this.rounds =
+        options.quick
+            ? new Rounds(count, QUICK_WARM_UP, QUICK_BUDGET, progress)
+            : new Rounds(count, WARM_UP, Duration.ofDays(1), progress);
   }
 
   List<Group> measure() throws IOException, InterruptedException, TimeoutException {

@@ -38,6 +38,11 @@ public final class CipherLimit implements Case {
   }
 
   @Override
+  public boolean writesImage() {
+    return false;
+  }
+
+  @Override
   public Sample run() {
     byte[] plain = new byte[BLOCK];
     byte[] sealed = new byte[BLOCK];

@@ -21,6 +21,11 @@ public record FileReadLimit(Path file) implements Case {
   }
 
   @Override
+  public boolean writesImage() {
+    return false;
+  }
+
+  @Override
   public Sample run() throws IOException {
     ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER);
     Stopwatch watch = Stopwatch.start();

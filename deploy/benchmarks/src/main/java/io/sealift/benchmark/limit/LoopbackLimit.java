@@ -56,6 +56,11 @@ public final class LoopbackLimit implements Case {
   }
 
   @Override
+  public boolean writesImage() {
+    return false;
+  }
+
+  @Override
   public Sample run() throws IOException, InterruptedException, TimeoutException {
     try (ServerSocketChannel server = ServerSocketChannel.open()) {
       server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));

@@ -31,6 +31,11 @@ public final class MemoryCopyLimit implements Case {
   }
 
   @Override
+  public boolean writesImage() {
+    return false;
+  }
+
+  @Override
   public Sample run() {
     Stopwatch watch = Stopwatch.start();
     for (long at = 0; at < bytes; at += BUFFER) {

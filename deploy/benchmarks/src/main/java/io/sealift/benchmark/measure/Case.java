@@ -21,6 +21,11 @@ public interface Case extends AutoCloseable {
     return Optional.empty();
   }
 
+  /** Whether a run fills much new memory, which must be touched before. */
+  default boolean writesImage() {
+    return true;
+  }
+
   /** Number of warm-ups until the speed is stable. */
   default int warmUps() {
     return 1;

@@ -19,14 +19,17 @@ import java.util.function.Consumer;
 public final class Rounds {
   private final int rounds;
   private final Duration warmUpLimit;
+  private final long lateNanos;
   private final Consumer<String> progress;
 
   /**
    * Creates a run with this number of rounds. Each case warms up before the first round.
    *
    * @param warmUpLimit after this time, a case starts no further warm-up
+   * @param budget after this time from now, each case gets only one warm-up and one round
    */
-  public Rounds(int rounds, Duration warmUpLimit, Consumer<String> progress) {
+  public Rounds(int rounds, Duration warmUpLimit, Duration budget, Consumer<String> progress) {
+    this.lateNanos = System.nanoTime() + budget.toNanos();
     this.warmUpLimit = warmUpLimit;
     this.rounds = rounds;
     this.progress = progress;
@@ -45,12 +48,14 @@ public final class Rounds {
     for (Case each : cases) {
       long end = System.nanoTime() + warmUpLimit.toNanos();
       for (int run = 0;
-          run < each.warmUps() && !failures.containsKey(each) && System.nanoTime() - end < 0;
+          run < each.warmUps()
+              && !failures.containsKey(each)
+              && (run == 0 || (System.nanoTime() - end < 0 && !isLate()));
           run++) {
         warmUp(each, failures);
       }
     }
-    for (int round = 1; round <= rounds; round++) {
+    for (int round = 1; round <= rounds && (round == 1 || !isLate()); round++) {
       for (Case each : order(cases, round)) {
         if (!failures.containsKey(each)) {
           run(each, "round " + round, memory, failures)
@@ -68,6 +73,10 @@ public final class Rounds {
               : new Outcome.Measured(new Series(each.name(), each.bytes().orElse(bytes), taken)));
     }
     return outcomes;
+  }
+
+  private boolean isLate() {
+    return System.nanoTime() - lateNanos >= 0;
   }
 
   private static List<Case> order(List<Case> cases, int round) {
@@ -93,7 +102,7 @@ public final class Rounds {
       throws InterruptedException {
     progress.accept("%s, %s".formatted(each.name(), round));
     try {
-      if (memory.isPresent()) {
+      if (memory.isPresent() && each.writesImage()) {
         memory.get().touch();
       }
       return Optional.of(each.run());

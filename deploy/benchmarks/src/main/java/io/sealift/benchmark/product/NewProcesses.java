@@ -29,6 +29,8 @@ public final class NewProcesses {
   /** They warm up the cluster. The command line is never warm. */
   private static final int WARM_UPS = 20;
 
+  private static final long TINY_BYTES = 1 << 20;
+
   private final BenchCluster cluster;
   private final Path directory;
 
@@ -110,6 +112,11 @@ public final class NewProcesses {
 
   private record Command(
       String name, Optional<Long> bytes, int warmUps, Work warming, Work measured) implements Case {
+    @Override
+    public boolean writesImage() {
+      return bytes.orElseThrow() > TINY_BYTES;
+    }
+
     @Override
     public void warmUp() throws IOException, InterruptedException, TimeoutException {
       warming.run();

@@ -14,7 +14,7 @@ class RoundsTest {
 
   @Test
   void everyOtherRoundGoesBackwards() throws Exception {
-    new Rounds(3, Duration.ofDays(1), progress::add)
+    new Rounds(3, Duration.ofDays(1), Duration.ofDays(1), progress::add)
         .measure(List.of(works("a"), works("b")), 1, Optional.empty());
 
     assertThat(progress)
@@ -31,7 +31,7 @@ class RoundsTest {
 
   @Test
   void whatTakesLongRunsInFewerRounds() throws Exception {
-    new Rounds(3, Duration.ofDays(1), progress::add)
+    new Rounds(3, Duration.ofDays(1), Duration.ofDays(1), progress::add)
         .measure(List.of(works("a", 2), works("b")), 1, Optional.empty());
 
     assertThat(progress)
@@ -48,7 +48,7 @@ class RoundsTest {
   @Test
   void whatFailsIsLeftOutAndSaidToBeSo() throws Exception {
     List<Outcome> outcomes =
-        new Rounds(2, Duration.ofDays(1), progress::add)
+        new Rounds(2, Duration.ofDays(1), Duration.ofDays(1), progress::add)
             .measure(List.of(fails("a"), works("b")), 1, Optional.empty());
 
     assertThat(outcomes.get(0)).isEqualTo(new Outcome.NotMeasured("a", "failed: no space"));
@@ -91,5 +91,14 @@ class RoundsTest {
         throw new IOException("no space");
       }
     };
+  }
+
+  @Test
+  void aRunThatIsLateEndsAfterItsFirstRound() throws Exception {
+    List<Outcome> outcomes =
+        new Rounds(3, Duration.ofDays(1), Duration.ZERO, progress::add)
+            .measure(List.of(works("a")), 1, Optional.empty());
+
+    assertThat(Series.find(outcomes, "a").orElseThrow().samples()).hasSize(1);
   }
 }
