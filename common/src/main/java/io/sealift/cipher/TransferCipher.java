@@ -65,7 +65,7 @@ public final class TransferCipher implements AutoCloseable {
 
   /**
    * Returns the proof of a block: its tag under a nonce that no message has. A tag is linear, so it
-   * tells a holder of the key about the block. Send it only to somebody who may read the block.
+   * tells a holder of the key about the block. Send it only to a reader of the block.
    */
   public byte[] proof(int block, byte[] plain, int length) {
     if (scratch.length < length) {

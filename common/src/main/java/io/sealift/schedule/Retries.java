@@ -15,7 +15,7 @@ public final class Retries {
     this(backoff, Duration.ofNanos(Long.MAX_VALUE));
   }
 
-  /** Creates a loop whose pauses must end within this time from now. */
+  /** Creates a loop with a deadline this long from now. */
   public Retries(Backoff backoff, Duration patience) {
     this.backoff = backoff;
     this.patienceNanos = patience.toNanos();

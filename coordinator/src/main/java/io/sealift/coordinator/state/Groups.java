@@ -40,7 +40,7 @@ final class Groups {
     }
   }
 
-  /** The opposite of {@link #add}, whose groups of one value are immutable. */
+  /** Undoes {@link #add}, which makes groups of one value immutable. */
   static <K, V> void removeAdded(Map<K, Set<V>> groups, K key, V value) {
     @Nullable Set<V> known = groups.get(key);
     if (known != null && known.size() > 1) {

@@ -57,7 +57,7 @@ public final class BlockClient implements AutoCloseable {
    * Blocks of a segment to pull in one message.
    *
    * @param blocks the value of the header {@code Sealift-Blocks}
-   * @param pages the value of the header {@code Sealift-Pages}; empty for all pages
+   * @param pages the value of the header {@code Sealift-Pages}; empty for a check
    */
   public record PackedPull(
       SnapshotId snapshotId, int segment, String blocks, String pages, String ticket) {

@@ -174,7 +174,7 @@ public final class AgentUploads {
     // Only a closed connection makes the agent stop waiting for the rest of the body.
     exchange.request().response().closeHandler(gone -> request.reset());
     exchange.request().pipe().endOnFailure(false).to(request);
-    // A transfer has a connection of its own. After a refusal, its body may still be on its way.
+    // Each transfer uses a new connection. After a refusal, its body may still be on its way.
     return request
         .response()
         .compose(AgentUploads::frames)
