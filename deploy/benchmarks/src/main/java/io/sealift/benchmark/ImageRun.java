@@ -3,8 +3,8 @@ package io.sealift.benchmark;
 import io.sealift.benchmark.image.ImageKind;
 import io.sealift.benchmark.image.ImageMaker;
 import io.sealift.benchmark.image.TestImage;
-import io.sealift.benchmark.limit.FileWriteLimit;
 import io.sealift.benchmark.limit.Floor;
+import io.sealift.benchmark.limit.MachineLimit;
 import io.sealift.benchmark.limit.MemoryCopyLimit;
 import io.sealift.benchmark.measure.Case;
 import io.sealift.benchmark.measure.FirstTouch;
@@ -12,7 +12,7 @@ import io.sealift.benchmark.measure.Group;
 import io.sealift.benchmark.measure.Outcome;
 import io.sealift.benchmark.measure.Rounds;
 import io.sealift.benchmark.peer.Peer;
-import io.sealift.benchmark.peer.Peers;
+import io.sealift.benchmark.peer.PeerCopy;
 import io.sealift.benchmark.product.AgentCopy;
 import io.sealift.benchmark.product.AgentPair;
 import io.sealift.benchmark.product.ApiCopy;
@@ -102,7 +102,7 @@ final class ImageRun {
         if (peer.missing().isPresent()) {
           missing.add(new Outcome.NotMeasured(peer.label(), peer.missing().get()));
         } else {
-          cases.add(Peers.copy(peer, image, copies));
+          cases.add(new PeerCopy(peer, image, copies));
         }
       }
       List<Outcome> outcomes = new ArrayList<>(measure(options.chosen(cases), image));
@@ -163,8 +163,8 @@ final class ImageRun {
     long bytes = image.sizeBytes();
     List<Case> cases = new ArrayList<>(Floor.parts(image, work));
     if (place == BenchOptions.Place.DISK) {
-      cases.add(new FileWriteLimit(FileWriteLimit.Mode.BUFFERED, work, bytes));
-      cases.add(new FileWriteLimit(FileWriteLimit.Mode.DIRECT, work, bytes));
+      cases.add(MachineLimit.BUFFERED_WRITE.on(image, work));
+      cases.add(MachineLimit.DIRECT_WRITE.on(image, work));
     }
     cases.add(new MemoryCopyLimit(bytes));
     return measure(cases, image);

@@ -1,6 +1,7 @@
 package io.sealift.benchmark.image;
 
 import io.sealift.benchmark.peer.Programs;
+import io.sealift.file.Directories;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -93,10 +94,7 @@ public final class ImageMaker {
         directory,
         List.of("mkfs.ext4", "-q", "-F", "-d", tree.toString(), file.toString()),
         PATIENCE);
-    for (int part = 0; part < 3; part++) {
-      Files.delete(tree.resolve("part-" + part));
-    }
-    Files.delete(tree);
+    Directories.delete(tree);
     return new TestImage("ext4", file, sizeBytes);
   }
 

@@ -1,49 +1,19 @@
 package io.sealift.benchmark.limit;
 
-import io.sealift.benchmark.measure.Case;
 import io.sealift.benchmark.measure.Sample;
 import io.sealift.benchmark.measure.Stopwatch;
 import io.sealift.cipher.AeadCipher;
 import io.sealift.cipher.AeadEngine;
 import java.nio.ByteBuffer;
-import java.util.Locale;
 
 /** Measures only the agent's cipher, on one thread. */
-public final class CipherLimit implements Case {
+final class CipherLimit {
   private static final int BLOCK = 512 << 10;
 
-  /** What the cipher does with each block. */
-  public enum Pass {
-    SEAL,
-    OPEN
-  }
-
-  private final Pass pass;
-  private final long bytes;
+  private CipherLimit() {}
 
   /** Seals or opens this number of bytes. */
-  public CipherLimit(Pass pass, long bytes) {
-    this.pass = pass;
-    this.bytes = bytes;
-  }
-
-  @Override
-  public String name() {
-    return nameOf(pass);
-  }
-
-  /** Returns the name of this case, for the table. */
-  public static String nameOf(Pass pass) {
-    return "cipher alone, " + pass.name().toLowerCase(Locale.ROOT);
-  }
-
-  @Override
-  public boolean writesImage() {
-    return false;
-  }
-
-  @Override
-  public Sample run() {
+  static Sample run(boolean seals, long bytes) {
     byte[] plain = new byte[BLOCK];
     byte[] sealed = new byte[BLOCK];
     byte[] tag = new byte[AeadCipher.TAG_LENGTH];
@@ -55,7 +25,7 @@ public final class CipherLimit implements Case {
       cipher.copyTag(tag, 0);
       Stopwatch watch = Stopwatch.start();
       for (long at = 0; at < bytes; at += BLOCK) {
-        if (pass == Pass.SEAL) {
+        if (seals) {
           cipher.begin(nonce.putLong(0, at + 1).array(), noData);
           cipher.seal(plain, 0, BLOCK, sealed, 0);
         } else {

@@ -1,5 +1,12 @@
 package io.sealift.benchmark.limit;
 
+import static io.sealift.benchmark.limit.MachineLimit.OPEN;
+import static io.sealift.benchmark.limit.MachineLimit.READ;
+import static io.sealift.benchmark.limit.MachineLimit.SEAL;
+import static io.sealift.benchmark.limit.MachineLimit.SENDFILE;
+import static io.sealift.benchmark.limit.MachineLimit.TCP;
+import static io.sealift.benchmark.limit.MachineLimit.WRITE;
+
 import io.sealift.benchmark.image.TestImage;
 import io.sealift.benchmark.measure.Case;
 import io.sealift.benchmark.measure.Outcome;
@@ -7,6 +14,7 @@ import io.sealift.benchmark.measure.Series;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The least processor time of a way: its kernel work and its cipher passes. Each part is measured
@@ -14,49 +22,29 @@ import java.util.Optional;
  */
 public enum Floor {
   /** The target opens each block to check it, and stores the received bytes. */
-  VERBATIM(Part.SENDFILE, Part.OPEN, Part.WRITE),
-  RESEALED(Part.SENDFILE, Part.OPEN, Part.SEAL, Part.WRITE),
-  IMPORT(Part.READ, Part.SEAL, Part.TCP, Part.OPEN, Part.SEAL, Part.WRITE),
-  EXPORT(Part.READ, Part.OPEN, Part.SEAL, Part.TCP, Part.OPEN, Part.WRITE);
-
-  private enum Part {
-    READ(FileReadLimit.NAME),
-    TCP(LoopbackLimit.nameOf(LoopbackLimit.Sender.BUFFER)),
-    SENDFILE(LoopbackLimit.nameOf(LoopbackLimit.Sender.SENDFILE)),
-    SEAL(CipherLimit.nameOf(CipherLimit.Pass.SEAL)),
-    OPEN(CipherLimit.nameOf(CipherLimit.Pass.OPEN)),
-    WRITE(FileWriteLimit.nameOf(FileWriteLimit.Mode.SYNCED));
-
-    private final String label;
-
-    Part(String label) {
-      this.label = label;
-    }
-  }
+  VERBATIM(SENDFILE, OPEN, WRITE),
+  RESEALED(SENDFILE, OPEN, SEAL, WRITE),
+  IMPORT(READ, SEAL, TCP, OPEN, SEAL, WRITE),
+  EXPORT(READ, OPEN, SEAL, TCP, OPEN, WRITE);
 
   @SuppressWarnings("ImmutableEnumChecker") // List.of cannot be changed.
-  private final List<Part> parts;
+  private final List<MachineLimit> parts;
 
-  Floor(Part... parts) {
+  Floor(MachineLimit... parts) {
     this.parts = List.of(parts);
   }
 
   /** Returns the cases of all parts. The image must have no holes. */
   public static List<Case> parts(TestImage image, Path directory) {
-    long bytes = image.sizeBytes();
-    return List.of(
-        new FileReadLimit(image.file()),
-        new LoopbackLimit(LoopbackLimit.Sender.BUFFER, image.file(), bytes),
-        new LoopbackLimit(LoopbackLimit.Sender.SENDFILE, image.file(), bytes),
-        new CipherLimit(CipherLimit.Pass.SEAL, bytes),
-        new CipherLimit(CipherLimit.Pass.OPEN, bytes),
-        new FileWriteLimit(FileWriteLimit.Mode.SYNCED, directory, bytes));
+    return Stream.of(READ, TCP, SENDFILE, SEAL, OPEN, WRITE)
+        .map(part -> part.on(image, directory))
+        .toList();
   }
 
   /** Processor seconds per GiB. Empty if a part was not measured. */
   public Optional<Double> in(List<Outcome> measured) {
     double sum = 0;
-    for (Part part : parts) {
+    for (MachineLimit part : parts) {
       Optional<Series> series = Series.find(measured, part.label);
       if (series.isEmpty()) {
         return Optional.empty();

@@ -1,6 +1,5 @@
 package io.sealift.benchmark.limit;
 
-import io.sealift.benchmark.measure.Case;
 import io.sealift.benchmark.measure.Sample;
 import io.sealift.benchmark.measure.Stopwatch;
 import java.io.IOException;
@@ -21,47 +20,14 @@ import java.util.concurrent.TimeoutException;
 /**
  * Measures one TCP connection over loopback. The receiver reads into a large buffer and drops the
  * bytes.
+ *
+ * @param usesSendfile whether the bytes come from the file, or always from the same buffer
  */
-public final class LoopbackLimit implements Case {
+record LoopbackLimit(boolean usesSendfile, Path file, long bytes) {
   private static final int BUFFER = 512 << 10;
   private static final long PATIENCE_SECONDS = 300;
 
-  /** How the bytes are sent. */
-  public enum Sender {
-    /** Always from the same buffer. */
-    BUFFER,
-    /** With {@code sendfile} from the image. */
-    SENDFILE
-  }
-
-  private final Sender sender;
-  private final Path file;
-  private final long bytes;
-
-  /** Sends this number of bytes. */
-  public LoopbackLimit(Sender sender, Path file, long bytes) {
-    this.sender = sender;
-    this.file = file;
-    this.bytes = bytes;
-  }
-
-  @Override
-  public String name() {
-    return nameOf(sender);
-  }
-
-  /** Returns the name of this case, for the table. */
-  public static String nameOf(Sender sender) {
-    return sender == Sender.BUFFER ? "loopback TCP, large buffers" : "loopback TCP, sendfile";
-  }
-
-  @Override
-  public boolean writesImage() {
-    return false;
-  }
-
-  @Override
-  public Sample run() throws IOException, InterruptedException, TimeoutException {
+  Sample run() throws IOException, InterruptedException, TimeoutException {
     try (ServerSocketChannel server = ServerSocketChannel.open()) {
       server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       Stopwatch watch = Stopwatch.start();
@@ -85,7 +51,7 @@ public final class LoopbackLimit implements Case {
   }
 
   private void send(SocketChannel socket) throws IOException {
-    if (sender == Sender.SENDFILE) {
+    if (usesSendfile) {
       try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
         for (long at = 0; at < bytes; ) {
           at += channel.transferTo(at, bytes - at, socket);

@@ -1,17 +1,9 @@
 package io.sealift.benchmark.measure;
 
 /** The result of one case. */
-public sealed interface Outcome {
+public sealed interface Outcome permits Series, Outcome.Value, Outcome.NotMeasured {
   /** The name in the table. */
   String name();
-
-  /** The case was measured. */
-  record Measured(Series series) implements Outcome {
-    @Override
-    public String name() {
-      return series.name();
-    }
-  }
 
   /** A size or time of a large cluster was measured. */
   record Value(String name, double value, String unit) implements Outcome {}

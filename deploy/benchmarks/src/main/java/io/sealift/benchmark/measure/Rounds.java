@@ -70,7 +70,7 @@ public final class Rounds {
       outcomes.add(
           failures.containsKey(each) || taken.isEmpty()
               ? new Outcome.NotMeasured(each.name(), failures.getOrDefault(each, "no rounds"))
-              : new Outcome.Measured(new Series(each.name(), each.bytes().orElse(bytes), taken)));
+              : new Series(each.name(), each.bytes().orElse(bytes), taken));
     }
     return outcomes;
   }

@@ -9,7 +9,7 @@ import java.util.Optional;
  * @param bytes what each run copies: the length of the image, or only its data
  * @param samples the runs in their order; at least one
  */
-public record Series(String name, long bytes, List<Sample> samples) {
+public record Series(String name, long bytes, List<Sample> samples) implements Outcome {
   public Series {
     samples = List.copyOf(samples);
     if (samples.isEmpty()) {
@@ -21,11 +21,8 @@ public record Series(String name, long bytes, List<Sample> samples) {
   public static Optional<Series> find(List<Outcome> outcomes, String name) {
     return outcomes.stream()
         .filter(outcome -> outcome.name().equals(name))
-        .flatMap(
-            outcome ->
-                outcome instanceof Outcome.Measured measured
-                    ? Optional.of(measured.series()).stream()
-                    : Optional.<Series>empty().stream())
+        .filter(Series.class::isInstance)
+        .map(Series.class::cast)
         .findFirst();
   }
 

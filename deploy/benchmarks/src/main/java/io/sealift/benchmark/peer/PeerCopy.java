@@ -4,28 +4,28 @@ import io.sealift.benchmark.image.TestImage;
 import io.sealift.benchmark.measure.Case;
 import io.sealift.benchmark.measure.Sample;
 import io.sealift.benchmark.measure.Stopwatch;
+import io.sealift.file.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Locale;
 
 /**
  * A copy by another program. The time ends when the copy is synced, because Sealift syncs its
  * copies, too. In a memory file system, this takes no time.
  */
-abstract class PeerCopy implements Case {
-  static final Duration PATIENCE = Duration.ofMinutes(15);
-
+public final class PeerCopy implements Case {
   private final Peer peer;
   private final TestImage image;
-  private final Path directory;
+  private final PeerCommands commands;
+  private boolean isFirst = true;
 
-  PeerCopy(Peer peer, TestImage image, Path directory) throws IOException {
+  /** Creates a separate folder for the program in the directory. */
+  public PeerCopy(Peer peer, TestImage image, Path directory) throws IOException {
     this.peer = peer;
     this.image = image;
-    this.directory =
-        Files.createDirectories(directory.resolve(peer.name().toLowerCase(Locale.ROOT)));
+    Path own = Files.createDirectories(directory.resolve(peer.name().toLowerCase(Locale.ROOT)));
+    this.commands = new PeerCommands(image.file().toAbsolutePath(), own);
   }
 
   /**
@@ -49,45 +49,22 @@ abstract class PeerCopy implements Case {
 
   @Override
   public Sample run() throws IOException, InterruptedException {
-    prepare();
+    commands.prepare(peer, isFirst);
+    isFirst = false;
+    Path output = commands.output();
     Stopwatch watch = Stopwatch.start();
-    copy();
-    Durable.sync(output());
+    commands.copy(peer);
+    Directories.syncAll(output);
     Sample sample = watch.stop();
-    check();
-    Durable.delete(output());
-    return sample;
-  }
-
-  /** Creates what the copy needs. This is not measured. */
-  void prepare() throws IOException, InterruptedException {}
-
-  /** Copies the image to {@link #output}. */
-  abstract void copy() throws IOException, InterruptedException;
-
-  private void check() throws IOException {
-    if (Files.isRegularFile(output()) && Files.size(output()) < image.sizeBytes()) {
+    if (Files.isRegularFile(output) && Files.size(output) < image.sizeBytes()) {
       throw new IOException("the copy is shorter than the image");
     }
-  }
-
-  /** The path of the copy: a file or a directory. */
-  Path output() {
-    return directory.resolve("copy");
-  }
-
-  /** The path of the image. */
-  String source() {
-    return image.file().toString();
-  }
-
-  /** A directory for other files that the program needs. */
-  Path directory() {
-    return directory;
+    Directories.delete(output);
+    return sample;
   }
 
   @Override
   public void close() throws IOException {
-    Durable.delete(directory);
+    Directories.delete(commands.directory());
   }
 }

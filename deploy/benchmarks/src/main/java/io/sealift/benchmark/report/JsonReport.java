@@ -33,8 +33,8 @@ public final class JsonReport {
     ArrayNode cases = node.putArray("cases");
     for (Outcome outcome : group.outcomes()) {
       ObjectNode entry = cases.addObject().put("name", outcome.name());
-      if (outcome instanceof Outcome.Measured measured) {
-        add(entry, measured.series());
+      if (outcome instanceof Series series) {
+        add(entry, series);
       } else if (outcome instanceof Outcome.Value value) {
         entry.put("value", value.value()).put("unit", value.unit());
       } else if (outcome instanceof Outcome.NotMeasured left) {

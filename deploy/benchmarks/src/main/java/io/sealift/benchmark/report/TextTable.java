@@ -18,7 +18,7 @@ public final class TextTable {
   public static String of(Group group) {
     StringBuilder text = new StringBuilder();
     text.append(group.title()).append('\n');
-    if (group.outcomes().stream().anyMatch(Outcome.Measured.class::isInstance)) {
+    if (group.outcomes().stream().anyMatch(Series.class::isInstance)) {
       text.append(
           line(
               "%-34s %9s %9s %21s %7s %9s %7s",
@@ -37,8 +37,8 @@ public final class TextTable {
   }
 
   private static String row(Outcome outcome) {
-    if (outcome instanceof Outcome.Measured measured) {
-      return row(measured.series());
+    if (outcome instanceof Series series) {
+      return row(series);
     }
     return outcome instanceof Outcome.Value value
         ? line("%-52s %8.2f %s", value.name(), value.value(), value.unit())

@@ -4,8 +4,8 @@ import io.sealift.benchmark.image.TestImage;
 import io.sealift.benchmark.measure.Case;
 import io.sealift.benchmark.measure.Sample;
 import io.sealift.benchmark.measure.Stopwatch;
-import io.sealift.benchmark.peer.Durable;
 import io.sealift.benchmark.peer.Programs;
+import io.sealift.file.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,12 +70,12 @@ public enum OtherProgram {
 
       @Override
       public Sample run() throws IOException, InterruptedException {
-        Durable.delete(directory);
+        Directories.delete(directory);
         Files.createDirectories(directory);
         run("prepare");
         Stopwatch watch = Stopwatch.start();
         run("copy");
-        Durable.sync(directory.resolve("copy"));
+        Directories.syncAll(directory.resolve("copy"));
         Sample sample = watch.stop();
         run("count");
         long sent = Long.parseLong(Files.readString(directory.resolve("sent")).strip());
@@ -94,7 +94,7 @@ public enum OtherProgram {
 
       @Override
       public void close() throws IOException {
-        Durable.delete(directory);
+        Directories.delete(directory);
       }
     };
   }

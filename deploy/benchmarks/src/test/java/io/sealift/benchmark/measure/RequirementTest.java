@@ -11,9 +11,8 @@ class RequirementTest {
   private static final Requirement TWICE = new Requirement.Speed("ours", "theirs", 2);
 
   private static Outcome measured(String name, double... seconds) {
-    return new Outcome.Measured(
-        new Series(
-            name, 1 << 20, Arrays.stream(seconds).mapToObj(each -> new Sample(each, 1)).toList()));
+    return new Series(
+        name, 1 << 20, Arrays.stream(seconds).mapToObj(each -> new Sample(each, 1)).toList());
   }
 
   @Test
@@ -43,7 +42,7 @@ class RequirementTest {
   void theMedianOfTheSentBytesMustNotExceedTheShare() {
     List<Sample> samples =
         List.of(new Sample(1, 1, 90), new Sample(1, 1, 10), new Sample(1, 1, 20));
-    List<Outcome> outcomes = List.of(new Outcome.Measured(new Series("ours", 200, samples)));
+    List<Outcome> outcomes = List.of(new Series("ours", 200, samples));
 
     assertThat(new Requirement.Sent("ours", 0.1).judge(outcomes).orElseThrow().met()).isTrue();
     assertThat(new Requirement.Sent("ours", 0.09).judge(outcomes).orElseThrow().met()).isFalse();

@@ -52,7 +52,7 @@ class RoundsTest {
             .measure(List.of(fails("a"), works("b")), 1, Optional.empty());
 
     assertThat(outcomes.get(0)).isEqualTo(new Outcome.NotMeasured("a", "failed: no space"));
-    assertThat(outcomes.get(1)).isInstanceOf(Outcome.Measured.class);
+    assertThat(outcomes.get(1)).isInstanceOf(Series.class);
     assertThat(progress).containsExactly("a, warm-up", "b, warm-up", "b, round 1", "b, round 2");
   }
 

@@ -1,7 +1,6 @@
 package io.sealift.benchmark.limit;
 
 import com.sun.nio.file.ExtendedOpenOption;
-import io.sealift.benchmark.measure.Case;
 import io.sealift.benchmark.measure.Sample;
 import io.sealift.benchmark.measure.Stopwatch;
 import java.io.IOException;
@@ -14,54 +13,30 @@ import java.nio.file.StandardOpenOption;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Measures writing a file, always from the same buffer. */
-public final class FileWriteLimit implements Case {
+/** Measures reading and writing a file, always with the same buffer. */
+final class FileLimits {
   private static final int BUFFER = 512 << 10;
   private static final int ALIGNMENT = 4096;
 
-  /** How the file is written. */
-  public enum Mode {
-    /** Into the page cache. */
-    BUFFERED("file write"),
-    /** Into the page cache, and synced at the end. */
-    SYNCED("file write and sync"),
-    /** Without the page cache. */
-    DIRECT("file write, direct and sync");
+  private FileLimits() {}
 
-    private final String label;
-
-    Mode(String label) {
-      this.label = label;
+  static Sample read(Path file) throws IOException {
+    ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER);
+    Stopwatch watch = Stopwatch.start();
+    try (FileChannel channel = FileChannel.open(file)) {
+      while (channel.read(buffer) >= 0) {
+        buffer.clear();
+      }
     }
+    return watch.stop();
   }
 
-  private final Mode mode;
-  private final Path file;
-  private final long bytes;
-
-  /** Writes a file with this number of bytes into the directory. */
-  public FileWriteLimit(Mode mode, Path directory, long bytes) {
-    this.mode = mode;
-    this.file = directory.resolve("written");
-    this.bytes = bytes;
-  }
-
-  @Override
-  public String name() {
-    return nameOf(mode);
-  }
-
-  static String nameOf(Mode mode) {
-    return mode.label;
-  }
-
-  @Override
-  public Sample run() throws IOException {
+  static Sample write(MachineLimit mode, Path file, long bytes) throws IOException {
     Files.deleteIfExists(file);
     ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER + ALIGNMENT).alignedSlice(ALIGNMENT);
     Set<OpenOption> options =
         new HashSet<>(Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE));
-    if (mode == Mode.DIRECT) {
+    if (mode == MachineLimit.DIRECT_WRITE) {
       options.add(ExtendedOpenOption.DIRECT);
     }
     Stopwatch watch = Stopwatch.start();
@@ -70,7 +45,7 @@ public final class FileWriteLimit implements Case {
         buffer.clear().limit((int) Math.min(BUFFER, bytes - at));
         at += channel.write(buffer, at);
       }
-      if (mode != Mode.BUFFERED) {
+      if (mode != MachineLimit.BUFFERED_WRITE) {
         channel.force(true);
       }
     }
