@@ -27,11 +27,6 @@ public final class LimitedBody<T> implements BodySubscriber<T> {
     this.most = most;
   }
 
-  /** Returns the body's bytes. A longer body fails the call. */
-  public static BodyHandler<byte[]> bytes(long most) {
-    return head -> new LimitedBody<>(BodySubscribers.ofByteArray(), most);
-  }
-
   /** Returns the body as UTF-8 text. A longer body fails the call. */
   public static BodyHandler<String> text(long most) {
     return head -> new LimitedBody<>(BodySubscribers.ofString(UTF_8), most);

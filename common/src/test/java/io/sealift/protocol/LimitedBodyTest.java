@@ -43,13 +43,13 @@ class LimitedBodyTest {
 
   @Test
   void aBodyWithinTheLimitIsRead() throws Exception {
-    assertThat(body(LimitedBody.bytes(BYTES))).hasSize(BYTES);
+
     assertThat(body(LimitedBody.text(BYTES))).hasSize(BYTES);
   }
 
   @Test
   void aLongerBodyFailsTheCall() {
-    assertThatThrownBy(() -> body(LimitedBody.bytes(BYTES - 1)))
+    assertThatThrownBy(() -> body(LimitedBody.text(BYTES - 1)))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("the answer has more than 99999 bytes");
   }

@@ -26,7 +26,7 @@ public final class RequestAudit {
   private final String requestId;
   private final Optional<String> address;
   private final NamedThings things;
-  private String action;
+  private final String action;
   private boolean changes;
   private boolean denied;
   private Optional<Map<Integer, List<String>>> versions = Optional.empty();
@@ -57,12 +57,6 @@ public final class RequestAudit {
   public RequestAudit of(TraceParent its) {
     trace = Optional.of(its);
     return this;
-  }
-
-  /** Sets the action and the access key that the request claims, before they are verified. */
-  public void claims(String claimedAction, String claimedAccessKeyId) {
-    action = NamedThings.shortened(claimedAction);
-    claims(claimedAccessKeyId);
   }
 
   /** Sets the access key that the request claims to be signed with. */

@@ -2,6 +2,7 @@ package io.sealift.coordinator.job;
 
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.coordinator.rules.DueReleases;
 import io.sealift.coordinator.rules.RuleCopies;
 import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.HeldFamily;
@@ -28,16 +29,8 @@ record Releases(
     return family.rule().map(rule -> rule.required(policy.regions())).orElse(List.of());
   }
 
-  private boolean isComplete(Version version) {
-    return family.isComplete(version.id(), required());
-  }
-
   private int latest() {
     return family.latest().map(Version::number).orElse(0);
-  }
-
-  private List<Version> with(Standing standing) {
-    return family.newestFirst().filter(version -> version.has(standing)).toList();
   }
 
   /** Takes the rule's next step towards a release. Returns false if there is none. */
@@ -45,21 +38,22 @@ record Releases(
     if (required().stream().anyMatch(region -> Restore.holds(changes.state(), region))) {
       return false;
     }
-    int latest = latest();
     // The version that took its turn was deleted.
     family
         .newestFirst()
         .findFirst()
         .filter(newest -> newest.has(Standing.SKIPPED))
         .ifPresent(newest -> ledger.move(newest, Standing.WAITING));
-    List<Version> ready =
-        with(Standing.READY).stream().filter(version -> version.number() > latest).toList();
-    Optional<Version> due =
-        ready.stream().filter(this::isComplete).min(Comparator.comparing(Version::number));
-    if (due.isPresent()
-        && !copies.rule().manual()
-        && !HeldFamily.isHeld(changes.state(), family.id())) {
-      ledger.move(due.get(), Standing.RELEASED);
+    DueReleases due = new DueReleases(family, copies.rule(), policy);
+    // Oldest first: a ready one is released before the next one gets ready.
+    Optional<Version> next =
+        due.complete().stream()
+            .filter(version -> due.isAutomatic() || !version.has(Standing.READY))
+            .min(
+                Comparator.<Version, Boolean>comparing(version -> !version.has(Standing.READY))
+                    .thenComparing(Version::number));
+    if (next.isPresent()) {
+      ledger.move(next.get(), next.get().has(Standing.READY) ? Standing.RELEASED : Standing.READY);
       return true;
     }
     List<Version> open =
@@ -67,15 +61,14 @@ record Releases(
             .newestFirst()
             .filter(version -> version.has(Standing.WAITING) || version.has(Standing.CANDIDATE))
             .toList();
-    Optional<Version> complete =
-        open.stream()
-            .filter(version -> version.number() > latest && isComplete(version))
-            .min(Comparator.comparing(Version::number));
-    if (complete.isPresent()) {
-      ledger.move(complete.get(), Standing.READY);
-      return true;
-    }
-    chooseCandidate(open, ready.isEmpty() ? latest : ready.get(0).number(), copies);
+    int ready =
+        family
+            .newestFirst()
+            .filter(version -> version.has(Standing.READY))
+            .findFirst()
+            .map(Version::number)
+            .orElse(0);
+    chooseCandidate(open, Math.max(latest(), ready), copies);
     return false;
   }
 
@@ -111,7 +104,7 @@ record Releases(
     }
     if (family.rule().isPresent() && version.number() > latest()) {
       requireConfirmed();
-      if (!isComplete(version)) {
+      if (!family.isComplete(version.id(), required())) {
         String lacking =
             family.lacking(version.id(), required()).stream()
                 .map(RegionId::value)

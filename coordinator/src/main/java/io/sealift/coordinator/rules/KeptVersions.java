@@ -2,7 +2,6 @@ package io.sealift.coordinator.rules;
 
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.FamilyVersions;
-import io.sealift.coordinator.state.HeldFamily;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Restore;
@@ -58,20 +57,6 @@ public record KeptVersions(List<VersionId> wanted, Set<VersionId> expired) {
         Comparator.<Version, Boolean>comparing(version -> version.number() != latest)
             .thenComparing(version -> !version.has(Standing.CANDIDATE)));
     return new KeptVersions(copied.stream().map(Version::id).toList(), expired);
-  }
-
-  /** Returns the versions that a rule releases without a further copy, newest first. */
-  public static List<Version> dueForRelease(
-      FamilyVersions family, ReplicationRule rule, CatalogPolicy policy) {
-    if (rule.manual() || HeldFamily.isHeld(family.state(), family.id())) {
-      return List.of();
-    }
-    return family
-        .newestFirst()
-        .takeWhile(version -> !family.isReleased(version))
-        .filter(version -> !version.has(Standing.WITHDRAWN) && !version.has(Standing.SKIPPED))
-        .filter(version -> family.isComplete(version.id(), rule.required(policy.regions())))
-        .toList();
   }
 
   /** Returns why retention must not delete an image of an expired version now. */

@@ -15,15 +15,13 @@ import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.VersionNumbers;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Gives images their versions. */
 public final class Numbering {
-
-  /** More versions than a family gets between a backup and a disaster. */
-  private static final int UNKNOWN_VERSIONS = 1_000;
 
   private Numbering() {}
 
@@ -40,12 +38,12 @@ public final class Numbering {
   private static int highestUnknown(ClusterState state) {
     return Restore.of(state)
         .filter(restore -> !hasReadAll(state, restore))
-        .map(restore -> restore.highestVersion() + UNKNOWN_VERSIONS)
+        .map(restore -> restore.highestVersion() + VersionNumbers.RESTORE_GAP)
         .orElse(
             state.byPrefix(UnknownStore.KIND).isEmpty()
                     && state.byPrefix(UnreadSnapshots.KIND).isEmpty()
                 ? 0
-                : FinishedRestore.highestVersion(state) + UNKNOWN_VERSIONS);
+                : FinishedRestore.highestVersion(state) + VersionNumbers.RESTORE_GAP);
   }
 
   /** A confirmed restore keeps its record only while a region is not compared. */

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.state;
 
+import io.sealift.copy.SortedLists;
 import java.util.AbstractCollection;
 import java.util.AbstractList;
 import java.util.ArrayList;
@@ -120,24 +121,10 @@ final class SortedChunks<T> extends AbstractCollection<T> {
    * @param isReached false up to some place in the order, and true from there on
    */
   Optional<T> first(Predicate<T> isReached) {
-    int number = firstIn(chunks, chunk -> isReached.test(chunk.get(chunk.size() - 1)));
+    int number = SortedLists.firstIn(chunks, chunk -> isReached.test(chunk.get(chunk.size() - 1)));
     return number == chunks.size()
         ? Optional.empty()
-        : Optional.of(chunks.get(number).get(firstIn(chunks.get(number), isReached)));
-  }
-
-  private static <E> int firstIn(List<E> list, Predicate<E> isReached) {
-    int low = 0;
-    int high = list.size();
-    while (low < high) {
-      int middle = (low + high) >>> 1;
-      if (isReached.test(list.get(middle))) {
-        high = middle;
-      } else {
-        low = middle + 1;
-      }
-    }
-    return low;
+        : Optional.of(chunks.get(number).get(SortedLists.firstIn(chunks.get(number), isReached)));
   }
 
   @Override

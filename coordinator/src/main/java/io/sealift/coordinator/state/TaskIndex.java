@@ -100,11 +100,6 @@ public final class TaskIndex {
         .toList();
   }
 
-  /** Counts the tasks that are published in all regions. */
-  public int published() {
-    return published.size();
-  }
-
   /** Counts the tasks of a target that an outage blocks. */
   public int blocked(TargetId id) {
     @Nullable Outage outage = outages.get(id);

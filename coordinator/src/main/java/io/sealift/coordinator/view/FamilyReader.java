@@ -11,6 +11,7 @@ import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetId;
+import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.view.VersionJson.CopyState;
@@ -176,6 +177,7 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
                           Optional.empty(),
                           reason,
                           Optional.empty(),
+                          Optional.empty(),
                           Optional.empty())));
     }
     return new VersionJson(
@@ -264,6 +266,11 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
         shown.progress(),
         shown.keyName(),
         reason,
+        shown
+            .jobId()
+            .flatMap(job -> state.target(new TargetId(job, image.region())))
+            .filter(target -> target.state() instanceof TargetState.Paused)
+            .map(target -> true),
         total,
         total.filter(bytes -> isKnown).map(bytes -> sent));
   }

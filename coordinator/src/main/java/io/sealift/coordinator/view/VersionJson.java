@@ -69,6 +69,7 @@ public record VersionJson(
    *
    * @param progress 0 to 100 percent
    * @param reason what it waits for, why it cannot be used, or why retention keeps it
+   * @param paused true while its copy is paused, and otherwise absent
    * @param bytesTotal the size of its blocks with data; only for a finished image
    * @param bytesTransferred how much of that the region has received; absent if a rebuild found it
    */
@@ -81,6 +82,7 @@ public record VersionJson(
       int progress,
       Optional<String> keyName,
       Optional<String> reason,
+      Optional<Boolean> paused,
       Optional<Long> bytesTotal,
       Optional<Long> bytesTransferred) {}
 }

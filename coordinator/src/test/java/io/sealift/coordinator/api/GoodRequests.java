@@ -9,7 +9,6 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.sealift.coordinator.alibaba.ecs.EcsServices;
 import io.sealift.coordinator.alibaba.kms.KmsServices;
 import io.sealift.coordinator.alibaba.rpc.ActionSpec;
-import io.sealift.coordinator.alibaba.rpc.ActionSpec.Support;
 import io.sealift.coordinator.alibaba.rpc.Product;
 import io.sealift.coordinator.alibaba.rpc.RpcAction;
 import io.sealift.coordinator.api.http.Commands;
@@ -86,9 +85,7 @@ final class GoodRequests {
             (region, use, trace) -> CompletableFuture.failedFuture(new IllegalStateException()),
             Set.of(),
             Optional.empty());
-    return ApiActions.of(ecs, kms).all().stream()
-        .map(RpcAction::spec)
-        .filter(spec -> spec.support() == Support.SERVED);
+    return ApiActions.of(ecs, kms).all().stream().map(RpcAction::spec);
   }
 
   /** Whether an agent would have to be asked; there is none here. */

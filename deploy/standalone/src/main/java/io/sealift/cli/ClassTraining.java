@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.sealift.cipher.AeadCipher;
 import io.sealift.cipher.AeadEngine;
 import io.sealift.cli.client.ClientSettings;
+import io.sealift.file.Directories;
 import io.sealift.kafka.Principals;
 import io.sealift.tls.CertificateFiles;
 import io.sealift.tls.CertificateTrust;
@@ -24,7 +25,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.jar.JarEntry;
@@ -76,9 +76,7 @@ final class ClassTraining {
     try {
       transfer(directory);
     } finally {
-      try (Stream<Path> files = Files.walk(directory)) {
-        files.sorted(Comparator.reverseOrder()).forEach(file -> file.toFile().delete());
-      }
+      Directories.delete(directory);
     }
     AeadEngine.best().create(new byte[AeadCipher.KEY_LENGTH]).close();
     for (String jar : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {

@@ -47,9 +47,4 @@ public record ClusterSettings(
       throw new IllegalArgumentException("agents: must be 1 to " + MAX_AGENTS);
     }
   }
-
-  /** A cluster with one agent per region, the embedded broker, and any port. */
-  public static ClusterSettings of(Path directory, List<RegionId> regions) {
-    return new ClusterSettings(directory, regions, 0, Optional.empty(), 1, DEFAULT_RESERVE);
-  }
 }

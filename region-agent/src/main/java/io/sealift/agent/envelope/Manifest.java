@@ -4,6 +4,7 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.SealId;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
+import io.sealift.copy.SortedLists;
 import io.sealift.protocol.CommittedSnapshot;
 import io.sealift.protocol.SegmentReceipt;
 import io.sealift.protocol.WrappedKey;
@@ -46,21 +47,7 @@ public record Manifest(
 
   /** The file of one segment; empty when the segment holds no data. */
   public Optional<SegmentReceipt> segment(int number) {
-    int low = 0;
-    int high = segments.size() - 1;
-    while (low <= high) {
-      int middle = (low + high) >>> 1;
-      int found = segments.get(middle).segment();
-      if (found == number) {
-        return Optional.of(segments.get(middle));
-      }
-      if (found < number) {
-        low = middle + 1;
-      } else {
-        high = middle - 1;
-      }
-    }
-    return Optional.empty();
+    return SortedLists.find(segments, SegmentReceipt::segment, number);
   }
 
   /** Total length of all segment files, in bytes. */

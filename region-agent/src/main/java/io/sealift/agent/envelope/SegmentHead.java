@@ -46,10 +46,6 @@ public final class SegmentHead {
     return view.getInt(SegmentHeadParser.SEGMENT_OFFSET);
   }
 
-  public SealId sealId() {
-    return sealId;
-  }
-
   /** The salt of the attempt that sealed it. */
   public byte[] salt() {
     return Arrays.copyOfRange(bytes, SegmentFormat.SALT_OFFSET, SegmentFormat.COMMITMENT_OFFSET);

@@ -6,7 +6,6 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.StopSignal;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.BlockBitmap;
-import io.sealift.protocol.MessageFormatException;
 import io.sealift.protocol.StrictJson;
 import io.sealift.signature.Acs3Signature;
 import io.sealift.ticket.TicketRefusedException;
@@ -14,7 +13,6 @@ import io.sealift.ticket.TicketVerifier;
 import io.sealift.ticket.TransferTicket;
 import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
-import java.util.BitSet;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
@@ -115,15 +113,6 @@ public record TicketGate(
       throw new HttpRefusalException(401, "ticket is missing");
     }
     return authorization.substring(SignedCall.TICKET_SCHEME.length());
-  }
-
-  /** Parses the list of blocks that a request names. */
-  public static BitSet blocks(String header, int blockCount) throws HttpRefusalException {
-    try {
-      return BlockBitmap.parse(header, blockCount);
-    } catch (MessageFormatException e) {
-      throw new HttpRefusalException(400, String.valueOf(e.getMessage()));
-    }
   }
 
   /**

@@ -36,21 +36,14 @@ public final class ActionSpec {
   /** The permission that an action needs. */
   public enum Access {
     LOOK,
-    CHANGE,
-    ADMINISTER
-  }
-
-  /** Whether an action is supported. */
-  public enum Support {
-    SERVED,
-    NONE
+    CHANGE
   }
 
   private final Product product;
   private final String name;
   private final Access access;
   private final Map<String, ParameterRule> rules = new LinkedHashMap<>();
-  private Support support = Support.SERVED;
+
   private RpcException forbidden =
       new RpcException(
           403,
@@ -161,20 +154,9 @@ public final class ActionSpec {
     return this;
   }
 
-  ActionSpec withoutSupport() {
-    support = Support.NONE;
-    return this;
-  }
-
-  public Support support() {
-    return support;
-  }
-
   /** Refuses a request with missing, refused or undeclared parameters. */
   public void check(RpcParameters parameters) {
-    if (support == Support.NONE) {
-      return;
-    }
+
     for (String given : parameters.names()) {
       checkGiven(given, parameters);
     }

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.alibaba.rpc;
 
+import io.sealift.copy.SortedLists;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -70,16 +71,6 @@ public final class Paging {
   }
 
   private static <T> int behind(PageToken last, List<T> all, Function<T, PageToken> place) {
-    int low = 0;
-    int high = all.size();
-    while (low < high) {
-      int middle = (low + high) >>> 1;
-      if (place.apply(all.get(middle)).compareTo(last) <= 0) {
-        low = middle + 1;
-      } else {
-        high = middle;
-      }
-    }
-    return low;
+    return SortedLists.firstIn(all, item -> place.apply(item).compareTo(last) > 0);
   }
 }

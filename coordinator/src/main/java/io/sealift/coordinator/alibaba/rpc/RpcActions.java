@@ -14,32 +14,8 @@ public final class RpcActions {
   private final Map<String, RpcAction> actions = new TreeMap<>();
 
   public RpcActions add(ActionSpec spec, Function<RpcCall, CompletionStage<ObjectNode>> run) {
-    actions.put(
-        key(spec.product(), spec.name()),
-        new RpcAction() {
-          @Override
-          public ActionSpec spec() {
-            return spec;
-          }
-
-          @Override
-          public CompletionStage<ObjectNode> run(RpcCall call) {
-            return run.apply(call);
-          }
-        });
+    actions.put(key(spec.product(), spec.name()), new RpcAction(spec, run));
     return this;
-  }
-
-  /** Adds a documented action that this service does not support. Every request for it fails. */
-  public RpcActions unsupported(ActionSpec spec) {
-    return add(
-        spec.withoutSupport(),
-        call -> {
-          throw new RpcException(
-              403,
-              "InvalidAction",
-              "The action %s is not supported by this service.".formatted(spec.name()));
-        });
   }
 
   public Optional<RpcAction> find(Product product, String name) {

@@ -13,7 +13,6 @@ import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.audit.RequestAudit;
 import io.sealift.coordinator.refusal.Reason;
 import io.sealift.coordinator.refusal.RefusedException;
-import io.sealift.coordinator.state.Account.Role;
 import io.vertx.core.Handler;
 import io.vertx.core.http.HttpServerRequest;
 import java.time.InstantSource;
@@ -118,7 +117,7 @@ public final class RpcServer implements Handler<HttpServerRequest> {
             caller.identity(), exchange.trace(), parameters, clock.instant(), request.host());
     return pipeline
         .admit(caller, spec.effectOfRepeating(parameters), audit)
-        .thenComposeAsync(admitted -> action.run(call), workers)
+        .thenComposeAsync(admitted -> action.run().apply(call), workers)
         .thenApply(fields -> success(exchange, request, spec.name(), fields, audit));
   }
 
@@ -133,13 +132,7 @@ public final class RpcServer implements Handler<HttpServerRequest> {
   }
 
   private static void requireMay(Identity identity, ActionSpec spec, RequestAudit audit) {
-    boolean may =
-        switch (spec.access()) {
-          case LOOK -> true;
-          case CHANGE -> identity.mayChange();
-          case ADMINISTER -> identity.role() == Role.ADMINISTRATOR;
-        };
-    if (!may) {
+    if (spec.access() == Access.CHANGE && !identity.mayChange()) {
       audit.deny();
       throw spec.forbidden();
     }

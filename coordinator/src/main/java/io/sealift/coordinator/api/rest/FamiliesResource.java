@@ -10,6 +10,7 @@ import io.sealift.coordinator.command.CatalogCommand.Retention;
 import io.sealift.coordinator.command.FamilyCommand;
 import io.sealift.coordinator.command.FamilyCommand.VersionAction;
 import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.rules.DueReleases;
 import io.sealift.coordinator.rules.FieldRules;
 import io.sealift.coordinator.rules.ImageReference;
 import io.sealift.coordinator.rules.KeptVersions;
@@ -197,7 +198,8 @@ public record FamiliesResource(
         .rule()
         .ifPresent(
             rule -> {
-              List<Version> due = KeptVersions.dueForRelease(family, rule, families.policy());
+              DueReleases next = new DueReleases(family, rule, families.policy());
+              List<Version> due = next.isAutomatic() ? next.complete() : List.of();
               due.forEach(version -> releases.add(version.number()));
               KeptVersions kept =
                   KeptVersions.of(

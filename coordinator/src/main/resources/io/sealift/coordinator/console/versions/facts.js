@@ -17,7 +17,7 @@ export const ruledFamilies = async (versions) => (await api.get('/v1/families', 
 
 const MOVING = ['CREATING', 'WAITING'];
 
-const isPaused = ({ reason }) => reason === 'paused';
+const isPaused = ({ paused }) => paused === true;
 
 /** Whether a copy of the family runs, so that a page should load it more often. */
 export const isMoving = ({ versions }) => versions.some(({ regions }) => regions.some((copy) => MOVING.includes(copy.state) && !isPaused(copy)));

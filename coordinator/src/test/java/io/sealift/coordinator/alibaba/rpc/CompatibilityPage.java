@@ -1,6 +1,5 @@
 package io.sealift.coordinator.alibaba.rpc;
 
-import io.sealift.coordinator.alibaba.rpc.ActionSpec.Support;
 import io.sealift.coordinator.alibaba.rpc.ParameterRule.Honoured;
 import io.sealift.coordinator.alibaba.rpc.ParameterRule.Ignored;
 import io.sealift.coordinator.alibaba.rpc.ParameterRule.Need;
@@ -40,17 +39,7 @@ public final class CompatibilityPage {
               .filter(spec -> spec.product() == product)
               .sorted(Comparator.comparing(ActionSpec::name))
               .toList();
-      specs.stream()
-          .filter(spec -> spec.support() == Support.SERVED)
-          .forEach(spec -> page.append(section(spec)));
-      String none =
-          specs.stream()
-              .filter(spec -> spec.support() == Support.NONE)
-              .map(spec -> "`" + spec.name() + "`")
-              .collect(Collectors.joining(", "));
-      if (!none.isEmpty()) {
-        page.append("\nNot supported, answered with 403 `InvalidAction`: %s.%n".formatted(none));
-      }
+      specs.forEach(spec -> page.append(section(spec)));
     }
     return page.toString().replace("\r\n", "\n");
   }

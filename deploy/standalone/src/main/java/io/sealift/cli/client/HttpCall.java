@@ -4,11 +4,14 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -32,6 +35,7 @@ public final class HttpCall {
 
   private final HttpURLConnection connection;
   private volatile boolean isConnected;
+  private volatile boolean isAnswered;
 
   /** The status and the body of a response. */
   @SuppressWarnings("ArrayRecordComponent") // Used once and never compared.
@@ -45,7 +49,8 @@ public final class HttpCall {
   public HttpCall(
       String method, URI uri, Map<String, String> headers, Optional<SSLSocketFactory> trust)
       throws IOException {
-    // Without a default, the JDK would load all authorities of the system, even if none is used.
+    // Without a default, the JDK would take 70 ms to load all authorities of the system. No call
+    // uses the default, because each one sets its factory.
     trust.ifPresent(HttpsURLConnection::setDefaultSSLSocketFactory);
     connection = (HttpURLConnection) uri.toURL().openConnection();
     if (connection instanceof HttpsURLConnection secure) {
@@ -65,26 +70,46 @@ public final class HttpCall {
   /**
    * Sends the request, and reads the whole answer.
    *
-   * @param patience for the whole answer, from the start of the connection
+   * @param patience until the answer's head has arrived, and then for each read
    */
   public Answer send(byte[] body, int maxAnswerBytes, Duration patience)
       throws IOException, InterruptedException {
-    connection.setReadTimeout(Math.toIntExact(2 * patience.toMillis()));
+    connection.setReadTimeout(Math.toIntExact(patience.toMillis()));
     // This thread notices an interrupt, which a blocked connection does not.
     FutureTask<Answer> answer = new FutureTask<>(() -> exchange(body, maxAnswerBytes));
     Thread exchange = new Thread(answer, "http-call");
     exchange.setDaemon(true);
     exchange.start();
     try {
-      return answer.get(patience.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (TimeoutException e) {
-      throw new IOException("nothing has moved for %d ms".formatted(patience.toMillis()), e);
+      return await(answer, patience);
     } catch (ExecutionException e) {
+      if (isConnected && e.getCause() instanceof SocketTimeoutException) {
+        throw stalled(patience, e);
+      }
       if (e.getCause() instanceof IOException problem) {
         throw problem;
       }
       throw new IllegalStateException(e.getCause());
     }
+  }
+
+  private Answer await(Future<Answer> answer, Duration patience)
+      throws IOException, InterruptedException, ExecutionException {
+    try {
+      return answer.get(patience.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (TimeoutException e) {
+      // The read timeout limits the rest of an answer, but not the sending of the request.
+      if (isAnswered) {
+        return answer.get();
+      }
+      throw stalled(patience, e);
+    }
+  }
+
+  private IOException stalled(Duration patience, Exception cause) {
+    // Closing TLS may wait for the server, too.
+    ForkJoinPool.commonPool().execute(connection::disconnect);
+    return new IOException("nothing has moved for %d ms".formatted(patience.toMillis()), cause);
   }
 
   /** Whether the server was reached, even if the call failed afterwards. */
@@ -100,6 +125,7 @@ public final class HttpCall {
       connection.getOutputStream().write(body);
     }
     int status = connection.getResponseCode();
+    isAnswered = true;
     byte[] answer;
     try (@Nullable InputStream content =
         status < HttpURLConnection.HTTP_BAD_REQUEST

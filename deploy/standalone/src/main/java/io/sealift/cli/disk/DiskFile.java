@@ -61,11 +61,6 @@ public final class DiskFile implements FileDisk.Bytes, AutoCloseable {
     return sizeBytes;
   }
 
-  /** Returns the identity of the file when it was opened. */
-  public Identity identity() {
-    return identity;
-  }
-
   /** Throws if the file has changed since it was opened. */
   void requireIntact() throws IOException {
     if (!Identity.of(path).equals(identity)) {

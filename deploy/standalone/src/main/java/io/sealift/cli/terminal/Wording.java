@@ -67,9 +67,8 @@ public final class Wording {
 
   /** What a version waits for in one region, or why it cannot be used there. */
   public static String reason(JsonNode copy) {
-    String reason = copy.path("reason").asText();
-    return reason.equals("paused") && copy.has("jobId")
+    return copy.path("paused").asBoolean()
         ? paused(copy.path("jobId").asText())
-        : reason;
+        : copy.path("reason").asText();
   }
 }

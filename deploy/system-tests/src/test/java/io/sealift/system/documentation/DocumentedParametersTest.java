@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.aliyun.tea.NameInMap;
 import com.aliyun.tea.TeaModel;
 import io.sealift.coordinator.alibaba.rpc.ActionSpec;
-import io.sealift.coordinator.alibaba.rpc.ActionSpec.Support;
 import io.sealift.coordinator.alibaba.rpc.ParameterRule;
 import io.sealift.coordinator.alibaba.rpc.Product;
 import io.sealift.coordinator.alibaba.rpc.RpcAction;
@@ -92,7 +91,7 @@ class DocumentedParametersTest {
   static Stream<ActionSpec> actions() {
     return RegisteredActions.all().all().stream()
         .map(RpcAction::spec)
-        .filter(spec -> spec.support() == Support.SERVED && spec.product() != Product.ROS);
+        .filter(spec -> spec.product() != Product.ROS);
   }
 
   @ParameterizedTest

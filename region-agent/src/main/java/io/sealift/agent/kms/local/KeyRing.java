@@ -6,6 +6,7 @@ import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.KeyRingId;
 import io.sealift.copy.RegionId;
+import io.sealift.copy.SortedLists;
 import io.sealift.protocol.KeyDescription;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -71,18 +72,7 @@ record KeyRing(KeyRingId ringId, RegionId region, List<Entry> keys, List<KeyId> 
 
   Optional<Entry> find(KeyId keyId) {
     // A binary search, because each comparison with the journal looks up all keys.
-    int low = 0;
-    int high = keys.size();
-    while (low < high) {
-      int middle = (low + high) >>> 1;
-      int order = keys.get(middle).key().keyId().compareTo(keyId);
-      if (order == 0) {
-        return Optional.of(keys.get(middle));
-      }
-      low = order < 0 ? middle + 1 : low;
-      high = order < 0 ? high : middle;
-    }
-    return Optional.empty();
+    return SortedLists.find(keys, entry -> entry.key().keyId(), keyId);
   }
 
   Optional<Entry> find(KeyReference reference) {

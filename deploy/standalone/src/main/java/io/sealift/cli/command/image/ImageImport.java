@@ -21,6 +21,7 @@ import io.sealift.cli.terminal.ProgressDisplay;
 import io.sealift.cli.terminal.Wording;
 import io.sealift.disk.image.ImageFormat;
 import io.sealift.protocol.Transfer;
+import io.sealift.protocol.VersionNumbers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -48,9 +49,6 @@ import picocli.CommandLine.Parameters;
 public final class ImageImport extends FollowingCommand {
   /** How long a comparison with the newest version tries one region. */
   private static final Duration COMPARE_PATIENCE = Duration.ofSeconds(20);
-
-  /** A restore makes the coordinator leave out at least this many version numbers. */
-  private static final int RESTORE_GAP = 1_000;
 
   private static final String ANOTHER_TOKEN = "a new import needs another --request-token";
 
@@ -339,7 +337,8 @@ public final class ImageImport extends FollowingCommand {
     try {
       JsonNode accepted =
           client.withPatience(JobWatcher.START_PATIENCE).postRepeatable("/v1/imports", body);
-      if (after.isPresent() && accepted.path("version").asInt() - after.get() > RESTORE_GAP) {
+      if (after.isPresent()
+          && accepted.path("version").asInt() - after.get() > VersionNumbers.RESTORE_GAP) {
         note(
             "%s skips numbers, so that no number from before a restore is used twice"
                 .formatted(Wording.version(accepted)));

@@ -1,0 +1,28 @@
+package io.sealift.coordinator.rules;
+
+import io.sealift.coordinator.state.FamilyVersions;
+import io.sealift.coordinator.state.HeldFamily;
+import io.sealift.coordinator.state.ReplicationRule;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.Version.Standing;
+import java.util.List;
+
+/** The versions that a rule can release without a further copy. The engine and dry runs ask it. */
+public record DueReleases(FamilyVersions family, ReplicationRule rule, CatalogPolicy policy) {
+  /**
+   * Returns the unreleased versions after the latest that all required regions have, newest first.
+   */
+  public List<Version> complete() {
+    return family
+        .newestFirst()
+        .takeWhile(version -> !family.isReleased(version))
+        .filter(version -> !version.has(Standing.WITHDRAWN) && !version.has(Standing.SKIPPED))
+        .filter(version -> family.isComplete(version.id(), rule.required(policy.regions())))
+        .toList();
+  }
+
+  /** Whether the rule releases them without a user. */
+  public boolean isAutomatic() {
+    return !rule.manual() && !HeldFamily.isHeld(family.state(), family.id());
+  }
+}
