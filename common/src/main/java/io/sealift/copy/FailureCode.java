@@ -24,8 +24,8 @@ public enum FailureCode {
   RIGHT_WITHDRAWN(Cure.USER),
   /** A source block does not match its tag. */
   SOURCE_CORRUPT(Cure.USER),
-  /** The network altered a block. */
-  TRANSFER_CORRUPT(Cure.ANOTHER_TRY),
+  /** The network altered a block. It must not be able to fail a copy in this way. */
+  TRANSFER_CORRUPT(Cure.TIME),
   /** An agent refused the ticket, because it has expired or is unknown. */
   TICKET_REFUSED(Cure.TIME),
   /**

@@ -11,10 +11,13 @@ import io.sealift.protocol.MessageFormatException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The sender at the other end of a {@link SealedChannel}: a user for an import, an agent for an
@@ -24,6 +27,12 @@ import java.util.Optional;
 public final class ChannelSource implements SegmentSource, Original {
   /** The most plain bytes in a compressed part, unless a single block has more. */
   public static final int PART_BYTES = 1 << 20;
+
+  /** The most parts that are asked for at once. Their requests fit into any socket's buffer. */
+  private static final int MAX_WINDOW = 64;
+
+  /** If that many parts take longer, round trips do not matter, and fewer are asked for. */
+  private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(4);
 
   private final SealedChannel channel;
   private final Blocks blocks;
@@ -64,12 +73,26 @@ public final class ChannelSource implements SegmentSource, Original {
       SegmentReceiver receiver =
           new SegmentReceiver(this, older, writer, plain, channel.whileWorking());
       receiver.begin(this, link, way);
+      int window = 1;
       for (Blocks left = receiver.missing(); !left.isEmpty(); left = receiver.missing()) {
-        receiver.receive(receiver.isCompressed() ? left.first(PART_BYTES) : left, this);
+        long began = System.nanoTime();
+        receiver.receive(receiver.isCompressed() ? parts(left, window) : List.of(left), this);
+        boolean wasQuick = System.nanoTime() - began < WINDOW_NANOS;
+        window = wasQuick ? Math.min(MAX_WINDOW, 4 * window) : Math.max(1, window / 2);
       }
     } finally {
       Arrays.fill(plain, (byte) 0);
     }
+  }
+
+  private static List<Blocks> parts(Blocks blocks, int most) {
+    List<Blocks> parts = new ArrayList<>();
+    for (Blocks left = blocks; !left.isEmpty() && parts.size() < most; ) {
+      Blocks part = left.first(PART_BYTES);
+      parts.add(part);
+      left = left.without(part.toBitSet());
+    }
+    return parts;
   }
 
   /** Tells the sender that the transfer has succeeded, with a short message. */
@@ -111,11 +134,14 @@ public final class ChannelSource implements SegmentSource, Original {
   }
 
   @Override
-  public Optional<byte[]> ask(PartRequest request) throws FailureException {
+  public Answer ask(PartRequest request) throws FailureException {
     channel.send(Kind.WANT_PART, request.encode());
-    byte[] answer = channel.receive(Kind.PART, request.maxAnswerBytes());
-    meter.received(answer.length);
-    return Optional.of(answer);
+    return () -> {
+      byte[] answer = channel.receive(Kind.PART, request.maxAnswerBytes());
+      meter.received(answer.length);
+      channel.whileWorking().check();
+      return Optional.of(answer);
+    };
   }
 
   @Override

@@ -4,11 +4,13 @@ import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.StopSignal;
 import io.sealift.disk.Disk;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,11 +23,18 @@ import org.slf4j.LoggerFactory;
 public final class OlderVersion implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(OlderVersion.class);
   private static final long NOWHERE = -1;
-  private static final PageIndexes NO_INDEXES = PageIndexes.ofBytes(0);
 
-  private final Optional<Disk> disk;
-  private final String name;
-  private final PageIndexes indexes;
+  /** An index holds only what can be read in this time. */
+  static final Duration MAX_INDEX_TIME = Duration.ofMinutes(5);
+
+  /** After this time, the disk is opened again, because its key may have been disabled. */
+  private static final long ALLOWED_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  private record Opened(Disk disk, Opener opener, String name, PageIndexes indexes) {}
+
+  private final Optional<Opened> opened;
+  private long allowedAtNanos = System.nanoTime();
+  private boolean isWithdrawn;
   private int skippedSegment = -1;
 
   // The block that pages were last taken from, counted over the whole disk.
@@ -34,21 +43,21 @@ public final class OlderVersion implements AutoCloseable {
   private int heldLength;
   private long[] heldFingerprints = {};
 
-  /** Opens the disk of an older version. */
+  /**
+   * Opens the disk of an older version. It is called again to see whether that is still allowed.
+   */
   @FunctionalInterface
   public interface Opener {
     Disk open() throws FailureException;
   }
 
-  private OlderVersion(Optional<Disk> disk, String name, PageIndexes indexes) {
-    this.disk = disk;
-    this.name = name;
-    this.indexes = indexes;
+  private OlderVersion(Optional<Opened> opened) {
+    this.opened = opened;
   }
 
   /** Holds nothing. */
   public static OlderVersion none() {
-    return new OlderVersion(Optional.empty(), "", NO_INDEXES);
+    return new OlderVersion(Optional.empty());
   }
 
   /**
@@ -62,7 +71,7 @@ public final class OlderVersion implements AutoCloseable {
     try {
       Disk disk = opener.open();
       if (disk.geometry().hasSameBlocksAs(newer)) {
-        return new OlderVersion(Optional.of(disk), name, indexes);
+        return new OlderVersion(Optional.of(new Opened(disk, opener, name, indexes)));
       }
       disk.close();
     } catch (FailureException e) {
@@ -73,13 +82,22 @@ public final class OlderVersion implements AutoCloseable {
 
   /** Whether anything may be found here. */
   public boolean isPresent() {
-    return disk.isPresent();
+    if (opened.isPresent() && !isWithdrawn && System.nanoTime() - allowedAtNanos > ALLOWED_NANOS) {
+      try {
+        opened.get().opener().open().close();
+        allowedAtNanos = System.nanoTime();
+      } catch (FailureException e) {
+        log(e);
+        isWithdrawn = true;
+      }
+    }
+    return opened.isPresent() && !isWithdrawn;
   }
 
   /** Returns the blocks of a segment that hold data, as far as it can be read. */
   public BitSet dataBlocks(int segment) {
     try {
-      return has(segment) ? disk.orElseThrow().dataBlocks(segment).toBitSet() : new BitSet();
+      return has(segment) ? disk().dataBlocks(segment).toBitSet() : new BitSet();
     } catch (FailureException e) {
       skipped(segment, e);
       return new BitSet();
@@ -90,7 +108,7 @@ public final class OlderVersion implements AutoCloseable {
   public int read(int segment, int block, byte[] into) {
     try {
       return has(segment) && block < geometry().blocksIn(segment)
-          ? disk.orElseThrow().read(segment, block, into)
+          ? disk().read(segment, block, into)
           : 0;
     } catch (FailureException e) {
       skipped(segment, e);
@@ -99,11 +117,15 @@ public final class OlderVersion implements AutoCloseable {
   }
 
   private boolean has(int segment) {
-    return disk.isPresent() && segment < geometry().segmentCount();
+    return isPresent() && segment < geometry().segmentCount();
+  }
+
+  private Disk disk() {
+    return opened.orElseThrow().disk();
   }
 
   private SnapshotGeometry geometry() {
-    return disk.orElseThrow().geometry();
+    return disk().geometry();
   }
 
   private void skipped(int segment, FailureException cause) {
@@ -126,12 +148,18 @@ public final class OlderVersion implements AutoCloseable {
    */
   BitSet findPages(Pages pages, long[] fingerprints, byte[] into, StopSignal stop)
       throws FailureException {
+    if (!isPresent()) {
+      return new BitSet();
+    }
     PageIndex index =
-        indexes.of(
-            new PageIndexes.Use(name, pages),
-            this::dataPages,
-            (empty, filler) -> fill(empty, pages, filler),
-            stop);
+        opened
+            .orElseThrow()
+            .indexes()
+            .of(
+                new PageIndexes.Use(opened.orElseThrow().name(), pages),
+                this::dataPages,
+                (empty, filler) -> fill(empty, pages, filler),
+                stop);
     Search search = new Search(pages, fingerprints, into, stop);
     search.lookUp(index);
     if (index.omitsPages()) {
@@ -142,7 +170,7 @@ public final class OlderVersion implements AutoCloseable {
   }
 
   private long dataPages() {
-    return disk.orElseThrow().maxDataBytes() / Pages.BYTES + 1;
+    return disk().maxDataBytes() / Pages.BYTES + 1;
   }
 
   /** Adds the fingerprints of all pages, or of every n-th page if the index is too small. */
@@ -152,8 +180,13 @@ public final class OlderVersion implements AutoCloseable {
       index.omitPages();
     }
     long seen = 0;
+    long end = System.nanoTime() + MAX_INDEX_TIME.toNanos();
     for (int segment = 0; segment < geometry().segmentCount() && !index.isFull(); segment++) {
       stop.check();
+      if (System.nanoTime() - end > 0) {
+        index.omitPages();
+        return;
+      }
       for (int block : dataBlocks(segment).stream().toArray()) {
         stop.check();
         long first = geometry().blockOffset(segment, block) / Pages.BYTES;
@@ -254,7 +287,7 @@ public final class OlderVersion implements AutoCloseable {
 
   @Override
   public void close() {
-    disk.ifPresent(Disk::close);
+    opened.map(Opened::disk).ifPresent(Disk::close);
     Arrays.fill(held, (byte) 0);
   }
 }

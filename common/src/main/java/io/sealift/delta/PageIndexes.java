@@ -29,6 +29,9 @@ public final class PageIndexes {
    */
   private static final long MAX_PAGES_OF_DISK = 8 << 20;
 
+  /** Transfers that wait hold slots. After this time they send their pages, and so use the link. */
+  private static final Duration PATIENCE = Duration.ofSeconds(15);
+
   /** The name of an older version, and the fingerprints that it is indexed by. */
   record Use(String older, Pages pages) {}
 
@@ -39,23 +42,27 @@ public final class PageIndexes {
   }
 
   /** An index, and the work that fills it. The future ends when that work ends, in any way. */
-  private record Kept(PageIndex index, StopSignal filler, CompletableFuture<Boolean> isFilled) {}
+  private record Kept(
+      PageIndex index, StopSignal filler, CompletableFuture<Boolean> isFilled, long sinceNanos) {}
 
   private final long maxPages;
+  private final Duration patience;
   private final Cache<Use, Kept> kept = Caffeine.newBuilder().expireAfterAccess(KEPT).build();
 
-  private PageIndexes(long maxPages) {
+  PageIndexes(long maxPages, Duration patience) {
+    this.patience = patience;
     this.maxPages = maxPages;
   }
 
   /** Indexes that use up to this number of bytes together. */
   public static PageIndexes ofBytes(long bytes) {
-    return new PageIndexes(bytes / PageIndex.BYTES_PER_PAGE);
+    return new PageIndexes(bytes / PageIndex.BYTES_PER_PAGE, PATIENCE);
   }
 
   /**
    * Returns the index for this use, and fills it if necessary. Only callers with the same use wait
-   * meanwhile. While other indexes use the memory, the result is empty.
+   * meanwhile, and only at first. Later, or while other indexes use the memory, the result is
+   * empty.
    *
    * @param pages the number of pages that hold data
    */
@@ -77,6 +84,8 @@ public final class PageIndexes {
       }
       if (known.filler().isGivenUp()) {
         kept.asMap().remove(use, known);
+      } else if (System.nanoTime() - known.sinceNanos() > patience.toNanos()) {
+        return new PageIndex(0);
       }
     }
   }
@@ -92,7 +101,8 @@ public final class PageIndexes {
     if (used + wanted > maxPages) {
       return Optional.empty();
     }
-    Kept added = new Kept(new PageIndex(wanted), filler, new CompletableFuture<>());
+    Kept added =
+        new Kept(new PageIndex(wanted), filler, new CompletableFuture<>(), System.nanoTime());
     kept.put(use, added);
     return Optional.of(added);
   }

@@ -7,6 +7,7 @@ import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.StopSignal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
@@ -27,6 +28,9 @@ public final class SealedChannel implements AutoCloseable {
 
   /** Far below the minute after which a silent connection counts as broken. */
   private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /** How long the other side may work between two messages. An index takes less. */
+  private static final Duration MAX_WORK = OlderVersion.MAX_INDEX_TIME.multipliedBy(3);
 
   /** The bytes of a connection. Each call fails if the connection is broken or silent. */
   public interface Wire {
@@ -76,6 +80,7 @@ public final class SealedChannel implements AutoCloseable {
   private final Wire wire;
   private final TransferCipher cipher;
   private final StopSignal stop;
+  private final Duration maxWork;
   private byte[] arrived = {};
   private long lastSentNanos = System.nanoTime();
 
@@ -85,6 +90,11 @@ public final class SealedChannel implements AutoCloseable {
 
   /** Closing the channel closes the cipher, but not the wire. */
   public SealedChannel(Wire wire, TransferCipher cipher, StopSignal stop) {
+    this(wire, cipher, stop, MAX_WORK);
+  }
+
+  SealedChannel(Wire wire, TransferCipher cipher, StopSignal stop, Duration maxWork) {
+    this.maxWork = maxWork;
     this.wire = wire;
     this.cipher = cipher;
     this.stop = stop;
@@ -169,8 +179,14 @@ public final class SealedChannel implements AutoCloseable {
   }
 
   private Frame next(int maxBytes) throws FailureException {
+    long began = System.nanoTime();
     Frame frame = read(maxBytes);
     while (isWait(frame)) {
+      if (System.nanoTime() - began >= maxWork.toNanos()) {
+        throw new FailureException(
+            FailureCode.SOURCE_UNREACHABLE,
+            "the other side has made no progress for %d minutes".formatted(maxWork.toMinutes()));
+      }
       frame = read(maxBytes);
     }
     return frame;

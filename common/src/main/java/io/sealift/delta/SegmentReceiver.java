@@ -7,6 +7,7 @@ import io.sealift.disk.SegmentWriter;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -87,40 +88,112 @@ public final class SegmentReceiver {
     return isCompressed;
   }
 
-  /** Gets and writes some missing blocks, which no other thread gets. */
-  public void receive(Blocks part, SegmentSource source) throws FailureException {
-    if (isCompressed && !receiveCompressed(part, source)) {
+  /**
+   * Gets and writes some missing blocks, which no other thread gets. All parts together wait for
+   * two round trips, and only one of them is in memory at a time.
+   */
+  public void receive(List<Blocks> parts, SegmentSource source) throws FailureException {
+    if (isCompressed && !receiveCompressed(parts, source)) {
       isCompressed = false;
     }
-    Blocks left = part.and(missing().toBitSet());
-    if (!left.isEmpty()) {
-      source.fetch(left, this::open);
+    for (Blocks part : parts) {
+      Blocks left = part.and(missing().toBitSet());
+      if (!left.isEmpty()) {
+        source.fetch(left, this::open);
+      }
     }
   }
 
-  /** Returns false if the source does not answer in this way. */
-  private boolean receiveCompressed(Blocks part, SegmentSource source) throws FailureException {
-    byte[] all = new byte[Math.toIntExact(part.bytes())];
+  /** Returns false if the source does not answer in this way. Reads all answers in any case. */
+  private boolean receiveCompressed(List<Blocks> all, SegmentSource source)
+      throws FailureException {
+    List<Part> parts = all.stream().map(Part::new).toList();
     try {
-      BitSet absent = new BitSet();
-      absent.set(0, Pages.count(all.length));
-      if (older.isPresent()) {
-        PartRequest request = new PartRequest(part, new BitSet());
-        Optional<long[]> fingerprints = source.ask(request).flatMap(request::fingerprints);
-        if (fingerprints.isEmpty()) {
-          return false;
-        }
-        absent.andNot(findPages(fingerprints.get(), all));
-      }
-      PartRequest request = new PartRequest(part, absent);
-      if (!absent.isEmpty()
-          && source.ask(request).filter(answer -> request.unpack(answer, all)).isEmpty()) {
+      if (hasOlder() && !search(parts, source)) {
         return false;
       }
-      writeProven(part, all);
-      return true;
+      for (Part part : parts) {
+        part.askForPages(source);
+      }
+      boolean isAnswered = true;
+      for (Part part : parts) {
+        isAnswered &= part.receivePages();
+      }
+      return isAnswered;
     } finally {
-      Arrays.fill(all, (byte) 0);
+      parts.forEach(Part::wipe);
+    }
+  }
+
+  private synchronized boolean hasOlder() {
+    return older.isPresent();
+  }
+
+  /** Finds out which pages the older version has. The sender is idle while that takes long. */
+  private boolean search(List<Part> parts, SegmentSource source) throws FailureException {
+    for (Part part : parts) {
+      part.answer = source.ask(part.request(new BitSet()));
+    }
+    boolean isAnswered = true;
+    for (Part part : parts) {
+      part.fingerprints = part.answer.read().flatMap(part.request(new BitSet())::fingerprints);
+      isAnswered &= part.fingerprints.isPresent();
+    }
+    for (int i = 0; i < parts.size() && isAnswered; i++) {
+      parts.get(i).absent.andNot(parts.get(i).find());
+      if (parts.size() > 1) {
+        parts.get(i).wipe();
+      }
+    }
+    return isAnswered;
+  }
+
+  /** Some blocks that are put together from pages. */
+  private final class Part {
+    private final Blocks blocks;
+    private final BitSet absent = new BitSet();
+    private Optional<long[]> fingerprints = Optional.empty();
+    private SegmentSource.Answer answer = Optional::empty;
+    private byte[] bytes = {};
+
+    Part(Blocks blocks) {
+      this.blocks = blocks;
+      absent.set(0, Pages.count(blocks.bytes()));
+    }
+
+    PartRequest request(BitSet pages) {
+      return new PartRequest(blocks, pages);
+    }
+
+    /** Reads the pages that the older version has, and returns which ones those are. */
+    BitSet find() throws FailureException {
+      bytes = new byte[Math.toIntExact(blocks.bytes())];
+      return fingerprints.isEmpty() ? new BitSet() : findPages(fingerprints.get(), bytes);
+    }
+
+    void askForPages(SegmentSource source) throws FailureException {
+      if (!absent.isEmpty()) {
+        answer = source.ask(request(absent));
+      }
+    }
+
+    boolean receivePages() throws FailureException {
+      if (bytes.length == 0) {
+        var unused = find();
+      }
+      boolean isComplete =
+          absent.isEmpty()
+              || answer.read().filter(pages -> request(absent).unpack(pages, bytes)).isPresent();
+      if (isComplete) {
+        writeProven(blocks, bytes);
+      }
+      wipe();
+      return isComplete;
+    }
+
+    void wipe() {
+      Arrays.fill(bytes, (byte) 0);
+      bytes = new byte[0];
     }
   }
 

@@ -19,6 +19,9 @@ import java.util.Arrays;
  * @param data the blocks of the segment that hold data. There is at least one
  */
 public record SegmentSender(Disk disk, Blocks data, Pages pages) {
+  /** How often a receiver may need a block: for its proof, fingerprints, pages and itself. */
+  private static final int MAX_READS = 4;
+
   /** Counts what a sender has sent. */
   @FunctionalInterface
   public interface Meter {
@@ -59,32 +62,37 @@ public record SegmentSender(Disk disk, Blocks data, Pages pages) {
   public byte[] serve(SealedChannel channel, Meter meter) throws FailureException {
     channel.send(Kind.BLOCK_LIST, data.bitmap().getBytes(StandardCharsets.US_ASCII));
     try {
-      for (Message next = channel.receive(); ; next = channel.receive()) {
-        switch (next.kind()) {
-          case WANT_PROOFS -> sendProofs(channel);
-          case WANT_BLOCKS -> sendBlocks(PartRequest.among(data, next.bytes()), channel, meter);
-          case WANT_PART -> sendPart(next.bytes(), channel, meter);
-          case DONE -> {
-            return next.bytes();
-          }
-          default -> throw SealedChannel.unexpected(next.kind());
+      for (long read = 0; read <= (long) MAX_READS * data.count(); ) {
+        Message next = channel.receive();
+        if (next.kind() == Kind.DONE) {
+          return next.bytes();
         }
+        read +=
+            switch (next.kind()) {
+              case WANT_PROOFS -> sendProofs(channel);
+              case WANT_BLOCKS -> sendBlocks(PartRequest.among(data, next.bytes()), channel, meter);
+              case WANT_PART -> sendPart(next.bytes(), channel, meter);
+              default -> throw SealedChannel.unexpected(next.kind());
+            };
       }
+      throw new MessageFormatException("the receiver asks for the same blocks again and again");
     } catch (MessageFormatException e) {
       throw new FailureException(FailureCode.UNSUPPORTED, String.valueOf(e.getMessage()), e);
     }
   }
 
-  private void sendProofs(SealedChannel channel) throws FailureException {
+  // Each of these returns how many blocks it has read.
+  private int sendProofs(SealedChannel channel) throws FailureException {
     ByteBuffer proofs = ByteBuffer.allocate(data.count() * TransferCipher.TAG_LENGTH);
     disk.copy(
         data,
         (block, plain, length) -> proofs.put(channel.proof(block, plain, length)),
         channel.whileWorking());
     channel.send(Kind.PROOFS, proofs.array());
+    return data.count();
   }
 
-  private void sendBlocks(Blocks blocks, SealedChannel channel, Meter meter)
+  private int sendBlocks(Blocks blocks, SealedChannel channel, Meter meter)
       throws FailureException {
     disk.copy(
         blocks,
@@ -93,13 +101,15 @@ public record SegmentSender(Disk disk, Blocks data, Pages pages) {
           meter.sent(length, length);
         },
         channel::requireNoRefusal);
+    return blocks.count();
   }
 
-  private void sendPart(byte[] encoded, SealedChannel channel, Meter meter)
+  private int sendPart(byte[] encoded, SealedChannel channel, Meter meter)
       throws FailureException, MessageFormatException {
     PartRequest request = PartRequest.decode(encoded, data, ChannelSource.PART_BYTES);
     byte[] answer = answer(request, channel.whileWorking());
     channel.send(Kind.PART, answer);
     meter.sent(request.pages().isEmpty() ? 0 : request.blocks().bytes(), answer.length);
+    return request.blocks().count();
   }
 }

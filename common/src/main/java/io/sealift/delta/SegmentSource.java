@@ -9,14 +9,21 @@ import java.util.Optional;
  * Confined to one thread.
  */
 public interface SegmentSource {
-  /** Returns the sender's answer. Empty if it can only send the blocks unchanged. */
-  Optional<byte[]> ask(PartRequest request) throws FailureException;
+  /** Asks without waiting. Answers must be read in the order of their requests, before a fetch. */
+  Answer ask(PartRequest request) throws FailureException;
 
   /**
    * Gets blocks unchanged, at least one. Returns how many nanoseconds the last of them took, from
    * its first byte to its last one.
    */
   long fetch(Blocks blocks, Arrivals arrivals) throws FailureException;
+
+  /** An answer that may still be on its way. */
+  @FunctionalInterface
+  interface Answer {
+    /** Waits for it. Empty if the sender can only send the blocks unchanged. */
+    Optional<byte[]> read() throws FailureException;
+  }
 
   /** Takes blocks that have arrived. */
   @FunctionalInterface

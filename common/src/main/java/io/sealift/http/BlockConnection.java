@@ -14,7 +14,9 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -120,7 +122,27 @@ public final class BlockConnection implements AutoCloseable {
     return broken && !answered;
   }
 
-  /** Sends the heads of one or more requests, each with its empty line. */
+  /**
+   * Formats the head of a request. Omits fields with an empty value.
+   *
+   * @param fields a name, its value, the next name, and so on
+   * @throws IllegalArgumentException if a text has a control character
+   */
+  public static String head(String method, String path, Endpoint host, String... fields) {
+    List<String> lines =
+        new ArrayList<>(List.of(method + " " + path + " HTTP/1.1", "Host: " + host));
+    for (int i = 0; i < fields.length; i += 2) {
+      if (!fields[i + 1].isEmpty()) {
+        lines.add(fields[i] + ": " + fields[i + 1]);
+      }
+    }
+    if (lines.stream().flatMapToInt(String::chars).anyMatch(Character::isISOControl)) {
+      throw new IllegalArgumentException("the head of a request has a control character");
+    }
+    return String.join(LINE_END, lines) + LINE_END + LINE_END;
+  }
+
+  /** Sends one or more {@linkplain #head heads} of requests. */
   public void send(String heads, StopSignal stop) throws FailureException {
     answered = false;
     write(stop, ascii(heads));

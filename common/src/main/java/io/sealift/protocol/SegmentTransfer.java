@@ -17,8 +17,8 @@ public final class SegmentTransfer {
    * What the client sends: the key of this transfer, 32 new random bytes in base64.
    *
    * @param key the key itself
-   * @param sealedKey the key as HPKE encrypts it for the agent, if the client cannot reach the
-   *     agent without a coordinator in between
+   * @param sealedKey a secret as HPKE encrypts it for the agent, if the client cannot reach the
+   *     agent without a coordinator in between. The key is derived from it and the transfer's id
    * @param transfer for an upload: how the agent asks for its blocks. By default, {@code FULL}
    */
   @JsonInclude(JsonInclude.Include.NON_ABSENT)

@@ -132,4 +132,24 @@ class PageIndexesTest {
   private static PageIndexes.Use large() {
     return new PageIndexes.Use("s-large", new Pages("c-1".hashCode()));
   }
+
+  /** Work that waits holds a slot, which other copies need. */
+  @Test
+  void workDoesNotWaitLongForALargeIndex() throws Exception {
+    PageIndexes impatient = new PageIndexes(1_000, Duration.ZERO);
+    FutureTask<PageIndex> waiting =
+        new FutureTask<>(
+            () -> impatient.of(large(), () -> 500, (index, stop) -> {}, StopSignal.NONE));
+
+    impatient.of(
+        large(),
+        () -> 500,
+        (index, stop) -> {
+          new Thread(waiting).start();
+          assertThat(waiting).succeedsWithin(PATIENCE);
+        },
+        StopSignal.NONE);
+
+    assertThat(waiting.get().pages()).isZero();
+  }
 }

@@ -14,6 +14,7 @@ import io.sealift.delta.LinkSpeed.Way;
 import io.sealift.delta.MemoryLink.Attacker;
 import io.sealift.delta.SealedChannel.Kind;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -203,5 +204,35 @@ class SealedChannelTest {
           .doesNotContain(hex.formatHex(newer.bytes(), 4 * BLOCK, 4 * BLOCK + 16))
           .doesNotContain(hex.formatHex(cipher.proof(0, newer.bytes(), BLOCK)));
     }
+  }
+
+  @Test
+  void theOtherSideCannotAskForPatienceForEver() throws FailureException {
+    SealedChannel agent = agent(MemoryTransfer.KEY);
+    agent.send(Kind.WAIT, new byte[0]);
+    agent.send(Kind.DONE, new byte[0]);
+    SealedChannel client =
+        new SealedChannel(
+            link.receiver,
+            TransferCipher.ofClient(MemoryTransfer.KEY),
+            StopSignal.NONE,
+            Duration.ZERO);
+
+    assertThatThrownBy(client::receive).hasMessageContaining("has made no progress");
+  }
+
+  @Test
+  void aReceiverCannotAskForTheSameBlocksForEver() {
+    MemoryTransfer transfer =
+        new MemoryTransfer(newer)
+            .run(
+                (source, writer) -> {
+                  for (int i = 0; i < 6; i++) {
+                    source.fetch(
+                        source.blocks(), (block, opening) -> opening.into(new byte[BLOCK]));
+                  }
+                });
+
+    assertThat(transfer.senderFailure.orElseThrow()).hasMessageContaining("again and again");
   }
 }

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -158,7 +159,7 @@ class SegmentReceiverTest {
                   new SegmentReceiver(
                       source, older.asOlderThan(newer), writer, new byte[BLOCK], StopSignal.NONE);
               receiver.begin(colliding, new LinkSpeed(), Way.COMPRESSED);
-              receiver.receive(receiver.missing(), colliding);
+              receiver.receive(List.of(receiver.missing()), colliding);
               assertThat(receiver.isCompressed()).isTrue();
             })
         .assertDelivered();
@@ -169,12 +170,12 @@ class SegmentReceiverTest {
   private static SegmentSource colliding(SegmentSource source, long first, List<Integer> fetched) {
     return new SegmentSource() {
       @Override
-      public Optional<byte[]> ask(PartRequest request) throws FailureException {
-        Optional<byte[]> answer = source.ask(request);
+      public Answer ask(PartRequest request) throws FailureException {
+        Optional<byte[]> answer = source.ask(request).read();
         if (request.pages().isEmpty()) {
           ByteBuffer.wrap(answer.orElseThrow()).putLong(first);
         }
-        return answer;
+        return () -> answer;
       }
 
       @Override
@@ -275,8 +276,8 @@ class SegmentReceiverTest {
               SegmentSource timed =
                   new SegmentSource() {
                     @Override
-                    public Optional<byte[]> ask(PartRequest request) {
-                      return Optional.empty();
+                    public Answer ask(PartRequest request) {
+                      return Optional::empty;
                     }
 
                     @Override
@@ -291,7 +292,7 @@ class SegmentReceiverTest {
               receiver.begin(timed, link, Way.UNKNOWN);
               assertThat(receiver.missing().count()).isEqualTo(8 - measured);
               assertThat(receiver.isCompressed()).isEqualTo(isSlow);
-              receiver.receive(receiver.missing(), source);
+              receiver.receive(List.of(receiver.missing()), source);
             })
         .assertDelivered();
   }
@@ -304,8 +305,8 @@ class SegmentReceiverTest {
               SegmentSource malformed =
                   new SegmentSource() {
                     @Override
-                    public Optional<byte[]> ask(PartRequest request) {
-                      return Optional.of(new byte[100]);
+                    public Answer ask(PartRequest request) {
+                      return () -> Optional.of(new byte[100]);
                     }
 
                     @Override
@@ -317,8 +318,52 @@ class SegmentReceiverTest {
                   new SegmentReceiver(
                       source, OlderVersion.none(), writer, new byte[BLOCK], StopSignal.NONE);
               receiver.begin(malformed, new LinkSpeed(), Way.COMPRESSED);
-              receiver.receive(receiver.missing(), malformed);
+              receiver.receive(List.of(receiver.missing()), malformed);
             })
         .assertDelivered();
+  }
+
+  @Test
+  void manyPartsWaitForTwoRoundTrips() {
+    IntStream.range(0, 8).forEach(block -> newer.put(block * BLOCK, PAGE, 10 + block));
+    StringBuilder steps = new StringBuilder();
+
+    MemoryTransfer transfer =
+        new MemoryTransfer(newer)
+            .run(
+                (source, writer) -> {
+                  SegmentSource watched =
+                      new SegmentSource() {
+                        @Override
+                        public Answer ask(PartRequest request) throws FailureException {
+                          Answer answer = source.ask(request);
+                          steps.append('>');
+                          return () -> {
+                            steps.append('<');
+                            return answer.read();
+                          };
+                        }
+
+                        @Override
+                        public long fetch(Blocks blocks, Arrivals arrivals) {
+                          throw new AssertionError("a part was not put together");
+                        }
+                      };
+                  SegmentReceiver receiver =
+                      new SegmentReceiver(
+                          source,
+                          older.asOlderThan(newer),
+                          writer,
+                          new byte[BLOCK],
+                          StopSignal.NONE);
+                  receiver.begin(watched, new LinkSpeed(), Way.COMPRESSED);
+                  Blocks first = receiver.missing().first(4 * BLOCK);
+                  receiver.receive(
+                      List.of(first, receiver.missing().without(first.toBitSet())), watched);
+                })
+            .assertDelivered();
+
+    assertThat(steps).hasToString(">><<>><<");
+    assertThat(transfer.receivedBytes).isLessThan(8 * PAGE + 2 * OVERHEAD);
   }
 }

@@ -65,6 +65,9 @@ public final class FailureAdvice {
       case TICKET_REFUSED ->
           "The copy continues by itself when the source region's agents hear from a coordinator"
               + " again.";
+      case TRANSFER_CORRUPT ->
+          "The copy continues by itself when blocks arrive unchanged: check the network between the"
+              + " regions.";
       case NO_TICKET ->
           "The copy continues by itself when the coordinator hears from this agent: check its log.";
       case NO_AGENT ->

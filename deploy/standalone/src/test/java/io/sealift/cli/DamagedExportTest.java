@@ -3,8 +3,10 @@ package io.sealift.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -68,5 +70,30 @@ class DamagedExportTest extends WithTransfers {
 
     assertThat(Files.mismatch(system, output)).as(run.err()).isEqualTo(-1);
     assertThat(run.err()).containsOnlyOnce("; trying again");
+  }
+
+  /** A second export has taken the name, after a cleaning job removed the files of this one. */
+  @Test
+  void anExportWhoseFileIsReplacedMeanwhileFails() {
+    Path part = directory.resolve("out.raw.part");
+    agent.fault =
+        n -> {
+          try {
+            Files.move(
+                Files.write(directory.resolve("other"), new byte[1 << 20]),
+                part,
+                StandardCopyOption.REPLACE_EXISTING);
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+          return 0;
+        };
+
+    CliRun run = exporting("m-t1", output, "--connections", "1");
+
+    assertThat(run.exitCode()).isNotZero();
+    assertThat(run.out() + run.err())
+        .contains("out.raw.part was removed or changed during the export");
+    assertThat(output).doesNotExist();
   }
 }

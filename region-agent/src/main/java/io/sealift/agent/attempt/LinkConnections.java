@@ -126,6 +126,11 @@ public final class LinkConnections {
     }
   }
 
+  /** Records a whole answer. A short one takes a connection for a round trip, as a window does. */
+  public void answered(long count, long tripNanos, long nanos) {
+    arrived(Math.max(count, WINDOW_BYTES), tripNanos, nanos);
+  }
+
   private void measureFrom(long nanos) {
     sinceNanos = nanos;
     bytes = 0;

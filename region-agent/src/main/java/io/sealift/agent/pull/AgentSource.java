@@ -7,7 +7,6 @@ import io.sealift.delta.PartRequest;
 import io.sealift.delta.SegmentSource;
 import io.sealift.disk.Blocks;
 import java.nio.ByteBuffer;
-import java.util.Optional;
 
 /** One thread's connection to the agents that have a segment. Confined to that thread. */
 final class AgentSource implements SegmentSource {
@@ -28,9 +27,10 @@ final class AgentSource implements SegmentSource {
   }
 
   @Override
-  public Optional<byte[]> ask(PartRequest request) throws FailureException {
+  public Answer ask(PartRequest request) {
     SealedPart part = SealedPart.request(request, segment.dataKey());
-    return pull.message(part, request).flatMap(answer -> part.open(answer, segment.dataKey()));
+    return () ->
+        pull.message(part, request).flatMap(answer -> part.open(answer, segment.dataKey()));
   }
 
   @Override

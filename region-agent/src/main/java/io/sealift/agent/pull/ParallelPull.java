@@ -12,6 +12,7 @@ import io.sealift.disk.Blocks;
 import io.sealift.disk.SegmentWriter;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
+import java.util.List;
 
 /**
  * Divides the missing blocks of a segment among connections. The attempt's own thread has one. On a
@@ -155,7 +156,7 @@ public final class ParallelPull {
   private void get(Blocks part, AgentSource source) throws FailureException {
     try {
       startThreads();
-      receiver.receive(part, source);
+      receiver.receive(List.of(part), source);
     } finally {
       giveBack(part);
     }

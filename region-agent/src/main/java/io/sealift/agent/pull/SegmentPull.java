@@ -136,9 +136,9 @@ public final class SegmentPull implements AutoCloseable {
     return receivedBytes.get();
   }
 
-  private void received(SegmentBody from, long bytes) {
+  private void received(long bytes) {
     receivedBytes.addAndGet(bytes);
-    link().connections().arrived(bytes, from.roundTripNanos(), System.nanoTime());
+
     timer.lap(StageTimer.Stage.NETWORK);
   }
 
@@ -258,7 +258,8 @@ public final class SegmentPull implements AutoCloseable {
       byte[] sealed = new byte[(int) answer.fileLength()];
       keepRate(sealed.length);
       answer.readFully(ByteBuffer.wrap(sealed));
-      received(answer, sealed.length);
+      link().connections().answered(sealed.length, answer.roundTripNanos(), System.nanoTime());
+      received(sealed.length);
       return sealed;
     }
   }
@@ -313,7 +314,10 @@ public final class SegmentPull implements AutoCloseable {
         long began = System.nanoTime();
         from.readFully(target);
         lastReadNanos = System.nanoTime() - began;
-        received(from, target.position() - start);
+        link()
+            .connections()
+            .arrived(target.position() - start, from.roundTripNanos(), System.nanoTime());
+        received(target.position() - start);
         return;
       } catch (FailureException e) {
         // All agents were asked, and none answers. Users see the reason when the attempt ends.

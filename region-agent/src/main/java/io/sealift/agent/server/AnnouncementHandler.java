@@ -1,5 +1,6 @@
 package io.sealift.agent.server;
 
+import io.sealift.agent.envelope.Hkdf;
 import io.sealift.agent.grant.GrantKeyPair;
 import io.sealift.agent.server.AnnouncedTransfers.Announced;
 import io.sealift.agent.transfer.HttpRefusalException;
@@ -17,6 +18,7 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -67,7 +69,7 @@ public final class AnnouncementHandler {
             request.path(),
             ticket,
             gate.standing(request, ticket),
-            key(start, request.path()),
+            key(start, request.path(), id),
             start.transfer().orElse(Transfer.FULL),
             trace));
     return new SegmentTransfer.Ready(blockPort, id);
@@ -87,10 +89,20 @@ public final class AnnouncementHandler {
     }
   }
 
-  private byte[] key(SegmentTransfer.Start start, String path) throws HttpRefusalException {
+  private byte[] key(SegmentTransfer.Start start, String path, String id)
+      throws HttpRefusalException {
+    // Whoever passes a sealed key on can announce it again. That must not repeat a nonce.
     Optional<byte[]> key =
         start.sealedKey().isPresent()
-            ? keyPair.openTransferKey(decode(start.sealedKey().get()), path)
+            ? keyPair
+                .openTransferKey(decode(start.sealedKey().get()), path)
+                .map(
+                    secret ->
+                        Hkdf.derive(
+                            secret,
+                            id.getBytes(StandardCharsets.US_ASCII),
+                            new byte[0],
+                            secret.length))
             : Optional.of(decode(start.key().orElse("")));
     return key.filter(bytes -> bytes.length == TransferCipher.KEY_LENGTH)
         .orElseThrow(

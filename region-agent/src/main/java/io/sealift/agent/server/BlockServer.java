@@ -30,6 +30,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ObjIntConsumer;
@@ -174,7 +175,12 @@ public final class BlockServer {
   }
 
   private void respond(HttpServerRequest request, Future<Runnable> answer) {
-    answer.onSuccess(Runnable::run).onFailure(problem -> refuse(request, problem));
+    answer
+        .onSuccess(Runnable::run)
+        // A refusal is signed, which would block the event loop.
+        .onFailure(
+            problem ->
+                vertx.executeBlocking(Executors.callable(() -> refuse(request, problem)), false));
   }
 
   /** Checks the request and prepares its answer. The result sends the answer. */

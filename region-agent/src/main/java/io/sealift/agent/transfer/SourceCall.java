@@ -19,18 +19,20 @@ import java.nio.charset.StandardCharsets;
 record SourceCall(AgentRegistered source, SignedCall call, String signature) {
   /** The head of the request. Takes the value of {@code Range}, or an empty text. */
   String head(String range) {
-    return "GET %s HTTP/1.1\r\n".formatted(call.path())
-        + field("Host", source.blockEndpoint().toString())
-        + field("Authorization", SignedCall.TICKET_SCHEME + call.ticket())
-        + field(SignedCall.HEADER, signature)
-        + field(BlockBitmap.HEADER, call.blocks())
-        + field(SignedCall.PAGES_HEADER, call.pages())
-        + field("Range", range)
-        + "\r\n";
-  }
-
-  private static String field(String name, String value) {
-    return value.isEmpty() ? "" : name + ": " + value + "\r\n";
+    return BlockConnection.head(
+        "GET",
+        call.path(),
+        source.blockEndpoint(),
+        "Authorization",
+        SignedCall.TICKET_SCHEME + call.ticket(),
+        SignedCall.HEADER,
+        signature,
+        BlockBitmap.HEADER,
+        call.blocks(),
+        SignedCall.PAGES_HEADER,
+        call.pages(),
+        "Range",
+        range);
   }
 
   /** Reads the head of the answer for this range. Returns the length of the whole file. */

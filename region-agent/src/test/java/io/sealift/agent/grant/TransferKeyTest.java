@@ -8,18 +8,28 @@ import org.bouncycastle.util.Arrays;
 import org.junit.jupiter.api.Test;
 
 /** Keys of uploads that reach an agent through a coordinator. */
-class TransferKeyTest {
+public class TransferKeyTest {
   private static final String PATH = "/v1/uploads/s-1/0";
   private static final byte[] KEY = new byte[32];
 
   private final GrantKeyPair agent = GrantKeyPair.generate();
 
   private byte[] sealed(byte[] info) throws Exception {
+    return sealed(agent.publicKey(), info, PATH, KEY);
+  }
+
+  /** Encrypts the secret of an upload, as a web page does. */
+  public static byte[] sealed(byte[] publicKey, String path, byte[] secret) throws Exception {
+    return sealed(publicKey, HpkeSuite.transferInfo(), path, secret);
+  }
+
+  private static byte[] sealed(byte[] publicKey, byte[] info, String path, byte[] secret)
+      throws Exception {
     HPKE hpke = HpkeSuite.create();
     HPKEContextWithEncapsulation sender =
-        hpke.setupBaseS(hpke.deserializePublicKey(agent.publicKey()), info);
+        hpke.setupBaseS(hpke.deserializePublicKey(publicKey), info);
     return Arrays.concatenate(
-        sender.getEncapsulation(), sender.seal(HpkeSuite.associatedData(PATH), KEY));
+        sender.getEncapsulation(), sender.seal(HpkeSuite.associatedData(path), secret));
   }
 
   @Test

@@ -264,6 +264,7 @@ export default {
   'failure.SOURCE_CORRUPT': 'The source is damaged. It is repaired if a region has a healthy copy. Then retry, or else import it again.',
   'waitingReason.SOURCE_UNREACHABLE': 'The source region cannot be reached. The copy continues automatically when the connection is back.',
   'waitingReason.KEY_SERVICE_UNAVAILABLE': 'The key service of the region does not answer. The copy continues automatically when it is back.',
+  'waitingReason.TRANSFER_CORRUPT': 'Data changes on its way. Check the network. The copy continues automatically when data arrives unchanged.',
   'waitingReason.TICKET_REFUSED': 'The source region refuses the copy for now. The copy continues automatically when its agents are connected to a coordinator.',
   'waitingReason.STALLED': 'An agent of this region hangs while it reads or writes. The work is tried again automatically, by another agent if there is one.',
   'waitingReason.NO_TICKET': 'The agents of this region are not connected to a coordinator. The copy continues automatically when they are.',

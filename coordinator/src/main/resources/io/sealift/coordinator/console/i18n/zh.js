@@ -264,6 +264,7 @@ export default {
   'failure.SOURCE_CORRUPT': '源镜像已损坏。如果某个地域有完好的副本，它会被修复，之后请重试。否则请重新导入。',
   'waitingReason.SOURCE_UNREACHABLE': '无法连接源地域。恢复连接后，复制会自动继续。',
   'waitingReason.KEY_SERVICE_UNAVAILABLE': '该地域的密钥服务没有响应。恢复后，复制会自动继续。',
+  'waitingReason.TRANSFER_CORRUPT': '数据在传输途中被改变。请检查网络。数据完整到达后，复制会自动继续。',
   'waitingReason.TICKET_REFUSED': '源地域暂时拒绝复制。它的代理连接到协调器后，复制会自动继续。',
   'waitingReason.STALLED': '该地域的一个代理在读写时卡住。任务会自动重试；如有其他代理，将由其接手。',
   'waitingReason.NO_TICKET': '该地域的代理没有连接到协调器。连接后，复制会自动继续。',

@@ -41,10 +41,17 @@ function bitmapOf(blocks, count) {
 
 const hasBlock = (bitmap, block) => (parseInt(bitmap[block >> 2], 16) & (8 >> (block & 3))) !== 0;
 
+/** The key of a transfer. It depends on the agent's id for it, so a repeated announcement repeats no nonce. */
+export async function transferKey(secret, transferId) {
+  const material = await crypto.subtle.importKey('raw', secret, 'HKDF', false, ['deriveBits']);
+  const salt = new TextEncoder().encode(transferId);
+  return new Uint8Array(await crypto.subtle.deriveBits({ name: 'HKDF', hash: 'SHA-256', salt, info: new Uint8Array() }, material, 256));
+}
+
 /**
  * Returns the body of an upload.
  *
- * @param secret 32 random bytes, for this body only
+ * @param secret the transfer's key, for this body only
  * @param segment {bytes, size, blocks}: its bytes, the size of a block, and the blocks that are not empty
  * @param withProofs whether the agent compares the blocks with an older version
  * @param sent the blocks to send, in ascending order

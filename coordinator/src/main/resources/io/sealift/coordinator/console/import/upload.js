@@ -3,7 +3,7 @@ import { api, ApiFailure, isMissing } from '../api.js';
 import { FULL } from '../copy/request.js';
 import { token } from '../format.js';
 import { refuseIf } from './file.js';
-import { openAnswer, sealUpload } from './frames.js';
+import { openAnswer, sealUpload, transferKey } from './frames.js';
 import { join, seal } from './hpke.js';
 
 const KEPT = 'sealift-imports';
@@ -63,17 +63,18 @@ const sizeOf = (blocks, bytes, size) => blocks.reduce((sum, block) => sum + Math
 
 /**
  * Announces one transfer, sends it, and returns what the agent told. Each call uses a new key, which only the agent
- * gets. So the coordinator cannot read a block, or test a guess against a proof.
+ * gets. So the coordinator cannot read a block, forge an answer, or test a guess against a proof.
  */
 async function exchange(offer, segment, withProofs, sent, onShare, signal) {
   const { snapshotId, ticket } = offer.disks[0];
   const path = `/v1/uploads/${snapshotId}/${segment.number}`;
   const url = `${path}?region=${offer.region}&agentId=${offer.agentId}`;
   const secret = crypto.getRandomValues(new Uint8Array(32));
-  const body = await sealUpload(secret, segment, withProofs, sent);
   const sealedKey = encoded(await seal(decoded(offer.publicKey), PURPOSE, path, secret));
   const { transferId } = await api.post(url, { sealedKey, transfer: withProofs ? 'PLAIN' : 'FULL' }, signal, { 'sealift-ticket': ticket });
-  return openAnswer(secret, segment, await api.upload(url, { 'sealift-transfer': transferId }, body, onShare, signal));
+  const key = await transferKey(secret, transferId);
+  const body = await sealUpload(key, segment, withProofs, sent);
+  return openAnswer(key, segment, await api.upload(url, { 'sealift-transfer': transferId }, body, onShare, signal));
 }
 
 /** The failure of a transfer that did not end with "done". */

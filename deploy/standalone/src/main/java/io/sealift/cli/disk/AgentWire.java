@@ -24,8 +24,14 @@ final class AgentWire implements SealedChannel.Wire, AutoCloseable {
     BlockConnection connection = BlockConnection.open(ready.endpoint(), timeouts, StopSignal.NONE);
     try {
       connection.send(
-          "POST %s HTTP/1.1\r\nHost: %s\r\nAuthorization: %s%s\r\nTransfer-Encoding: chunked\r\n\r\n"
-              .formatted(path, ready.endpoint(), SegmentTransfer.SCHEME, ready.transferId()),
+          BlockConnection.head(
+              "POST",
+              path,
+              ready.endpoint(),
+              "Authorization",
+              SegmentTransfer.SCHEME + ready.transferId(),
+              "Transfer-Encoding",
+              "chunked"),
           StopSignal.NONE);
       return new AgentWire(connection);
     } catch (FailureException e) {

@@ -170,13 +170,17 @@ public final class DiskDownload {
     return older
         .map(
             file ->
-                new FileDisk(
-                    file,
-                    new SnapshotGeometry(
-                        Math.min(file.sizeBytes(), SnapshotGeometry.MAX_SIZE_BYTES),
-                        newer.blockSizeBytes(),
-                        newer.segmentSizeBytes())))
-        .map(disk -> OlderVersion.open("file", () -> disk, newer, indexes.orElseThrow()))
+                OlderVersion.open(
+                    "file",
+                    () ->
+                        new FileDisk(
+                            file,
+                            new SnapshotGeometry(
+                                Math.min(file.sizeBytes(), SnapshotGeometry.MAX_SIZE_BYTES),
+                                newer.blockSizeBytes(),
+                                newer.segmentSizeBytes())),
+                    newer,
+                    indexes.orElseThrow()))
         .orElseGet(OlderVersion::none);
   }
 }

@@ -39,6 +39,7 @@ public final class PartialDisk implements AutoCloseable {
   private final FileChannel state;
   private final FileChannel data;
   private final Map<Integer, Long> done;
+  private final Optional<Object> identity;
   private boolean published;
 
   private PartialDisk(Path file, TransferOffer.OfferedDisk disk, FileChannel state)
@@ -56,6 +57,7 @@ public final class PartialDisk implements AutoCloseable {
       append(head());
     }
     this.data = done.isEmpty() ? create(sizeBytes) : reopen();
+    this.identity = identity(file);
   }
 
   private FileChannel create(long sizeBytes) throws IOException, CommandFailure {
@@ -247,6 +249,7 @@ public final class PartialDisk implements AutoCloseable {
 
   /** Writes the segment's data to the physical disk, and then records the segment as finished. */
   void add(int segment, long bytes) throws LocalFileException {
+    requireIntact();
     try {
       data.force(false);
       synchronized (this) {
@@ -255,6 +258,21 @@ public final class PartialDisk implements AutoCloseable {
       }
     } catch (IOException e) {
       throw cannotWrite(e);
+    }
+  }
+
+  /** Another program may clean the directory. The name then stands for other bytes, or for none. */
+  private void requireIntact() throws LocalFileException {
+    boolean isIntact;
+    try {
+      isIntact = identity.equals(identity(file)) && data.size() == disk.geometry().sizeBytes();
+    } catch (IOException e) {
+      throw cannotWrite(e);
+    }
+    if (!isIntact) {
+      throw new LocalFileException(
+          file + " was removed or changed during the export; start it again",
+          new NoSuchFileException(file.toString()));
     }
   }
 
@@ -283,6 +301,7 @@ public final class PartialDisk implements AutoCloseable {
    * of it.
    */
   public void publish(Path complete, Path output, CopyOption... options) throws IOException {
+    requireIntact();
     try (FileChannel channel = FileChannel.open(complete, StandardOpenOption.WRITE)) {
       channel.force(true);
     } catch (IOException e) {
@@ -298,7 +317,7 @@ public final class PartialDisk implements AutoCloseable {
   @Override
   public void close() throws IOException {
     data.close();
-    if (done.isEmpty() && !published) {
+    if (done.isEmpty() && !published && identity.equals(identity(file))) {
       Files.deleteIfExists(file);
       Files.deleteIfExists(stateFile);
     }

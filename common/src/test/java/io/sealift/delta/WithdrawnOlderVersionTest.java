@@ -1,0 +1,45 @@
+package io.sealift.delta;
+
+import static io.sealift.delta.MemoryDisk.BLOCK;
+import static io.sealift.delta.MemoryDisk.PAGE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.FailureException;
+import io.sealift.copy.StopSignal;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The key of an older version is disabled while a transfer uses it. */
+class WithdrawnOlderVersionTest {
+  @Test
+  @Timeout(60)
+  void itsBlocksAndPagesAreNoLongerFound() throws FailureException {
+    MemoryDisk disk = new MemoryDisk(BLOCK).put(0, BLOCK, 1);
+    long[] page = {MemoryTransfer.PAGES.fingerprints(disk.bytes(), PAGE)[0]};
+    AtomicBoolean isDisabled = new AtomicBoolean();
+    OlderVersion.Opener opener =
+        () -> {
+          if (isDisabled.get()) {
+            throw new FailureException(FailureCode.KEY_DISABLED, "disabled");
+          }
+          return disk.disk();
+        };
+    try (OlderVersion older =
+        OlderVersion.open("older", opener, disk.disk().geometry(), PageIndexes.ofBytes(1 << 20))) {
+      assertThat(
+              older.findPages(MemoryTransfer.PAGES, page, new byte[PAGE], StopSignal.NONE).get(0))
+          .isTrue();
+
+      isDisabled.set(true);
+
+      while (older.read(0, 0, new byte[BLOCK]) > 0) {
+        Thread.onSpinWait();
+      }
+      assertThat(
+              older.findPages(MemoryTransfer.PAGES, page, new byte[PAGE], StopSignal.NONE).get(0))
+          .isFalse();
+    }
+  }
+}
