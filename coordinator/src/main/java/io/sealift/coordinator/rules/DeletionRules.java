@@ -130,8 +130,8 @@ public final class DeletionRules {
   public static List<SnapshotId> snapshotsOnlyOf(ClusterState state, Image image) {
     AccountResources own = new AccountResources(state, image.account());
     image.snapshots().forEach(id -> own.requireNotCopied("imageId", id));
-    return image.snapshots().stream()
-        .flatMap(id -> state.snapshot(id).stream())
+    return image
+        .disks(state)
         .filter(snapshot -> image.status() != Image.Status.LOST || snapshot.isLost())
         .map(Snapshot::snapshotId)
         .filter(id -> Set.of(image.imageId()).containsAll(state.images().madeOf(id)))

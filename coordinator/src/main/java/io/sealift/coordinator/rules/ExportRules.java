@@ -47,8 +47,7 @@ public final class ExportRules {
     if (image.isEncrypted()) {
       throw new RefusedException(Reason.IMAGE_HAS_OWN_KEY, "imageId");
     }
-    List<Snapshot> disks =
-        image.snapshots().stream().flatMap(id -> state.snapshot(id).stream()).toList();
+    List<Snapshot> disks = image.disks(state).toList();
     boolean tooLarge =
         disks.stream().anyMatch(disk -> disk.geometry().sizeBytes() > MAX_DISK_BYTES);
     if (disks.size() != image.snapshots().size() || disks.size() > MAX_DISKS || tooLarge) {

@@ -155,17 +155,7 @@ public record RuleCopies(
     }
     Image source = sources.get(tries % sources.size());
     // A request without a key gets that of the rule.
-    CopyTargetRequest target =
-        new CopyTargetRequest(
-            region.value(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty());
+    CopyTargetRequest target = CopyTargetRequest.to(region);
     CopyRequest request =
         new CopyRequest(
             "rule",

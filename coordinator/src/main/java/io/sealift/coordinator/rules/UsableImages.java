@@ -30,8 +30,8 @@ public final class UsableImages {
       require(state, image);
       return;
     }
-    image.snapshots().stream()
-        .flatMap(id -> state.snapshot(id).stream())
+    image
+        .disks(state)
         .flatMap(disk -> Unusable.ofAccess(state, disk).stream())
         .findFirst()
         .ifPresent(cause -> refuse(image, cause));

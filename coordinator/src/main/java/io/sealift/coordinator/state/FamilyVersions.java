@@ -129,10 +129,7 @@ public record FamilyVersions(ClusterState state, FamilyId id, AccountId viewer) 
 
   /** Returns the imports that an image's disks descend from. Empty for a failed image. */
   public List<SnapshotId> origins(Image image) {
-    return image.snapshots().stream()
-        .flatMap(disk -> state.snapshot(disk).stream())
-        .map(Snapshot::origin)
-        .toList();
+    return image.disks(state).map(Snapshot::origin).toList();
   }
 
   /** Whether the version holds the plain bytes of these imports. */

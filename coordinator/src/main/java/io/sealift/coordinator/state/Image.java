@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * An image in one region: one snapshot for each disk, the system disk first.
@@ -159,4 +160,9 @@ public record Image(
 
   /** The image that this image was copied from. */
   public record Source(RegionId region, ImageId imageId) {}
+
+  /** Returns its snapshots in the order of its disks, without those that are gone. */
+  public Stream<Snapshot> disks(ClusterState state) {
+    return snapshots.stream().flatMap(id -> state.snapshot(id).stream());
+  }
 }

@@ -21,7 +21,7 @@ public record Unusable(Stage stage, String reason) {
       case AVAILABLE -> ofRegion(state, image.region()).or(() -> ofKey(state, image));
       case DAMAGED ->
           Optional.of(
-              damaged(disks(state, image).flatMap(disk -> disk.damage().stream()).findFirst()));
+              damaged(image.disks(state).flatMap(disk -> disk.damage().stream()).findFirst()));
       case LOST -> Optional.of(lost(state, image.region(), image.keyReference()));
     };
   }
@@ -72,7 +72,7 @@ public record Unusable(Stage stage, String reason) {
 
   /** Returns the cause in the image's customer key. */
   static Optional<Unusable> ofKey(ClusterState state, Image image) {
-    return ofKey(state, image.keyReference(), disks(state, image));
+    return ofKey(state, image.keyReference(), image.disks(state));
   }
 
   private static Optional<Unusable> ofKey(
@@ -108,9 +108,5 @@ public record Unusable(Stage stage, String reason) {
                     .key(wrapped.keyId())
                     .filter(key -> key.missingVersions().contains(wrapped.keyVersion())))
         .isPresent();
-  }
-
-  private static Stream<Snapshot> disks(ClusterState state, Image image) {
-    return image.snapshots().stream().flatMap(id -> state.snapshot(id).stream());
   }
 }

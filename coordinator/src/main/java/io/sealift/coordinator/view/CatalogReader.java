@@ -145,8 +145,8 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
   }
 
   private static String repairFailure(ClusterState state, Image image) {
-    return image.snapshots().stream()
-        .flatMap(id -> state.snapshot(id).stream())
+    return image
+        .disks(state)
         .filter(disk -> disk.status() != Snapshot.Status.AVAILABLE)
         .flatMap(disk -> Repair.failure(state, disk).stream())
         .findFirst()
@@ -159,8 +159,8 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
       return ImageJson.Origin.COPY;
     }
     // An image that a user makes of snapshots is younger than they are.
-    return image.snapshots().stream()
-        .flatMap(id -> state.snapshot(id).stream())
+    return image
+        .disks(state)
         .filter(snapshot -> snapshot.source().isEmpty())
         .filter(snapshot -> !image.createdAt().isAfter(snapshot.createdAt()))
         .findFirst()

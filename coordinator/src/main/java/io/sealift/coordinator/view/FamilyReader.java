@@ -201,8 +201,7 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
 
   private static long sizeBytes(ClusterState state, List<Image> images) {
     return images.stream()
-        .mapToLong(
-            image -> disks(state, image).mapToLong(disk -> disk.geometry().sizeBytes()).sum())
+        .mapToLong(image -> image.disks(state).mapToLong(disk -> disk.geometry().sizeBytes()).sum())
         .max()
         .orElse(0);
   }
@@ -244,7 +243,7 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
                         .jobId()
                         .filter(job -> !image.isFinished())
                         .flatMap(job -> jobs.problem(state, new TargetId(job, image.region()))));
-    List<Snapshot> disks = disks(state, image).toList();
+    List<Snapshot> disks = image.disks(state).toList();
     Optional<Long> total =
         Optional.of(
                 disks.stream()
@@ -273,9 +272,5 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
             .map(target -> true),
         total,
         total.filter(bytes -> isKnown).map(bytes -> sent));
-  }
-
-  private static Stream<Snapshot> disks(ClusterState state, Image image) {
-    return image.snapshots().stream().flatMap(id -> state.snapshot(id).stream());
   }
 }

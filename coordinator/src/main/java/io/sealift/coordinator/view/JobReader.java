@@ -69,10 +69,6 @@ public final class JobReader {
     return state.job(id).filter(job -> job.account().equals(account));
   }
 
-  public static List<TargetCopy> targets(ClusterState state, CopyJob job) {
-    return state.targets(job);
-  }
-
   private JobJson json(ClusterState state, CopyJob job, Instant now) {
     Optional<VersionId> version = version(state, job);
     return new JobJson(
@@ -88,13 +84,13 @@ public final class JobReader {
         job.createdAt(),
         job.finishedAt(),
         Optional.empty(),
-        targets(state, job).stream().map(target -> json(state, target, now)).toList());
+        state.targets(job).stream().map(target -> json(state, target, now)).toList());
   }
 
   /** The version of the job's image: of a copy that it makes, or of its source. */
   private static Optional<VersionId> version(ClusterState state, CopyJob job) {
     Stream<ImageId> copies =
-        targets(state, job).stream().flatMap(target -> target.imageId().stream());
+        state.targets(job).stream().flatMap(target -> target.imageId().stream());
     // The source of a repair is a copy of the repaired image, so it mostly has the same name.
     Stream<ImageId> sources =
         job.kind() == CopyJob.Kind.REPAIR
@@ -220,7 +216,7 @@ public final class JobReader {
             job ->
                 new TimelineJson(
                     id,
-                    targets(state, job).stream().map(target -> timeline(state, target)).toList()));
+                    state.targets(job).stream().map(target -> timeline(state, target)).toList()));
   }
 
   private TimelineJson.TargetTimeline timeline(ClusterState state, TargetCopy target) {

@@ -74,8 +74,7 @@ class TamperedSegmentTest {
       assertThatThrownBy(() -> opener.open(5, bytes, (int) head.offset(5), opened, 1))
           .isInstanceOfSatisfying(
               TamperedBlockException.class,
-              refusal ->
-                  assertThat(List.of(refusal.segment(), refusal.block())).containsExactly(0, 5))
+              refusal -> assertThat(refusal).hasMessageContaining("block 5 of segment 0"))
           .hasMessage("cannot open block 5 of segment 0: tag mismatch");
 
       assertThat(opened).startsWith(7).endsWith(7);

@@ -32,12 +32,9 @@ record CopyImageActions(EcsServices services) {
                 "Encrypted",
                 "KMSKeyId",
                 "ResourceGroupId",
-                "Tag.N.Key",
-                "Tag.N.Value",
-                "Tag.N.key",
-                "Tag.N.value",
                 "DryRun",
                 "ClientToken")
+            .tagged()
             .added("BaseImageId", "Transfer")
             .refused(
                 "EncryptAlgorithm",

@@ -45,12 +45,9 @@ record CreateImageAction(EcsServices services) {
                 "ResourceGroupId",
                 "Features.ImdsSupport",
                 SECURE_BOOT,
-                "Tag.N.Key",
-                "Tag.N.Value",
-                "Tag.N.key",
-                "Tag.N.value",
                 "ClientToken",
                 "DryRun")
+            .tagged()
             .refused(
                 "InstanceId",
                 404,

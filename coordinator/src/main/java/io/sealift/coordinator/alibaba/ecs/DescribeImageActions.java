@@ -42,10 +42,6 @@ record DescribeImageActions(EcsServices services) {
                 "Usage",
                 "Filter.N.Key",
                 "Filter.N.Value",
-                "Tag.N.Key",
-                "Tag.N.Value",
-                "Tag.N.key",
-                "Tag.N.value",
                 "ResourceGroupId",
                 "PageNumber",
                 "PageSize",
@@ -53,6 +49,7 @@ record DescribeImageActions(EcsServices services) {
                 "NextToken",
                 "DryRun",
                 "Usable")
+            .tagged()
             .ignored(
                 "ActionType",
                 "every image can create and replace instances",

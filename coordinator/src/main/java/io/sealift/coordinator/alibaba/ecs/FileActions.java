@@ -58,14 +58,11 @@ record FileActions(EcsServices services) {
                 "LicenseType",
                 "RoleName",
                 "ResourceGroupId",
-                "Tag.N.Key",
-                "Tag.N.Value",
-                "Tag.N.key",
-                "Tag.N.value",
                 "Features.NvmeSupport",
                 "Features.ImdsSupport",
                 "ClientToken",
                 "DryRun")
+            .tagged()
             .ignored("DiskDeviceMapping.N.Device", "the order of the disks decides, as documented")
             .refused(
                 "DetectionStrategy",

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 /** Shows an image in the format of the interface. */
 record ImageFields(ClusterState state, ProgressAggregator progress, AccountId viewer, Instant now) {
   private static final long GIB = 1L << 30;
-  private static final Set<Stage> USABLE = EnumSet.of(Stage.AVAILABLE, Stage.DEPRECATED);
+  static final Set<Stage> USABLE = EnumSet.of(Stage.AVAILABLE, Stage.DEPRECATED);
 
   static String status(Stage stage) {
     return switch (stage) {
@@ -106,7 +106,7 @@ record ImageFields(ClusterState state, ProgressAggregator progress, AccountId vi
   private long size(Image image) {
     return image.snapshots().stream()
         .findFirst()
-        .flatMap(this::snapshot)
+        .flatMap(state::snapshot)
         .map(snapshot -> gibibytes(snapshot.geometry().sizeBytes()))
         .orElse(0L);
   }
@@ -119,7 +119,7 @@ record ImageFields(ClusterState state, ProgressAggregator progress, AccountId vi
 
   private Fields disk(Image image, int index, int percent, long remaining) {
     SnapshotId id = image.snapshots().get(index);
-    Optional<Snapshot> snapshot = snapshot(id);
+    Optional<Snapshot> snapshot = state.snapshot(id);
     long bytes = snapshot.map(found -> found.geometry().sizeBytes()).orElse(0L);
     Fields fields =
         new Fields()
@@ -140,9 +140,5 @@ record ImageFields(ClusterState state, ProgressAggregator progress, AccountId vi
             file ->
                 fields.put("ImportOSSBucket", file.bucket()).put("ImportOSSObject", file.object()));
     return fields;
-  }
-
-  private Optional<Snapshot> snapshot(SnapshotId id) {
-    return state.snapshot(id);
   }
 }

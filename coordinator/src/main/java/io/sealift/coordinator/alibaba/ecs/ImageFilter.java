@@ -18,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 
 /**
  * Selects images for {@code DescribeImages}. The index already lists images by relation and stage.
@@ -28,18 +30,13 @@ final class ImageFilter {
   private static final Set<String> STATUSES =
       Set.of(
           "Creating", "Waiting", "Available", "UnAvailable", "CreateFailed", "Deprecated", "ALL");
-  private static final Set<Stage> USABLE = EnumSet.of(Stage.AVAILABLE, Stage.DEPRECATED);
-
-  private interface Test {
-    boolean passes(ClusterState state, Image image);
-  }
 
   private final AccountId viewer;
   private final RegionId region;
   private final List<String> ids;
   private final Set<Relation> relations = EnumSet.allOf(Relation.class);
   private final Set<Stage> stages = EnumSet.allOf(Stage.class);
-  private final List<Test> tests = new ArrayList<>();
+  private final List<BiPredicate<ClusterState, Image>> tests = new ArrayList<>();
 
   private ImageFilter(AccountId viewer, RegionId region, List<String> ids) {
     this.viewer = viewer;
@@ -87,7 +84,7 @@ final class ImageFilter {
   }
 
   private boolean passes(ClusterState state, Image image) {
-    return tests.stream().allMatch(test -> test.passes(state, image));
+    return tests.stream().allMatch(test -> test.test(state, image));
   }
 
   private void owners(RpcParameters given) {
@@ -140,7 +137,8 @@ final class ImageFilter {
     if (!wanted.isEmpty() && !wanted.contains("ALL")) {
       stages.removeIf(stage -> !wanted.contains(ImageFields.status(stage)));
     }
-    usable.ifPresent(value -> stages.removeIf(stage -> USABLE.contains(stage) != value));
+    usable.ifPresent(
+        value -> stages.removeIf(stage -> ImageFields.USABLE.contains(stage) != value));
   }
 
   private void names(RpcParameters given) {
@@ -187,12 +185,8 @@ final class ImageFilter {
     given.flag("IsSupportCloudinit").ifPresent(wanted -> tests.add((state, image) -> !wanted));
   }
 
-  private interface TraitTest {
-    boolean passes(Traits traits);
-  }
-
-  private void trait(TraitTest test) {
-    tests.add((state, image) -> test.passes(ImageProfile.of(state, image.imageId()).traits()));
+  private void trait(Predicate<Traits> test) {
+    tests.add((state, image) -> test.test(ImageProfile.of(state, image.imageId()).traits()));
   }
 
   private void times(RpcParameters given) {

@@ -51,10 +51,6 @@ record SnapshotActions(EcsServices services) {
                 "Encrypted",
                 "KMSKeyId",
                 "ResourceGroupId",
-                "Tag.N.Key",
-                "Tag.N.Value",
-                "Tag.N.key",
-                "Tag.N.value",
                 "Filter.N.Key",
                 "Filter.N.Value",
                 "MaxResults",
@@ -65,6 +61,7 @@ record SnapshotActions(EcsServices services) {
                 "Category",
                 "InstanceId",
                 "DiskId")
+            .tagged()
             .refused(
                 "SnapshotLinkId",
                 404,
@@ -106,16 +103,8 @@ record SnapshotActions(EcsServices services) {
   private static ActionSpec creating() {
     return ActionSpec.of(Product.ECS, "CreateSnapshot", Access.CHANGE)
         .required("DiskId")
-        .honoured(
-            "SnapshotName",
-            "Description",
-            "RetentionDays",
-            "ResourceGroupId",
-            "Tag.N.Key",
-            "Tag.N.Value",
-            "Tag.N.key",
-            "Tag.N.value",
-            "ClientToken")
+        .honoured("SnapshotName", "Description", "RetentionDays", "ResourceGroupId", "ClientToken")
+        .tagged()
         .ignored("Category", "every snapshot is a standard snapshot")
         .ignored("InstantAccess", "every snapshot can be used when it is complete")
         .ignored("InstantAccessRetentionDays", "as InstantAccess")

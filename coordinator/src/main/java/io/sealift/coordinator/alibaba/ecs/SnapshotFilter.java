@@ -16,16 +16,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 
 /** Selects snapshots for {@code DescribeSnapshots}. */
 final class SnapshotFilter {
   private static final int MAX_IDS = 100;
 
-  private interface Test {
-    boolean passes(ClusterState state, Snapshot snapshot);
-  }
-
-  private final List<Test> tests = new ArrayList<>();
+  private final List<BiPredicate<ClusterState, Snapshot>> tests = new ArrayList<>();
   private final AccountId viewer;
   private final RegionId region;
   private final List<String> ids;
@@ -67,7 +64,7 @@ final class SnapshotFilter {
     return tests.isEmpty()
         ? candidates
         : candidates.stream()
-            .filter(snapshot -> tests.stream().allMatch(test -> test.passes(state, snapshot)))
+            .filter(snapshot -> tests.stream().allMatch(test -> test.test(state, snapshot)))
             .toList();
   }
 

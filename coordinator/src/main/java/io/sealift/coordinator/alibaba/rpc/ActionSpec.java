@@ -149,6 +149,11 @@ public final class ActionSpec {
     return forbidden;
   }
 
+  /** Adds the tags of ECS, which clients spell in two ways. */
+  public ActionSpec tagged() {
+    return honoured("Tag.N.Key", "Tag.N.Value", "Tag.N.key", "Tag.N.value");
+  }
+
   private ActionSpec add(ParameterRule rule) {
     rules.put(rule.name(), rule);
     return this;

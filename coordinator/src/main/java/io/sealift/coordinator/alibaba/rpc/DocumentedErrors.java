@@ -1,11 +1,8 @@
 package io.sealift.coordinator.alibaba.rpc;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.sealift.coordinator.refusal.Reason;
 import io.sealift.coordinator.refusal.Refusal;
-import java.io.IOException;
-import java.io.InputStream;
+import io.sealift.file.Resources;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -62,17 +59,10 @@ public final class DocumentedErrors {
 
   private static Map<String, Template> read() {
     Map<String, Template> table = new HashMap<>();
-    try (InputStream file = DocumentedErrors.class.getResourceAsStream(FILE)) {
-      if (file == null) {
-        throw new IllegalStateException("the resource %s is missing".formatted(FILE));
+    for (String line : Resources.text(DocumentedErrors.class, FILE).split("\n", -1)) {
+      if (!line.isBlank() && !line.startsWith("#")) {
+        add(table, line);
       }
-      for (String line : new String(file.readAllBytes(), UTF_8).split("\n", -1)) {
-        if (!line.isBlank() && !line.startsWith("#")) {
-          add(table, line);
-        }
-      }
-    } catch (IOException e) {
-      throw new IllegalStateException("cannot read the resource " + FILE, e);
     }
     return table;
   }

@@ -1,18 +1,13 @@
 package io.sealift.coordinator.alibaba.rpc;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.sealift.coordinator.account.Authenticator;
 import io.sealift.coordinator.alibaba.rpc.RpcResponses.Format;
 import io.sealift.coordinator.api.http.HttpExchange;
 import io.sealift.coordinator.api.http.QueryString;
 import io.sealift.coordinator.api.http.RequestHead;
 import io.sealift.coordinator.api.http.RequestHead.BodyFormat;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.signature.SignedRequest;
 import io.vertx.core.buffer.Buffer;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -49,16 +44,8 @@ record RpcRequest(
     return new RpcRequest(
         HOST.matcher(host).matches() ? host : UNKNOWN.host(),
         head.signed(),
-        QueryString.parse(text(body.getBytes())).pairs(),
+        QueryString.parse(RequestHead.text(body.getBytes())).pairs(),
         body);
-  }
-
-  private static String text(byte[] body) {
-    try {
-      return UTF_8.newDecoder().decode(ByteBuffer.wrap(body)).toString();
-    } catch (CharacterCodingException e) {
-      throw RefusedException.invalid("body", "is not UTF-8");
-    }
   }
 
   /** Returns the parameters of the query and the form. */

@@ -2,8 +2,7 @@ package io.sealift.coordinator.api.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.IOException;
-import java.io.InputStream;
+import io.sealift.file.Resources;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -179,14 +178,7 @@ final class ConsoleFiles {
   }
 
   private static byte[] read(String resource) {
-    try (InputStream file = ConsoleFiles.class.getResourceAsStream(resource)) {
-      if (file == null) {
-        throw new IllegalStateException("the resource %s is missing".formatted(resource));
-      }
-      return file.readAllBytes();
-    } catch (IOException e) {
-      throw new IllegalStateException("cannot read the resource " + resource, e);
-    }
+    return Resources.bytes(ConsoleFiles.class, resource);
   }
 
   /** Finds a file by name. An empty name means the start page. */

@@ -1,7 +1,5 @@
 package io.sealift.coordinator.api.http;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.cfg.CoercionAction;
@@ -10,8 +8,6 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.protocol.JsonMessageCodec;
 import io.sealift.protocol.StrictJson;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.util.Map;
 
 /** Parses bodies and parameters strictly. An error is one line that names the field. */
@@ -30,7 +26,7 @@ final class JsonBody {
   private JsonBody() {}
 
   static <T> T read(byte[] body, Class<T> type) {
-    String text = body.length == 0 ? "{}" : decode(body);
+    String text = body.length == 0 ? "{}" : RequestHead.text(body);
     if (!text.stripLeading().startsWith("{")) {
       throw RefusedException.invalid(BODY, "must be a JSON object");
     }
@@ -55,13 +51,5 @@ final class JsonBody {
     return colon < 0
         ? RefusedException.invalid(BODY, line)
         : RefusedException.invalid(line.substring(0, colon), line.substring(colon + 2));
-  }
-
-  private static String decode(byte[] body) {
-    try {
-      return UTF_8.newDecoder().decode(ByteBuffer.wrap(body)).toString();
-    } catch (CharacterCodingException e) {
-      throw RefusedException.invalid(BODY, "is not UTF-8");
-    }
   }
 }

@@ -5,6 +5,9 @@ import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.signature.SignedRequest;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpServerRequest;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -97,5 +100,14 @@ public record RequestHead(SignedRequest signed, QueryString query) {
 
   private static RefusedException unsupported(String header, String text) {
     return new RefusedException(Reason.UNSUPPORTED_MEDIA_TYPE, header, text);
+  }
+
+  /** Decodes the body that follows a head, and refuses one that is not UTF-8. */
+  public static String text(byte[] body) {
+    try {
+      return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(body)).toString();
+    } catch (CharacterCodingException e) {
+      throw RefusedException.invalid("body", "is not UTF-8");
+    }
   }
 }

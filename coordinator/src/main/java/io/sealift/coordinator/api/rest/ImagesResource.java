@@ -218,8 +218,8 @@ public final class ImagesResource {
   private static Found found(ClusterState state, Image image) {
     UsableImages.require(state, image);
     List<TransferOffers.Download> disks =
-        image.snapshots().stream()
-            .flatMap(id -> state.snapshot(id).stream())
+        image
+            .disks(state)
             .flatMap(snapshot -> snapshot.committed().map(data -> disk(snapshot, data)).stream())
             .toList();
     return new Found(image, disks);

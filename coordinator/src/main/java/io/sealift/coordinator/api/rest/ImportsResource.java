@@ -234,7 +234,7 @@ public final class ImportsResource {
   private static TargetCopy target(ClusterState state, AccountId account, CopyJobId id) {
     return JobReader.find(state, account, id)
         .filter(job -> job.kind() == CopyJob.Kind.IMPORT)
-        .flatMap(job -> JobReader.targets(state, job).stream().findFirst())
+        .flatMap(job -> state.targets(job).stream().findFirst())
         .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id));
   }
 }

@@ -164,10 +164,7 @@ public final class JobsResource {
     return view.read(
         state ->
             JobReader.find(state, account, id)
-                .map(
-                    job ->
-                        JobReader.targets(state, job).stream()
-                            .map(target -> accepted(state, target)))
+                .map(job -> state.targets(job).stream().map(target -> accepted(state, target)))
                 .map(targets -> new AcceptedJob(id, targets.toList()))
                 .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id)));
   }

@@ -76,7 +76,9 @@ record PeerCommands(Path image, Path directory) {
       receiving.awaitListener(port);
       try (Programs.Running sending =
           Programs.pipeline(
-              directory, producer.isEmpty() ? List.of(sender) : List.of(producer, sender))) {
+              directory,
+              producer.isEmpty() ? List.of(sender) : List.of(producer, sender),
+              Map.of())) {
         sending.await(PATIENCE);
       }
       receiving.await(PATIENCE);

@@ -1,8 +1,8 @@
 package io.sealift.benchmark.peer;
 
+import io.sealift.file.Resources;
 import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,14 +42,8 @@ public final class Programs {
   public static void script(
       Class<?> owner, String name, Path directory, List<String> arguments, Duration patience)
       throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(List.of("bash", "-c"));
-    try (InputStream script = owner.getResourceAsStream(name)) {
-      if (script == null) {
-        throw new IllegalStateException("the resource %s is missing".formatted(name));
-      }
-      command.add(new String(script.readAllBytes(), StandardCharsets.UTF_8));
-    }
-    command.add(name);
+    List<String> command =
+        new ArrayList<>(List.of("bash", "-c", Resources.text(owner, name), name));
     command.addAll(arguments);
     run(directory, command, patience);
   }
@@ -71,18 +65,13 @@ public final class Programs {
 
   public static Running start(Path directory, List<String> command, Map<String, String> environment)
       throws IOException {
-    File output = File.createTempFile("output", ".txt", directory.toFile());
-    ProcessBuilder builder =
-        new ProcessBuilder(command)
-            .directory(directory.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(output);
-    builder.environment().putAll(environment);
-    return new Running(List.of(builder.start()), command, output.toPath());
+    return pipeline(directory, List.of(command), environment);
   }
 
   /** Starts a pipeline: each program reads the output of the previous one. */
-  public static Running pipeline(Path directory, List<List<String>> commands) throws IOException {
+  public static Running pipeline(
+      Path directory, List<List<String>> commands, Map<String, String> environment)
+      throws IOException {
     File output = File.createTempFile("output", ".txt", directory.toFile());
     List<ProcessBuilder> builders = new ArrayList<>();
     for (List<String> command : commands) {
@@ -91,6 +80,7 @@ public final class Programs {
               .directory(directory.toFile())
               .redirectError(ProcessBuilder.Redirect.appendTo(output)));
     }
+    builders.forEach(builder -> builder.environment().putAll(environment));
     builders.get(builders.size() - 1).redirectOutput(ProcessBuilder.Redirect.appendTo(output));
     return new Running(ProcessBuilder.startPipeline(builders), commands.get(0), output.toPath());
   }

@@ -26,7 +26,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Decides like the engine, and writes the same messages and journal records, but to no broker. Time
@@ -43,7 +42,6 @@ final class DecidingEngine {
   private final JsonMessageCodec<ReportMessage> reports = JsonMessageCodec.of(ReportMessage.class);
   private final JobDecider decider;
   private Instant now = Instant.parse("2026-01-01T00:00:00Z");
-  private long writtenBytes;
 
   DecidingEngine(Policy policy) {
     this.decider = new JobDecider(policy, ids);
@@ -55,11 +53,6 @@ final class DecidingEngine {
 
   String newId() {
     return ids.next();
-  }
-
-  /** Returns the size of all journal records, tasks and events so far. */
-  long writtenBytes() {
-    return writtenBytes;
   }
 
   void pass(Duration time) {
@@ -102,18 +95,14 @@ final class DecidingEngine {
 
   private List<TaskMessage> written(Changes changes) throws IOException {
     decider.advance(changes, now);
-    for (Optional<Entity> record : changes.records().values()) {
-      writtenBytes += record.map(entity -> entities.encode(entity).length).orElse(0);
-    }
+    changes.records().values().forEach(record -> record.ifPresent(entities::encode));
     TaskTickets tickets = new TaskTickets(signer::sign, signer.now(), Policy.TICKET_VALIDITY);
     TaskMessages writer = new TaskMessages(state, tickets);
     List<TaskMessage> published = new ArrayList<>();
     changes.tasks().forEach(task -> writer.of(task).ifPresent(published::add));
-    for (TaskMessage task : published) {
-      writtenBytes += tasks.encode(task).length;
-    }
+    published.forEach(tasks::encode);
     for (JobEventMessage event : changes.events()) {
-      writtenBytes += StrictJson.mapper().writeValueAsBytes(event).length;
+      StrictJson.mapper().writeValueAsBytes(event);
     }
     return published;
   }

@@ -9,7 +9,6 @@ import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -293,13 +292,12 @@ public final class ObjectFinder {
 
   private List<JsonNode> list(Kind kind, Map<String, String> query, Predicate<JsonNode> wanted)
       throws IOException, InterruptedException {
-    List<JsonNode> found = new ArrayList<>();
-    for (JsonNode object : client.get(kind.path(), query).path(kind.collection)) {
-      if (wanted.test(object)) {
-        found.add(object);
-      }
-    }
-    return found;
+    return client
+        .get(kind.path(), query)
+        .path(kind.collection)
+        .valueStream()
+        .filter(wanted)
+        .toList();
   }
 
   private static String candidates(Kind kind, String given, List<JsonNode> found) {
