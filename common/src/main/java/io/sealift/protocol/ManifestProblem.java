@@ -22,10 +22,4 @@ public record ManifestProblem(
   public ManifestProblem {
     reason = ForeignText.of(reason);
   }
-
-  /** Creates a problem that names no version. */
-  public ManifestProblem(
-      SnapshotId snapshotId, FailureCode code, String reason, Optional<KeyId> keyId) {
-    this(snapshotId, code, reason, keyId, Optional.empty());
-  }
 }

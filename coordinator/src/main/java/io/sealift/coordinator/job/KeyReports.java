@@ -11,7 +11,6 @@ import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.KeyState;
 import io.sealift.protocol.ReportMessage.KeyChanged;
 import java.time.Instant;
-import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -59,7 +58,7 @@ record KeyReports(Changes changes, TargetLifecycle lifecycle, TargetRights right
                         .formatted(
                             KeyAlias.nameOf(changes.state(), KeyReference.of(key.keyId())),
                             key.version(),
-                            words(key.state()),
+                            key.state().words(),
                             ended),
                     now)));
   }
@@ -137,10 +136,6 @@ record KeyReports(Changes changes, TargetLifecycle lifecycle, TargetRights right
     long closed = state().counts().finishedImages(reference);
     return "%d running copies were stopped, %d images cannot be used until the key is enabled"
         .formatted(ended, closed);
-  }
-
-  private static String words(KeyState state) {
-    return state.name().toLowerCase(Locale.ROOT).replace('_', ' ');
   }
 
   private ClusterState state() {

@@ -78,12 +78,4 @@ public record Policy(
   public Set<RegionId> regions() {
     return catalog.regions();
   }
-
-  public Policy withRunningPerAccountAndRegion(int limit) {
-    return new Policy(maxTargets, limit, archiveAfter, catalog);
-  }
-
-  public Policy withCatalog(CatalogPolicy other) {
-    return new Policy(maxTargets, runningPerAccountAndRegion, archiveAfter, other);
-  }
 }

@@ -374,4 +374,16 @@ final class FamilyRoutesTest extends WithApi {
                 .asInt())
         .isEqualTo(4);
   }
+
+  @Test
+  void aPausedCopySaysSoInAField() throws Exception {
+    String copy =
+        "{'requestToken':'t','region':'east','imageId':'m-aliceweb3east','targets':[{'region':'west'}]}";
+    String job = post("jobs", copy).json().path("jobId").asText();
+    assertThat(web().findValues("paused")).isEmpty();
+
+    ok(post("jobs/" + job + "/pause", "{}"));
+
+    assertThat(web().at("/versions/0/regions/1/paused").asBoolean()).isTrue();
+  }
 }

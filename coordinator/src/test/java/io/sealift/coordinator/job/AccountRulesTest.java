@@ -109,10 +109,10 @@ class AccountRulesTest {
     Set<RegionId> regions = Set.of(NORTH, SOUTH, WEST);
     TestCluster small =
         new TestCluster(
-            Policy.defaults(regions)
-                .withCatalog(
-                    new CatalogPolicy(
-                        regions, TagInheritance.INHERITED, 1L << 40, 1, 50, Set.of(), List.of())));
+            TestPolicies.withCatalog(
+                Policy.defaults(regions),
+                new CatalogPolicy(
+                    regions, TagInheritance.INHERITED, 1L << 40, 1, 50, Set.of(), List.of())));
     Image image = small.image(0);
     Image theirs = small.image(BOLD, "theirs", Optional.empty(), 0);
     small.accepted(ACME, new Command.SubmitCopy(copy("t1", image, to(SOUTH))));

@@ -279,10 +279,9 @@ class CopyImageErrorsTest {
 
   private static Policy policy(TagInheritance inheritance, long maxImageBytes, int maxImages) {
     Set<RegionId> regions = Set.of(NORTH, SOUTH, WEST);
-    return Policy.defaults(regions)
-        .withCatalog(
-            new CatalogPolicy(
-                regions, inheritance, maxImageBytes, maxImages, 50, Set.of(), List.of()));
+    return TestPolicies.withCatalog(
+        Policy.defaults(regions),
+        new CatalogPolicy(regions, inheritance, maxImageBytes, maxImages, 50, Set.of(), List.of()));
   }
 
   @Test

@@ -40,16 +40,10 @@ class DefaultEncryptionTest {
 
   private static Policy policy() {
     Set<RegionId> regions = Set.of(NORTH, SOUTH, WEST);
-    return Policy.defaults(regions)
-        .withCatalog(
-            new CatalogPolicy(
-                regions,
-                TagInheritance.INHERITED,
-                2L << 40,
-                100_000,
-                50,
-                Set.of(SOUTH),
-                List.of()));
+    return TestPolicies.withCatalog(
+        Policy.defaults(regions),
+        new CatalogPolicy(
+            regions, TagInheritance.INHERITED, 2L << 40, 100_000, 50, Set.of(SOUTH), List.of()));
   }
 
   private SubmitCopy copyImage(RegionId target, Optional<Boolean> encrypted) {

@@ -34,7 +34,7 @@ class DispatchTest {
 
   private TestCluster oneAtATime() {
     return new TestCluster(
-        Policy.defaults(Set.of(NORTH, SOUTH, WEST)).withRunningPerAccountAndRegion(1));
+        TestPolicies.withRunning(Policy.defaults(Set.of(NORTH, SOUTH, WEST)), 1));
   }
 
   private static CopyJobId submit(

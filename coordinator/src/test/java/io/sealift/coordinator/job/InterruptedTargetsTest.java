@@ -127,7 +127,11 @@ class InterruptedTargetsTest {
     stores.problems.put(
         disk,
         new ManifestProblem(
-            disk, FailureCode.KEY_DISABLED, "the key is disabled", Optional.of(key)));
+            disk,
+            FailureCode.KEY_DISABLED,
+            "the key is disabled",
+            Optional.of(key),
+            Optional.empty()));
 
     stores.restore();
     cluster.state.apply(disabled.key(), disabled);

@@ -345,7 +345,11 @@ class RestoreTest {
                 stores.problems.put(
                     id,
                     new ManifestProblem(
-                        id, FailureCode.KEY_DISABLED, "the key is disabled", Optional.of(key))));
+                        id,
+                        FailureCode.KEY_DISABLED,
+                        "the key is disabled",
+                        Optional.of(key),
+                        Optional.empty())));
     stores.restore();
     cluster.done(
         ACME, new Command.ChangeKey(key.value(), TaskMessage.KeyAction.DISABLE, Optional.empty()));

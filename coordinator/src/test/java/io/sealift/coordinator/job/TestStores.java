@@ -118,7 +118,11 @@ final class TestStores {
             problems.getOrDefault(
                 id,
                 new ManifestProblem(
-                    id, FailureCode.SOURCE_GONE, "it has no manifest", Optional.empty()));
+                    id,
+                    FailureCode.SOURCE_GONE,
+                    "it has no manifest",
+                    Optional.empty(),
+                    Optional.empty()));
         reports.add(
             new ReportMessage.ManifestPage(
                 head,

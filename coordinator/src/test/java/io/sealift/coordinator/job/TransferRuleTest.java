@@ -26,7 +26,8 @@ class TransferRuleTest {
     CatalogPolicy old = policy.catalog();
     List<TransferRule> transfers = Stream.of(rules).map(TransferRule.TYPE.parser()).toList();
     return new TestCluster(
-        policy.withCatalog(
+        TestPolicies.withCatalog(
+            policy,
             new CatalogPolicy(
                 old.regions(),
                 old.inheritance(),

@@ -171,7 +171,8 @@ class VersionRestoreTest {
     for (RegionId region : List.of(NORTH, SOUTH)) {
       SnapshotId id = web.image(2, region).snapshots().get(0);
       web.stores.problems.put(
-          id, new ManifestProblem(id, FailureCode.KEY_NOT_FOUND, "no key", empty()));
+          id,
+          new ManifestProblem(id, FailureCode.KEY_NOT_FOUND, "no key", empty(), Optional.empty()));
     }
     restore();
     confirm();

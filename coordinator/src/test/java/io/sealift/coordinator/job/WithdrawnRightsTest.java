@@ -160,7 +160,7 @@ class WithdrawnRightsTest {
 
   @Test
   void aWaitingCopyDoesNotStartWhereTheRegionTakesEncryptedCopiesOnlyByNow() {
-    Policy policy = Policy.defaults(Set.of(NORTH, SOUTH)).withRunningPerAccountAndRegion(1);
+    Policy policy = TestPolicies.withRunning(Policy.defaults(Set.of(NORTH, SOUTH)), 1);
     begin(new TestCluster(policy));
     TargetCopy first = cluster.creating(copy("one", image, to(SOUTH)), ACME);
     CopyJobId second =
@@ -168,7 +168,8 @@ class WithdrawnRightsTest {
             ACME, new Command.SubmitCopy(copy("two", TestImages.twin(cluster, image), to(SOUTH))));
     CatalogPolicy old = policy.catalog();
     cluster.takeOver(
-        policy.withCatalog(
+        TestPolicies.withCatalog(
+            policy,
             new CatalogPolicy(
                 old.regions(),
                 old.inheritance(),

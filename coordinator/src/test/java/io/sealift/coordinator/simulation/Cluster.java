@@ -5,6 +5,7 @@ import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.engine.MemoryJournal;
 import io.sealift.coordinator.job.Changes;
 import io.sealift.coordinator.job.Policy;
+import io.sealift.coordinator.job.TestPolicies;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.copy.AccountId;
@@ -89,8 +90,7 @@ final class Cluster {
 
   Cluster(long seed, Size size) {
     this.size = size;
-    policy =
-        Policy.defaults(Set.copyOf(size.regions())).withRunningPerAccountAndRegion(size.running());
+    policy = TestPolicies.withRunning(Policy.defaults(Set.copyOf(size.regions())), size.running());
     scheduler = new Scheduler(seed);
     losesAllHints = seed % 10 == 9;
     ids = () -> Long.toString(10_000_000_000_000L + ++drawn);

@@ -57,7 +57,8 @@ final class ManifestSteps {
               .flatMap(directory -> directory.found);
       if (found.isEmpty()) {
         problems.add(
-            new ManifestProblem(id, FailureCode.SOURCE_GONE, "no manifest", Optional.empty()));
+            new ManifestProblem(
+                id, FailureCode.SOURCE_GONE, "no manifest", Optional.empty(), Optional.empty()));
         continue;
       }
       WrappedKey key = found.get().prepared().wrappedKey();
@@ -68,7 +69,9 @@ final class ManifestSteps {
         if (e.code.retryable()) {
           throw e;
         }
-        problems.add(new ManifestProblem(id, e.code, "unusable key", Optional.of(key.keyId())));
+        problems.add(
+            new ManifestProblem(
+                id, e.code, "unusable key", Optional.of(key.keyId()), Optional.empty()));
       }
     }
     cluster.report(

@@ -36,28 +36,14 @@ import java.util.function.Consumer;
  * agents and other programs, the machine's limits, whole jobs, and commands. The cluster is stopped
  * during the first two groups, because even an idle cluster polls for tasks.
  */
-final class ImageRun {
+record ImageRun(
+    BenchOptions options,
+    Rounds rounds,
+    BenchOptions.Place place,
+    Path work,
+    BenchCluster cluster) {
   private static final long GIB = 1L << 30;
   private static final List<CopyMode> MODES = List.of(CopyMode.VERBATIM, CopyMode.RESEALED);
-
-  private final BenchOptions options;
-  private final Rounds rounds;
-  private final BenchOptions.Place place;
-  private final Path work;
-  private final BenchCluster cluster;
-
-  ImageRun(
-      BenchOptions options,
-      Rounds rounds,
-      BenchOptions.Place place,
-      Path work,
-      BenchCluster cluster) {
-    this.options = options;
-    this.rounds = rounds;
-    this.place = place;
-    this.work = work;
-    this.cluster = cluster;
-  }
 
   /** Measures copies of this image, and then deletes the image's file. */
   void measure(ImageKind kind, TestImage image, Consumer<Group> done)

@@ -29,23 +29,13 @@ import java.util.function.Consumer;
  * the older version. Each copy is encrypted with another key. A rate limit takes the place of a
  * link of 100 Mbit/s. Also measures imports and exports of these disks.
  */
-final class VersionRun {
+record VersionRun(BenchOptions options, Rounds rounds, Consumer<String> progress) {
   /** Our name in the table. */
   static final String PRODUCT = "Sealift";
 
   private static final long GIB = 1L << 30;
   private static final long LINK = 12_500_000;
   private static final long NEEDED_SPACE = 10L << 30;
-
-  private final BenchOptions options;
-  private final Rounds rounds;
-  private final Consumer<String> progress;
-
-  VersionRun(BenchOptions options, Rounds rounds, Consumer<String> progress) {
-    this.options = options;
-    this.rounds = rounds;
-    this.progress = progress;
-  }
 
   /** Measures all versions, with all files in a new folder of this directory. */
   void measure(Path parent, boolean inMemory, Consumer<Group> done)

@@ -27,14 +27,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
 /** The commands about images, jobs, snapshots and keys, and all lists. */
-final class ObjectCommands {
-  private final Map<String, String> environment;
-  private final InputStream input;
-
-  ObjectCommands(Map<String, String> environment, InputStream input) {
-    this.environment = environment;
-    this.input = input;
-  }
+record ObjectCommands(Map<String, String> environment, InputStream input) {
 
   CommandGroup image() {
     CommandGroup image = new CommandGroup("image", "Import, replicate, export and delete images.");

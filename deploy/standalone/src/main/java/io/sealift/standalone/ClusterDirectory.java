@@ -110,9 +110,9 @@ public final class ClusterDirectory implements AutoCloseable {
               .formatted(root, String.join(", ", missing)));
     }
     for (RegionId region : regions) {
-      created(store(region));
-      created(keyRing(region));
-      created(exchange(region));
+      created(files.store(region));
+      created(files.keyRing(region));
+      created(files.exchange(region));
     }
   }
 
@@ -149,6 +149,10 @@ public final class ClusterDirectory implements AutoCloseable {
     return created(files.coordinator());
   }
 
+  ClusterFiles files() {
+    return files;
+  }
+
   private static Path created(Path directory) throws IOException {
     Directories.createPrivate(directory);
     return directory;
@@ -160,19 +164,6 @@ public final class ClusterDirectory implements AutoCloseable {
    */
   public void sync() throws IOException {
     Directories.syncAll(files.kafka());
-  }
-
-  Path store(RegionId region) {
-    return files.store(region);
-  }
-
-  Path keyRing(RegionId region) {
-    return files.keyRing(region);
-  }
-
-  /** The folder for image files to import and export. */
-  Path exchange(RegionId region) {
-    return files.exchange(region);
   }
 
   /**

@@ -147,19 +147,20 @@ public final class StandaloneCluster implements AutoCloseable {
       RegionId region,
       int number,
       Telemetry telemetry) {
+    ClusterFiles files = directory.files();
     RegionAgentSettings agent =
         new RegionAgentSettings(
             AgentNames.of(region, number),
             region,
             kafka,
-            directory.store(region),
-            directory.keyRing(region),
+            files.store(region),
+            files.keyRing(region),
             HOST,
             HOST,
             RegionAgentSettings.Ports.ANY,
             limits(settings),
             Optional.of(
-                new RegionAgentSettings.ImportExport(directory.exchange(region), Optional.empty())),
+                new RegionAgentSettings.ImportExport(files.exchange(region), Optional.empty())),
             new RegionAgentSettings.Management(HOST, Optional.empty()),
             audit(settings.directory(), AgentNames.of(region, number).value()));
     try {

@@ -22,7 +22,7 @@ class ClusterDirectoryTest {
   @Test
   void aSecondClusterOnTheSameDirectoryIsRefused() throws IOException {
     try (ClusterDirectory first = ClusterDirectory.open(parent.resolve("d"))) {
-      assertThat(first.store(A)).isEqualTo(parent.resolve("d/regions/a/store"));
+      assertThat(first.files().store(A)).isEqualTo(parent.resolve("d/regions/a/store"));
       assertThatThrownBy(() -> ClusterDirectory.open(parent.resolve("d")))
           .isInstanceOf(IOException.class)
           .hasMessageContaining("another process");
@@ -35,7 +35,7 @@ class ClusterDirectoryTest {
     try (ClusterDirectory directory = ClusterDirectory.open(parent.resolve("d"))) {
       directory.settle(List.of(A));
       directory.settle(List.of(A, B));
-      assertThat(directory.keyRing(B)).isDirectory();
+      assertThat(directory.files().keyRing(B)).isDirectory();
 
       assertThatThrownBy(() -> directory.settle(List.of(B)))
           .isInstanceOf(IOException.class)
@@ -83,7 +83,7 @@ class ClusterDirectoryTest {
     for (int start = 0; start < 2; start++) {
       try (ClusterDirectory directory = ClusterDirectory.open(root)) {
         directory.settle(List.of(A));
-        assertThat(mode(directory.keyRing(A))).isEqualTo("rwx------");
+        assertThat(mode(directory.files().keyRing(A))).isEqualTo("rwx------");
       }
       assertThat(mode(root)).isEqualTo("rwx------");
       openAgain(root);

@@ -27,11 +27,6 @@ public final class CopySlots {
 
   private record Holder(CopyJobId job, StopSignal attempt) {}
 
-  /** Creates slots for which all attempts count. */
-  public CopySlots(int count) {
-    this(count, 0, job -> false);
-  }
-
   /**
    * Creates one or more slots.
    *

@@ -5,7 +5,6 @@ import java.util.Arrays;
 import java.util.Optional;
 import org.bouncycastle.crypto.AsymmetricCipherKeyPair;
 import org.bouncycastle.crypto.InvalidCipherTextException;
-import org.bouncycastle.crypto.hpke.HPKE;
 
 /**
  * An agent's X25519 key pair for receiving grants, created when the agent starts and never stored.
@@ -34,15 +33,8 @@ public final class GrantKeyPair {
    * @return empty if the grant is for another agent or ticket, or was altered
    */
   public Optional<DataKey> open(SealedGrant grant, String ticket) {
-    HPKE hpke = HpkeSuite.create();
-    try {
-      byte[] opened =
-          hpke.setupBaseR(grant.encapsulation(), pair, HpkeSuite.info())
-              .open(HpkeSuite.associatedData(ticket), grant.ciphertext());
-      return Optional.of(DataKey.takeOwnershipOf(opened));
-    } catch (InvalidCipherTextException | IllegalStateException e) {
-      return Optional.empty();
-    }
+    return open(grant.encapsulation(), grant.ciphertext(), HpkeSuite.info(), ticket)
+        .map(DataKey::takeOwnershipOf);
   }
 
   /**
@@ -58,11 +50,16 @@ public final class GrantKeyPair {
     }
     byte[] encapsulation = Arrays.copyOf(sealed, HpkeSuite.KEY_LENGTH);
     byte[] ciphertext = Arrays.copyOfRange(sealed, HpkeSuite.KEY_LENGTH, sealed.length);
+    return open(encapsulation, ciphertext, HpkeSuite.transferInfo(), path);
+  }
+
+  private Optional<byte[]> open(
+      byte[] encapsulation, byte[] ciphertext, byte[] info, String subject) {
     try {
       return Optional.of(
           HpkeSuite.create()
-              .setupBaseR(encapsulation, pair, HpkeSuite.transferInfo())
-              .open(HpkeSuite.associatedData(path), ciphertext));
+              .setupBaseR(encapsulation, pair, info)
+              .open(HpkeSuite.associatedData(subject), ciphertext));
     } catch (InvalidCipherTextException | IllegalStateException e) {
       return Optional.empty();
     }

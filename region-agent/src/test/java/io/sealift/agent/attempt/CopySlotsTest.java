@@ -24,7 +24,7 @@ class CopySlotsTest {
 
   @Test
   void neverMoreThanItsCountMoveBytesAtOnce() throws Exception {
-    CopySlots slots = new CopySlots(2);
+    CopySlots slots = new CopySlots(2, 0, job -> false);
     AtomicInteger moving = new AtomicInteger();
     AtomicInteger most = new AtomicInteger();
     ExecutorService attempts = Executors.newFixedThreadPool(8);
@@ -55,7 +55,7 @@ class CopySlotsTest {
 
   @Test
   void anAttemptThatIsCancelledWhileItWaitsLeavesTheTurnsAsTheyWere() throws Exception {
-    CopySlots slots = new CopySlots(1);
+    CopySlots slots = new CopySlots(1, 0, job -> false);
     slots.begin(JOB, StopSignal.NONE);
     assertThatThrownBy(() -> slots.begin(JOB, CANCELLED)).hasMessage("the target was cancelled");
     slots.end(JOB, StopSignal.NONE);

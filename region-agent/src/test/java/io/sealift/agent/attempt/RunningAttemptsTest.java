@@ -127,7 +127,7 @@ class RunningAttemptsTest {
 
   @Test
   void anAttemptThatHangsHoldsNoCopySlot() throws FailureException {
-    CopySlots slots = new CopySlots(1);
+    CopySlots slots = new CopySlots(1, 0, job -> false);
     AttemptContext attempt = hanging(1);
     slots.take(JOB, attempt);
 

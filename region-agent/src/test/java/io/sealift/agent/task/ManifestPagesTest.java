@@ -114,6 +114,7 @@ class ManifestPagesTest {
               new SnapshotId("s-p" + i),
               FailureCode.SOURCE_GONE,
               "line\n" + "x".repeat(10_000),
+              Optional.empty(),
               Optional.empty()));
     }
     assertThat(pages.end().last()).contains(new SnapshotId("s-p99"));

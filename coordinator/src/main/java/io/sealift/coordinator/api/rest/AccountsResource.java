@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** {@code /v1/accounts}, for administrators. A secret is returned only when it is created. */
-public final class AccountsResource {
+public record AccountsResource(ClusterView view, Commands commands, AccessKeyMint mint) {
   private static final String ACCOUNT = "accountId";
   private static final String KEY = "accessKeyId";
 
@@ -46,16 +46,6 @@ public final class AccountsResource {
     public String toString() {
       return "NewAccessKey[" + accessKeyId + "]";
     }
-  }
-
-  private final ClusterView view;
-  private final Commands commands;
-  private final AccessKeyMint mint;
-
-  public AccountsResource(ClusterView view, Commands commands, AccessKeyMint mint) {
-    this.view = view;
-    this.commands = commands;
-    this.mint = mint;
   }
 
   public void addTo(Routes routes) {

@@ -12,19 +12,14 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** {@code /v1/audit}: the audit log of this coordinator, for administrators. */
-public final class AuditResource {
+/**
+ * {@code /v1/audit}: the audit log of this coordinator, for administrators.
+ *
+ * <p>Without {@code log}, the records are only in the coordinator's normal log, and this resource
+ * cannot return them.
+ */
+public record AuditResource(Optional<AuditReader> log) {
   private static final Logger LOGGER = LoggerFactory.getLogger(AuditResource.class);
-
-  private final Optional<AuditReader> log;
-
-  /**
-   * Creates the resource. Without {@code log}, the records are only in the coordinator's normal
-   * log, and this resource cannot return them.
-   */
-  public AuditResource(Optional<AuditReader> log) {
-    this.log = log;
-  }
 
   public void addTo(Routes routes) {
     routes.get("/v1/audit", this::listAudit, Question.class);

@@ -17,8 +17,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** {@code /v1/images/{imageId}/export}. The rules are those of {@code ExportImage}. */
-public final class ExportsResource {
+/**
+ * {@code /v1/images/{imageId}/export}. The rules are those of {@code ExportImage}.
+ *
+ * @param files checks the directory before an export starts
+ */
+public record ExportsResource(
+    ClusterView view, Commands commands, AgentCall<FileInspection, FileInspection.Result> files) {
   private static final String ID = "imageId";
   private static final String RAW = "raw";
 
@@ -29,22 +34,6 @@ public final class ExportsResource {
    *     others are available if the region converts files
    */
   private record ImageExport(String bucket, Optional<String> prefix, Optional<String> format) {}
-
-  private final ClusterView view;
-  private final Commands commands;
-  private final AgentCall<FileInspection, FileInspection.Result> files;
-
-  /**
-   * Creates the resource.
-   *
-   * @param files checks the directory before an export starts
-   */
-  public ExportsResource(
-      ClusterView view, Commands commands, AgentCall<FileInspection, FileInspection.Result> files) {
-    this.view = view;
-    this.commands = commands;
-    this.files = files;
-  }
 
   public void addTo(Routes routes) {
     routes.post("/v1/images/:imageId/export", this::exportImage);

@@ -10,31 +10,22 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** {@code /health} and {@code /metrics}, for monitoring. */
-public final class HealthResource {
+/**
+ * {@code /health} and {@code /metrics}, for monitoring.
+ *
+ * @param whyNotReady is empty if the coordinator can take requests.
+ */
+public record HealthResource(
+    Telemetry telemetry,
+    ClusterGauges gauges,
+    Supplier<Optional<String>> whyNotReady,
+    InstantSource clock) {
   private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
   /**
    * @param status {@code live} or {@code ready}
    */
   private record StatusJson(String status) {}
-
-  private final Telemetry telemetry;
-  private final ClusterGauges gauges;
-  private final Supplier<Optional<String>> whyNotReady;
-  private final InstantSource clock;
-
-  /** Creates the resource. {@code whyNotReady} is empty if the coordinator can take requests. */
-  public HealthResource(
-      Telemetry telemetry,
-      ClusterGauges gauges,
-      Supplier<Optional<String>> whyNotReady,
-      InstantSource clock) {
-    this.telemetry = telemetry;
-    this.gauges = gauges;
-    this.whyNotReady = whyNotReady;
-    this.clock = clock;
-  }
 
   public void addTo(Routes routes) {
     routes

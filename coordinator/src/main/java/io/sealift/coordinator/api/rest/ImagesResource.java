@@ -37,7 +37,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** {@code /v1/images}. */
-public final class ImagesResource {
+public record ImagesResource(
+    ClusterView view,
+    CatalogReader catalog,
+    Commands commands,
+    TransferOffers offers,
+    InstantSource clock) {
   private static final String ID = "imageId";
 
   private record ImagesJson(List<ImageJson> images, int total) {}
@@ -66,25 +71,6 @@ public final class ImagesResource {
       Optional<List<String>> addAccounts, Optional<List<String>> removeAccounts) {}
 
   private record Found(Image image, List<TransferOffers.Download> disks) {}
-
-  private final ClusterView view;
-  private final CatalogReader catalog;
-  private final Commands commands;
-  private final TransferOffers offers;
-  private final InstantSource clock;
-
-  public ImagesResource(
-      ClusterView view,
-      CatalogReader catalog,
-      Commands commands,
-      TransferOffers offers,
-      InstantSource clock) {
-    this.view = view;
-    this.catalog = catalog;
-    this.commands = commands;
-    this.offers = offers;
-    this.clock = clock;
-  }
 
   public void addTo(Routes routes) {
     routes

@@ -41,7 +41,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 
 /** {@code /v1/imports}. */
-public final class ImportsResource {
+public record ImportsResource(
+    ClusterView view,
+    Commands commands,
+    TransferOffers offers,
+    AgentUploads uploads,
+    InstantSource clock) {
   private static final String ID = "jobId";
 
   /** The request lists the data segments of every disk. A disk of 32 TiB has 32,768 segments. */
@@ -89,25 +94,6 @@ public final class ImportsResource {
   private record UploadReady(String transferId) {}
 
   private record Found(TargetCopy target, List<TransferOffers.Upload> disks) {}
-
-  private final ClusterView view;
-  private final Commands commands;
-  private final TransferOffers offers;
-  private final AgentUploads uploads;
-  private final InstantSource clock;
-
-  public ImportsResource(
-      ClusterView view,
-      Commands commands,
-      TransferOffers offers,
-      AgentUploads uploads,
-      InstantSource clock) {
-    this.view = view;
-    this.commands = commands;
-    this.offers = offers;
-    this.uploads = uploads;
-    this.clock = clock;
-  }
 
   public void addTo(Routes routes) {
     routes

@@ -35,7 +35,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** {@code /v1/jobs}. */
-public final class JobsResource {
+public record JobsResource(
+    ClusterView view,
+    OperationWatch ends,
+    JobLookup jobs,
+    Commands commands,
+    DryRun dryRun,
+    KeyTrials keyTrials) {
   private static final String ID = "jobId";
 
   private record JobsJson(List<JobJson> jobs, int total) {}
@@ -75,28 +81,6 @@ public final class JobsResource {
             "waitMillis: must be 0 to 1000, not " + waitMillis.get());
       }
     }
-  }
-
-  private final ClusterView view;
-  private final OperationWatch ends;
-  private final JobLookup jobs;
-  private final Commands commands;
-  private final DryRun dryRun;
-  private final KeyTrials keyTrials;
-
-  public JobsResource(
-      ClusterView view,
-      OperationWatch ends,
-      JobLookup jobs,
-      Commands commands,
-      DryRun dryRun,
-      KeyTrials keyTrials) {
-    this.view = view;
-    this.ends = ends;
-    this.jobs = jobs;
-    this.commands = commands;
-    this.dryRun = dryRun;
-    this.keyTrials = keyTrials;
   }
 
   public void addTo(Routes routes) {

@@ -18,12 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Tries the keys of a dry run, each in the region of its target, all at the same time. */
-public final class KeyTrials {
-  private final AgentCall<KeyUse.Try, Optional<FailureCode>> agents;
-
-  public KeyTrials(AgentCall<KeyUse.Try, Optional<FailureCode>> agents) {
-    this.agents = agents;
-  }
+public record KeyTrials(AgentCall<KeyUse.Try, Optional<FailureCode>> agents) {
 
   /**
    * Returns the targets with the results. Does not try the key of a target that already has a

@@ -28,7 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** {@code /v1/keys}. */
-public final class KeysResource {
+public record KeysResource(ClusterView view, CatalogReader catalog, Commands commands) {
   private static final String ID = "keyId";
 
   private record KeysJson(List<KeyJson> keys) {}
@@ -57,16 +57,6 @@ public final class KeysResource {
    * @param days 7 to 366 days until the key is deleted
    */
   private record KeyDeletion(int days) {}
-
-  private final ClusterView view;
-  private final CatalogReader catalog;
-  private final Commands commands;
-
-  public KeysResource(ClusterView view, CatalogReader catalog, Commands commands) {
-    this.view = view;
-    this.catalog = catalog;
-    this.commands = commands;
-  }
 
   public void addTo(Routes routes) {
     routes

@@ -14,18 +14,8 @@ import io.sealift.copy.CopyJobId;
 import java.util.Optional;
 
 /** {@code /v1/operations}. */
-public final class OperationsResource {
+public record OperationsResource(ClusterView view, CatalogReader catalog, Archive archive) {
   private static final String ID = "operationId";
-
-  private final ClusterView view;
-  private final CatalogReader catalog;
-  private final Archive archive;
-
-  public OperationsResource(ClusterView view, CatalogReader catalog, Archive archive) {
-    this.view = view;
-    this.catalog = catalog;
-    this.archive = archive;
-  }
 
   public void addTo(Routes routes) {
     routes.get("/v1/operations/:operationId", this::getOperation);

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Helps administrators recover after the journal or a region's store or key ring is lost. */
-public final class RebuildResource {
+public record RebuildResource(Commands commands) {
   /**
    * @param dryRun report the differences, without changing anything
    */
@@ -23,12 +23,6 @@ public final class RebuildResource {
    * @param dryRun list what would be lost, without changing anything
    */
   private record AcceptKeyRing(boolean dryRun) {}
-
-  private final Commands commands;
-
-  public RebuildResource(Commands commands) {
-    this.commands = commands;
-  }
 
   public void addTo(Routes routes) {
     routes.post("/v1/regions/:region/rebuild", this::rebuildRegion);

@@ -16,26 +16,14 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /** {@code /v1/regions} and {@code /v1/agents}. */
-public final class RegionsResource {
+public record RegionsResource(
+    ClusterView view, RegionReader regions, int maxTargets, InstantSource clock) {
   /**
    * @param maxTargets how many regions one copy request may name
    */
   private record RegionsJson(List<RegionJson> regions, int maxTargets) {}
 
   private record AgentsJson(List<AgentJson> agents) {}
-
-  private final ClusterView view;
-  private final RegionReader regions;
-  private final int maxTargets;
-  private final InstantSource clock;
-
-  public RegionsResource(
-      ClusterView view, RegionReader regions, int maxTargets, InstantSource clock) {
-    this.maxTargets = maxTargets;
-    this.view = view;
-    this.regions = regions;
-    this.clock = clock;
-  }
 
   public void addTo(Routes routes) {
     routes.get("/v1/regions", this::listRegions).get("/v1/agents", this::listAgents);

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** The settings of each region's scrub, and the repair of images. */
-public final class RepairResource {
+public record RepairResource(Commands commands) {
   /**
    * Absent values remain unchanged.
    *
@@ -34,12 +34,6 @@ public final class RepairResource {
    * @param jobIds one job for each damaged or lost disk
    */
   private record RepairAccepted(List<CopyJobId> jobIds) {}
-
-  private final Commands commands;
-
-  public RepairResource(Commands commands) {
-    this.commands = commands;
-  }
 
   public void addTo(Routes routes) {
     routes

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** {@code /v1/resource-groups}. */
-public final class ResourceGroupsResource {
+public record ResourceGroupsResource(ClusterView view, Commands commands, IdSource ids) {
   private record ResourceGroupsJson(List<ResourceGroupJson> resourceGroups) {}
 
   private record ResourceGroupJson(String resourceGroupId, String name, Instant createdAt) {}
@@ -23,16 +23,6 @@ public final class ResourceGroupsResource {
   private record NewResourceGroup(String name, Optional<String> resourceGroupId) {}
 
   private record ResourceGroupCreated(String resourceGroupId) {}
-
-  private final ClusterView view;
-  private final Commands commands;
-  private final IdSource ids;
-
-  public ResourceGroupsResource(ClusterView view, Commands commands, IdSource ids) {
-    this.view = view;
-    this.commands = commands;
-    this.ids = ids;
-  }
 
   public void addTo(Routes routes) {
     routes

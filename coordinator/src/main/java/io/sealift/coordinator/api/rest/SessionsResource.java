@@ -21,7 +21,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** {@code /v1/sessions}: signs browsers in and out. */
-public final class SessionsResource {
+public record SessionsResource(
+    SessionAuthenticator sessions, SessionCookie cookie, InstantSource clock) {
   private static final String SET_COOKIE = "set-cookie";
 
   /**
@@ -32,17 +33,6 @@ public final class SessionsResource {
   @JsonInclude(JsonInclude.Include.NON_ABSENT)
   private record SessionJson(
       AccountId accountId, Role role, Optional<Instant> endsAt, Optional<String> pageSecret) {}
-
-  private final SessionAuthenticator sessions;
-  private final SessionCookie cookie;
-  private final InstantSource clock;
-
-  public SessionsResource(
-      SessionAuthenticator sessions, SessionCookie cookie, InstantSource clock) {
-    this.sessions = sessions;
-    this.cookie = cookie;
-    this.clock = clock;
-  }
 
   public void addTo(Routes routes) {
     routes

@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** {@code /v1/snapshots}. */
-public final class SnapshotsResource {
+public record SnapshotsResource(ClusterView view, CatalogReader catalog, Commands commands) {
   private static final String ID = "snapshotId";
 
   private record SnapshotsJson(List<SnapshotJson> snapshots, int total) {}
@@ -28,16 +28,6 @@ public final class SnapshotsResource {
    * @param retentionDays 1 to 65536 days; forever by default
    */
   private record SnapshotRetention(Optional<Integer> retentionDays) {}
-
-  private final ClusterView view;
-  private final CatalogReader catalog;
-  private final Commands commands;
-
-  public SnapshotsResource(ClusterView view, CatalogReader catalog, Commands commands) {
-    this.view = view;
-    this.catalog = catalog;
-    this.commands = commands;
-  }
 
   public void addTo(Routes routes) {
     routes

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** {@code /v1/tokens}: short-lived tokens for clients that cannot sign requests. */
-public final class TokensResource {
+public record TokensResource(TokenAuthenticator tokens, InstantSource clock) {
   private static final long LEAST_SECONDS = 60;
   private static final long DEFAULT_SECONDS = 900;
 
@@ -33,14 +33,6 @@ public final class TokensResource {
     public String toString() {
       return "TokenJson[" + expiresAt + "]";
     }
-  }
-
-  private final TokenAuthenticator tokens;
-  private final InstantSource clock;
-
-  public TokensResource(TokenAuthenticator tokens, InstantSource clock) {
-    this.tokens = tokens;
-    this.clock = clock;
   }
 
   public void addTo(Routes routes) {

@@ -36,22 +36,10 @@ import java.util.Set;
  * disk. Anybody who has a ticket can use it. So tickets are never logged, and a ticket becomes
  * invalid when one of its rights is withdrawn.
  */
-public final class TransferOffers {
+public record TransferOffers(
+    LiveAgents agents, TicketSigner tickets, IdSource ids, CatalogPolicy policy) {
   /** The lifetime of a ticket. A client that needs more time requests another ticket. */
   public static final Duration VALIDITY = Duration.ofMinutes(30);
-
-  private final LiveAgents agents;
-  private final TicketSigner tickets;
-  private final IdSource ids;
-  private final CatalogPolicy policy;
-
-  public TransferOffers(
-      LiveAgents agents, TicketSigner tickets, IdSource ids, CatalogPolicy policy) {
-    this.agents = agents;
-    this.tickets = tickets;
-    this.ids = ids;
-    this.policy = policy;
-  }
 
   /**
    * A disk to upload, and the segments that are already uploaded.

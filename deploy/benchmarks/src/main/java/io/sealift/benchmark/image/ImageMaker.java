@@ -14,8 +14,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 
-/** Creates the images to copy. The same seed creates the same bytes. */
-public final class ImageMaker {
+/**
+ * Creates the images to copy. The same seed creates the same bytes.
+ *
+ * @param directory takes the images
+ */
+public record ImageMaker(Path directory) {
   private static final int CHUNK = 1 << 20;
   private static final int PAGE = 4096;
   private static final int DATA_EVERY = 10;
@@ -24,13 +28,6 @@ public final class ImageMaker {
   private static final long SMALL_BYTES = 128 << 20;
 
   private static final Duration PATIENCE = Duration.ofMinutes(5);
-
-  private final Path directory;
-
-  /** Creates images in this directory. */
-  public ImageMaker(Path directory) {
-    this.directory = directory;
-  }
 
   /** Random bytes everywhere: nothing can be skipped or compressed. */
   public TestImage random(long sizeBytes) throws IOException {

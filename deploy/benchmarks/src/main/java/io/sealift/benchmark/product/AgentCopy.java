@@ -31,8 +31,10 @@ import java.util.concurrent.TimeoutException;
  * Measures the agents' part of a copy, after a warm-up. The time starts with the first segment's
  * task in Kafka. It ends with the last segment's report, when every file is synced. Preflight and
  * commit are not included.
+ *
+ * @param source is copied to the other region
  */
-public final class AgentCopy implements Case {
+public record AgentCopy(SourceImage source, TaskTopic topic, CopyMode mode) implements Case {
   private static final int MAX_WARM_UPS = 12;
 
   /**
@@ -42,17 +44,6 @@ public final class AgentCopy implements Case {
   private static final long WARM_BYTES = 12L << 30;
 
   private static final AccountId ACCOUNT = new AccountId("bench");
-
-  private final SourceImage source;
-  private final TaskTopic topic;
-  private final CopyMode mode;
-
-  /** Copies this image to the other region. */
-  public AgentCopy(SourceImage source, TaskTopic topic, CopyMode mode) {
-    this.source = source;
-    this.topic = topic;
-    this.mode = mode;
-  }
 
   @Override
   public String name() {

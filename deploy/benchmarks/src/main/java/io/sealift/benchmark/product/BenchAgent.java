@@ -59,7 +59,7 @@ public final class BenchAgent implements AutoCloseable {
             Files.createDirectories(home.resolve("keyring")),
             HOST,
             HOST,
-            new RegionAgentSettings.Ports(0, 0, 0),
+            RegionAgentSettings.Ports.ANY,
             RegionAgentSettings.Limits.DEFAULT,
             Optional.empty(),
             new RegionAgentSettings.Management(HOST, Optional.empty()),
@@ -100,17 +100,10 @@ public final class BenchAgent implements AutoCloseable {
             Clock.systemUTC(),
             Clock.systemUTC(),
             new SecureRandom());
-    ring.create(new RandomIdSource());
+
     List<DirectiveMessage> directives =
         List.of(
-            new DirectiveMessage.KeyRingAccepted(
-                region,
-                Optional.of(ring.check().ringId()),
-                Optional.empty(),
-                true,
-                false,
-                true,
-                List.of()),
+            ring.createAlone(new RandomIdSource()),
             new StoreAccepted(region, identity.storeId(), identity.clusterId().orElse(CLUSTER)));
     try (KafkaProducer<String, byte[]> producer =
         new KafkaProducer<>(settings.kafka().producer())) {

@@ -16,8 +16,12 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 
-/** Commands as users run them: each one is a new process of {@code ./sealift}. */
-public final class NewProcesses {
+/**
+ * Commands as users run them: each one is a new process of {@code ./sealift}.
+ *
+ * @param directory takes the files of the commands
+ */
+public record NewProcesses(BenchCluster cluster, Path directory) {
   /** The name in the table. */
   public static final String STATUS = "sealift status";
 
@@ -30,15 +34,6 @@ public final class NewProcesses {
   private static final int WARM_UPS = 20;
 
   private static final long TINY_BYTES = 1 << 20;
-
-  private final BenchCluster cluster;
-  private final Path directory;
-
-  /** Runs commands against the cluster, with their files in the directory. */
-  public NewProcesses(BenchCluster cluster, Path directory) {
-    this.cluster = cluster;
-    this.directory = directory;
-  }
 
   /** Returns the name in the table of an import or export of 1 MB, or of the large image. */
   public static String nameOf(Floor way, boolean isTiny) {

@@ -78,6 +78,6 @@ final class AgentAtRest {
     long before = system.getProcessCpuTime();
     TimeUnit.SECONDS.sleep(MEASURED_SECONDS);
     double seconds = (system.getProcessCpuTime() - before) / 1e9;
-    ChildProcess.finish(Double.toString(PERCENT * seconds / MEASURED_SECONDS));
+    ChildProcess.finish(PERCENT * seconds / MEASURED_SECONDS);
   }
 }

@@ -61,12 +61,7 @@ final class AgentIntake {
    * @param longestSeconds the longest wait of an agent for its first task
    * @param allSeconds the time until all slots of all agents have work
    */
-  record Waits(double longestSeconds, double allSeconds) {
-    static Waits parse(String text) {
-      String[] words = text.split(" ", -1);
-      return new Waits(Double.parseDouble(words[0]), Double.parseDouble(words[1]));
-    }
-  }
+  record Waits(double longestSeconds, double allSeconds) {}
 
   /** Needs the addresses of Kafka and the number of agents. */
   public static void main(String[] arguments) throws IOException, InterruptedException {
@@ -77,7 +72,7 @@ final class AgentIntake {
     publish(kafka, TASKS_PER_AGENT * agents);
     Waits waits = join(kafka, group, agents);
     // The consumers would need a minute to leave the group one after the other.
-    ChildProcess.finish(waits.longestSeconds() + " " + waits.allSeconds());
+    ChildProcess.finish(waits);
   }
 
   private static Waits join(KafkaSettings kafka, ShareGroup group, int agents)

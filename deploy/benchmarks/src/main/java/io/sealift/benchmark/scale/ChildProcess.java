@@ -1,5 +1,6 @@
 package io.sealift.benchmark.scale;
 
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -15,12 +16,13 @@ record ChildProcess(String name, Process process, Path resultFile) implements Au
   private static final long PATIENCE_MINUTES = 15;
 
   private static final long POLL_MILLIS = 200;
+  private static final JsonMapper JSON = new JsonMapper();
 
   /** Returns the text that the class passed to {@link #finish}. */
-  static String run(Class<?> program, String options, String... arguments)
+  static <T> T run(Class<T> type, Class<?> program, String options, String... arguments)
       throws IOException, InterruptedException, TimeoutException {
     try (ChildProcess child = start(program, options, arguments)) {
-      return child.result();
+      return child.result(type);
     }
   }
 
@@ -63,7 +65,7 @@ record ChildProcess(String name, Process process, Path resultFile) implements Au
   }
 
   /** Waits for the text that the class passes to {@link #finish}. */
-  String result() throws IOException, InterruptedException, TimeoutException {
+  <T> T result(Class<T> type) throws IOException, InterruptedException, TimeoutException {
     long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(PATIENCE_MINUTES);
     while (!Files.readString(resultFile).endsWith("\n")) {
       if (process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
@@ -73,7 +75,7 @@ record ChildProcess(String name, Process process, Path resultFile) implements Au
         throw new TimeoutException(name + " gave no result");
       }
     }
-    return Files.readString(resultFile).strip();
+    return JSON.readValue(Files.readString(resultFile), type);
   }
 
   @Override
@@ -83,8 +85,8 @@ record ChildProcess(String name, Process process, Path resultFile) implements Au
   }
 
   /** Passes the result to the parent process. Never returns, and ends with the parent. */
-  static void finish(String result) throws IOException {
-    Files.writeString(Path.of(System.getProperty(RESULT)), result + "\n");
+  static void finish(Object result) throws IOException {
+    Files.writeString(Path.of(System.getProperty(RESULT)), JSON.writeValueAsString(result) + "\n");
     System.in.transferTo(OutputStream.nullOutputStream());
     Runtime.getRuntime().halt(0);
   }

@@ -30,11 +30,7 @@ final class CoordinatorStart {
   private CoordinatorStart() {}
 
   /** The result, as the process reports it. */
-  record Start(double seconds, long heapBytes) {
-    static Start parse(String json) throws IOException {
-      return StrictJson.mapper().readValue(json, Start.class);
-    }
-  }
+  record Start(double seconds, long heapBytes) {}
 
   /** Needs the addresses of Kafka and the coordinator's data directory. */
   public static void main(String[] arguments)
@@ -47,7 +43,7 @@ final class CoordinatorStart {
       double seconds = (System.nanoTime() - start) / 1e9;
       System.gc();
       long heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
-      ChildProcess.finish(StrictJson.mapper().writeValueAsString(new Start(seconds, heap)));
+      ChildProcess.finish(new Start(seconds, heap));
     }
   }
 

@@ -19,7 +19,6 @@ import io.sealift.protocol.CopyRequest;
 import io.sealift.protocol.CopyTargetRequest;
 import io.sealift.protocol.JsonMessageCodec;
 import io.sealift.protocol.ReportMessage;
-import io.sealift.protocol.StrictJson;
 import io.sealift.protocol.TaskHead;
 import io.sealift.protocol.TaskMessage;
 import java.io.IOException;
@@ -66,16 +65,12 @@ final class Decisions {
    *
    * @param slowMillis 99 % of all steps took less time
    */
-  record Speed(double tasksPerSecond, double slowMillis) {
-    static Speed parse(String json) throws IOException {
-      return StrictJson.mapper().readValue(json, Speed.class);
-    }
-  }
+  record Speed(double tasksPerSecond, double slowMillis) {}
 
   /** Needs the number of agents and of waiting targets. The result is the speed. */
   public static void main(String[] arguments) throws IOException {
     Size size = new Size(Integer.parseInt(arguments[0]), Integer.parseInt(arguments[1]));
-    ChildProcess.finish(StrictJson.mapper().writeValueAsString(new Decisions(size).measure()));
+    ChildProcess.finish(new Decisions(size).measure());
   }
 
   Decisions(Size size) {

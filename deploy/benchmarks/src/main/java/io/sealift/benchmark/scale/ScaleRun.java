@@ -18,8 +18,12 @@ import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
-/** Measures the limits of a large cluster. */
-public final class ScaleRun {
+/**
+ * Measures the limits of a large cluster.
+ *
+ * @param quick measures a tenth of the size
+ */
+public record ScaleRun(boolean quick, Consumer<String> progress) {
   private static final String START = "coordinator start, s";
   private static final String HEAP = "its heap, GiB";
   private static final String PER_IMAGE = "heap for each image, KiB";
@@ -48,15 +52,6 @@ public final class ScaleRun {
 
   /** The result then includes some work of the compiler. */
   private static final int QUICK_SETTLE_SECONDS = 120;
-
-  private final boolean quick;
-  private final Consumer<String> progress;
-
-  /** Creates a run. A quick one measures a tenth of the size. */
-  public ScaleRun(boolean quick, Consumer<String> progress) {
-    this.quick = quick;
-    this.progress = progress;
-  }
 
   private int size(int full) {
     return quick ? full / 10 : full;
@@ -89,12 +84,12 @@ public final class ScaleRun {
       throws IOException, InterruptedException, TimeoutException {
     progress.accept("decisions");
     Decisions.Speed speed =
-        Decisions.Speed.parse(
-            ChildProcess.run(
-                Decisions.class,
-                LARGE_COORDINATOR,
-                Integer.toString(size(1_000)),
-                Integer.toString(size(100_000))));
+        ChildProcess.run(
+            Decisions.Speed.class,
+            Decisions.class,
+            LARGE_COORDINATOR,
+            Integer.toString(size(1_000)),
+            Integer.toString(size(100_000)));
     outcomes.add(new Outcome.Value(TASKS, speed.tasksPerSecond(), "tasks/s"));
     outcomes.add(new Outcome.Value(SLOW, speed.slowMillis(), "ms"));
   }
@@ -119,7 +114,7 @@ public final class ScaleRun {
         measureIntake(servers, outcomes);
         progress.accept("an agent at rest");
         resting.proceed();
-        outcomes.add(new Outcome.Value(AT_REST, Double.parseDouble(resting.result()), "%"));
+        outcomes.add(new Outcome.Value(AT_REST, resting.result(Double.class), "%"));
       }
     }
   }
@@ -129,8 +124,8 @@ public final class ScaleRun {
     int agents = size(900);
     progress.accept("%d agents join a region".formatted(agents));
     AgentIntake.Waits waits =
-        AgentIntake.Waits.parse(
-            ChildProcess.run(AgentIntake.class, "-Xmx3g", kafka, Integer.toString(agents)));
+        ChildProcess.run(
+            AgentIntake.Waits.class, AgentIntake.class, "-Xmx3g", kafka, Integer.toString(agents));
     outcomes.add(new Outcome.Value(FIRST_TASK, waits.longestSeconds(), "s"));
     outcomes.add(new Outcome.Value(ALL_BUSY, waits.allSeconds(), "s"));
   }
@@ -141,19 +136,20 @@ public final class ScaleRun {
     progress.accept("starting a coordinator");
     try (ChildProcess owner =
         ChildProcess.start(CoordinatorStart.class, LARGE_COORDINATOR, kafka, directory)) {
-      CoordinatorStart.Start start = CoordinatorStart.Start.parse(owner.result());
+      CoordinatorStart.Start start = owner.result(CoordinatorStart.Start.class);
       outcomes.add(new Outcome.Value(START, start.seconds(), "s"));
       outcomes.add(new Outcome.Value(HEAP, start.heapBytes() / GIB, "GiB"));
       outcomes.add(new Outcome.Value(PER_IMAGE, start.heapBytes() / KIB / images, "KiB"));
       progress.accept("a standby takes over");
-      String seconds =
+      double seconds =
           ChildProcess.run(
+              Double.class,
               Takeover.class,
               LARGE_COORDINATOR,
               kafka,
               directory,
               Long.toString(owner.process().pid()));
-      outcomes.add(new Outcome.Value(TAKEOVER, Double.parseDouble(seconds), "s"));
+      outcomes.add(new Outcome.Value(TAKEOVER, seconds, "s"));
     }
   }
 

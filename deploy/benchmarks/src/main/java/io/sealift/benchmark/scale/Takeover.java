@@ -44,7 +44,7 @@ final class Takeover {
       long noticed = System.nanoTime() + unnoticed.toNanos();
       TimeUnit.NANOSECONDS.sleep(unnoticed.toNanos());
       CoordinatorStart.decide(coordinator);
-      ChildProcess.finish(Double.toString((System.nanoTime() - noticed) / 1e9));
+      ChildProcess.finish((System.nanoTime() - noticed) / 1e9);
     }
   }
 }

@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
  * that region. Lost ones count only where there is no other. Where several are left, the command
  * ends with a list of them.
  */
-public final class ObjectFinder {
+public record ObjectFinder(RestClient client) {
   private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}][\\p{L}\\p{N}.:_/-]{0,255}");
   private static final int NOT_FOUND = 404;
   private static final String LOOKUP = "/v1/lookup";
@@ -85,13 +85,6 @@ public final class ObjectFinder {
     private boolean isWholeId(String text) {
       return hasIdForm(text) && text.length() >= prefix.length() + RANDOM_CHARACTERS;
     }
-  }
-
-  private final RestClient client;
-
-  /** Looks objects up with this client. */
-  public ObjectFinder(RestClient client) {
-    this.client = client;
   }
 
   /** The id of an object. A whole id is returned as it is. */

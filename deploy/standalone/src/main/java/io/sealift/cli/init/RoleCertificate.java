@@ -20,17 +20,11 @@ import java.util.TreeSet;
  * One role's directory. It contains the certificate {@code tls.pem}, its key {@code tls.key}, both
  * in one file for Kafka {@code kafka.pem}, and the trusted authorities {@code ca.pem}.
  */
-final class RoleCertificate {
+record RoleCertificate(Path directory) {
   static final String CERTIFICATE = "tls.pem";
   static final String KEY = "tls.key";
   static final String BOTH = "kafka.pem";
   static final String AUTHORITIES = "ca.pem";
-
-  private final Path directory;
-
-  RoleCertificate(Path directory) {
-    this.directory = directory;
-  }
 
   /** The properties of a Kafka client that uses the certificate in this directory. */
   static Map<String, String> clientProperties(Path directory) {

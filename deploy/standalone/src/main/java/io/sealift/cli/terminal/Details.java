@@ -11,21 +11,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** One object of the API as lines for people: the name first, sizes with units, times as ages. */
-public final class Details {
+/**
+ * One object of the API as lines for people: the name first, sizes with units, times as ages.
+ *
+ * @param now times are shown relative to it
+ */
+public record Details(Instant now) {
   private static final String NAME = "name";
   private static final String KEY_NAME = "keyName";
   private static final Set<String> CONSTANTS =
       Set.of("status", "state", "mode", "kind", "origin", "role", "keyRing");
   private static final DateTimeFormatter DATE =
       DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm 'UTC'").withZone(ZoneOffset.UTC);
-
-  private final Instant now;
-
-  /** Shows times relative to {@code now}. */
-  public Details(Instant now) {
-    this.now = now;
-  }
 
   /** The lines of an object. */
   public List<String> of(JsonNode object) {

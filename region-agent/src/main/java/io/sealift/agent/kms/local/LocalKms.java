@@ -14,7 +14,6 @@ import io.sealift.copy.IdSource;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
-import io.sealift.protocol.DirectiveMessage;
 import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.KeyRotation;
 import io.sealift.protocol.KeyUse;
@@ -73,16 +72,7 @@ public final class LocalKms implements Kms {
       throws KmsException {
     KnownKeys known = new KnownKeys(region);
     RegionKeyRing ring = new RegionKeyRing(directory, known, clock, clock, random);
-    ring.create(ids);
-    known.heard(
-        new DirectiveMessage.KeyRingAccepted(
-            region,
-            Optional.of(ring.check().ringId()),
-            Optional.empty(),
-            true,
-            false,
-            true,
-            List.of()));
+    known.heard(ring.createAlone(ids));
     return ring;
   }
 

@@ -1,0 +1,18 @@
+package io.sealift.coordinator.job;
+
+import io.sealift.coordinator.rules.CatalogPolicy;
+
+/** Variants of a policy. */
+public final class TestPolicies {
+  private TestPolicies() {}
+
+  public static Policy withRunning(Policy policy, int perAccountAndRegion) {
+    return new Policy(
+        policy.maxTargets(), perAccountAndRegion, policy.archiveAfter(), policy.catalog());
+  }
+
+  public static Policy withCatalog(Policy policy, CatalogPolicy catalog) {
+    return new Policy(
+        policy.maxTargets(), policy.runningPerAccountAndRegion(), policy.archiveAfter(), catalog);
+  }
+}
