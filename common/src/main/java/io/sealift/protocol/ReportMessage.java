@@ -219,8 +219,8 @@ public sealed interface ReportMessage extends RegionMessage {
    * @param problem one line: why the agent cannot use its ring at all
    * @param stopping whether the agent does not start because of the problem
    * @param backup empty if the agent cannot use its ring
-   * @param hasSnapshots whether the store has any. Only an agent that starts, or whose region has
-   *     no ring, looks
+   * @param hasSnapshots whether the store has any. An agent checks it only at its start, or if its
+   *     region has no ring
    */
   record KeyRingChecked(
       AgentId agentId,

@@ -230,7 +230,7 @@ public final class CommittedSnapshots implements NamedFiles {
   }
 
   /**
-   * Has the key service unwrap the snapshot's data key, and verifies the manifest with it. Uses no
+   * Unwraps the snapshot's data key in the key service, and verifies the manifest with it. Uses no
    * cache. The caller must close the result.
    */
   public OpenedSnapshot open(SnapshotId snapshot) throws StoreException, KmsException {
@@ -238,7 +238,7 @@ public final class CommittedSnapshots implements NamedFiles {
   }
 
   /**
-   * Opens a snapshot whose manifest file must have this SHA-256. The digest is compared first,
+   * Opens a snapshot. Its manifest file must have this SHA-256. The digest is compared first,
    * because an altered manifest may name a key that does not exist.
    */
   public OpenedSnapshot open(SnapshotId snapshot, String digest)

@@ -20,7 +20,7 @@ public final class ManifestCache {
 
   private final Cache<SnapshotId, Entry> entries = limited(Entry::manifest).build();
 
-  /** The limits of a cache whose values each hold one manifest. */
+  /** The limits of a cache with one manifest in each value. */
   public static <V> Caffeine<SnapshotId, V> limited(Function<V, Manifest> manifest) {
     return Caffeine.newBuilder()
         .executor(Runnable::run)

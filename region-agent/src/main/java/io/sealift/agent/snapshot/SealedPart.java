@@ -35,7 +35,7 @@ public record SealedPart(int segment, String header) {
   public byte[] answer(CommittedSnapshots snapshots, SnapshotId snapshot, CopyJobId job)
       throws FailureException, MessageFormatException {
     OpenedSnapshot opened = snapshots.openAgain(snapshot);
-    // The copy's failure has the segment checked.
+    // If the copy fails, the segment is checked.
     try (StoredDisk disk = snapshots.disk(opened, (number, cause) -> {})) {
       DataKey dataKey = opened.dataKey();
       byte[] request = openRequest(dataKey);

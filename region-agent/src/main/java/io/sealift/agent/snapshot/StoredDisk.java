@@ -15,7 +15,7 @@ public final class StoredDisk implements Disk {
     /** Opens a segment. Empty if it holds no data. */
     Optional<StoredSegment> open(int segment) throws StoreException;
 
-    /** Is told about each read that fails. */
+    /** Is called for each read that fails. */
     default void failed(int segment, StoreException cause) {}
 
     @Override

@@ -18,7 +18,7 @@ public final class Tasks implements Task<TaskMessage> {
   /**
    * Adds a kind of task.
    *
-   * @param work creates the work of one attempt, whose uses of keys are recorded as given
+   * @param work creates the work of one attempt. Its uses of keys are recorded as given
    */
   public <T extends TaskMessage> Tasks with(Class<T> kind, Function<KeyWork, Task<T>> work) {
     kinds.put(

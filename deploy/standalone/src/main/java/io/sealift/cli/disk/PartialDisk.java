@@ -261,7 +261,7 @@ public final class PartialDisk implements AutoCloseable {
     }
   }
 
-  /** Another program may clean the directory. The name then stands for other bytes, or for none. */
+  /** Another program may clean the directory. The file is then replaced or gone. */
   private void requireIntact() throws LocalFileException {
     boolean isIntact;
     try {

@@ -117,7 +117,7 @@ record ExpectedRing(KeyRingAccepted accepted, List<KeyKnown> keys) {
   }
 
   /**
-   * Returns the ring without the keys whose waiting period has ended. The journal must show the
+   * Returns the ring without the keys that are past their waiting period. The journal must show the
    * same deletion, because a ring from a backup may hold one that was cancelled.
    *
    * @param certain a time that has certainly come
