@@ -80,7 +80,7 @@ public record ImportsResource(
   /**
    * Announces the upload of a segment.
    *
-   * @param sealedKey the key of this upload, encrypted for the agent
+   * @param sealedKey the secret of this upload, encrypted for the agent
    * @param transfer {@code PLAIN} to compare the blocks with the older version; by default {@code
    *     FULL}
    */
