@@ -3,8 +3,8 @@ package io.sealift.agent;
 import io.micrometer.core.instrument.Counter;
 import io.sealift.agent.attempt.ReportFailedException;
 import io.sealift.agent.kms.Kms;
+import io.sealift.agent.kms.LoneKms;
 import io.sealift.agent.kms.MonitoredKms;
-import io.sealift.agent.kms.local.LocalKms;
 import io.sealift.agent.store.file.StoreMarker;
 import io.sealift.agent.transfer.SentBytes;
 import io.sealift.audit.AuditSettings;
@@ -52,7 +52,7 @@ final class TestRegion implements AutoCloseable {
     this.region = new RegionId(name);
     this.directory = root.resolve(name);
     Kms local =
-        new LocalKms(
+        LoneKms.open(
             directory.resolve("keys"),
             region,
             Clock.systemUTC(),

@@ -3,7 +3,6 @@ package io.sealift.agent.kms;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.sealift.agent.kms.local.LocalKms;
 import io.sealift.audit.AuditTrail;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
@@ -37,10 +36,10 @@ class CachedKeysTest extends KeyWrapperContract {
   void open() throws KmsException {
     RandomIdSource ids = new RandomIdSource();
     SimpleMeterRegistry meters = new SimpleMeterRegistry();
-    otherAgent = new LocalKms(home, REGION, clock, ids, new SecureRandom());
+    otherAgent = LoneKms.open(home, REGION, clock, ids, new SecureRandom());
     Kms kms =
         new MonitoredKms(
-            new LocalKms(home, REGION, clock, ids, new SecureRandom()),
+            LoneKms.open(home, REGION, clock, ids, new SecureRandom()),
             REGION,
             new AuditTrail(audit::add, "a-1", meters, ids, clock),
             meters,

@@ -1,6 +1,5 @@
 package io.sealift.agent.kms;
 
-import io.sealift.agent.kms.local.LocalKms;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.RandomIdSource;
 import java.nio.file.Path;
@@ -15,7 +14,7 @@ class FailingKmsTest extends KmsContract {
   protected Kms kms() {
     try {
       Kms local =
-          new LocalKms(home, REGION, new ManualTime(NOW), new RandomIdSource(), new SecureRandom());
+          LoneKms.open(home, REGION, new ManualTime(NOW), new RandomIdSource(), new SecureRandom());
       return new FailingKms(local, FailureCode.KEY_SERVICE_UNAVAILABLE, 0);
     } catch (KmsException e) {
       throw new AssertionError(e);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.sealift.agent.kms.local.LocalKms;
 import io.sealift.audit.AuditTrail;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
@@ -54,7 +53,7 @@ class MonitoredKmsTest extends KmsContract {
   private FailingKms failing(FailureCode code, int failures) {
     try {
       Kms local =
-          new LocalKms(home, REGION, new ManualTime(NOW), new RandomIdSource(), new SecureRandom());
+          LoneKms.open(home, REGION, new ManualTime(NOW), new RandomIdSource(), new SecureRandom());
       return new FailingKms(local, code, failures);
     } catch (KmsException e) {
       throw new AssertionError(e);

@@ -17,12 +17,12 @@ import io.sealift.agent.kms.EncryptionContext;
 import io.sealift.agent.kms.local.LocalKms;
 import io.sealift.cli.client.ClientSettings;
 import io.sealift.copy.KeyId;
-import io.sealift.copy.RandomIdSource;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SealId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.kafka.Topics;
 import io.sealift.protocol.WrappedKey;
+import io.sealift.system.RegionKeys;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -30,8 +30,6 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Clock;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -216,13 +214,7 @@ class SealedCopyIT {
       RegionId region = new RegionId(snapshot.getValue().path("region").asText());
       JsonNode prepared = snapshot.getValue().path("prepared");
       JsonNode wrapped = prepared.path("wrappedKey");
-      LocalKms kms =
-          new LocalKms(
-              cluster.keyRing(region.value()),
-              region,
-              Clock.systemUTC(),
-              new RandomIdSource(),
-              new SecureRandom());
+      LocalKms kms = RegionKeys.open(cluster.keyRing(region.value()), region);
       EncryptionContext context =
           new EncryptionContext(
               region,

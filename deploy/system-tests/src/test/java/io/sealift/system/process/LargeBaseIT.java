@@ -12,17 +12,15 @@ import io.sealift.agent.envelope.SegmentSealer;
 import io.sealift.agent.kms.EncryptionContext;
 import io.sealift.agent.kms.local.LocalKms;
 import io.sealift.copy.AttemptId;
-import io.sealift.copy.RandomIdSource;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.protocol.SegmentReceipt;
+import io.sealift.system.RegionKeys;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Clock;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -118,13 +116,7 @@ class LargeBaseIT {
     Path file = directory.resolve("manifest.json");
     Manifest small = ManifestCodec.parse(Files.readAllBytes(file)).claims();
     SealContext large = new SealContext(small.sealId(), SnapshotGeometry.ofSize(BASE_BYTES));
-    LocalKms kms =
-        new LocalKms(
-            work.resolve("regions/b/keyring"),
-            small.region(),
-            Clock.systemUTC(),
-            new RandomIdSource(),
-            new SecureRandom());
+    LocalKms kms = RegionKeys.open(work.resolve("regions/b/keyring"), small.region());
     try (DataKey key = kms.unwrap(small.wrappedKey(), EncryptionContext.of(small));
         OutputStream disk = Files.newOutputStream(newer)) {
       List<SegmentReceipt> receipts = new ArrayList<>();

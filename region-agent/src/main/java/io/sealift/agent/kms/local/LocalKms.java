@@ -10,7 +10,6 @@ import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.local.KeySeal.Purpose;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.FailureCode;
-import io.sealift.copy.IdSource;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
@@ -20,7 +19,6 @@ import io.sealift.protocol.KeyUse;
 import io.sealift.protocol.TaskMessage;
 import io.sealift.protocol.TaskMessage.KeyAction;
 import io.sealift.protocol.WrappedKey;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -51,29 +49,6 @@ public final class LocalKms implements Kms {
     this.keyRing = keyRing;
     this.clock = clock;
     this.random = random;
-  }
-
-  /**
-   * Opens the key ring in {@code directory} without a journal, and creates it if it does not exist.
-   * This key service destroys no key.
-   *
-   * @param ids creates the ids of a new ring and its keys
-   * @throws KmsException with a one-line message, if the ring belongs to another region or no
-   *     password opens it
-   */
-  public LocalKms(
-      Path directory, RegionId region, InstantSource clock, IdSource ids, SecureRandom random)
-      throws KmsException {
-    this(alone(directory, region, clock, ids, random), clock, random);
-  }
-
-  private static RegionKeyRing alone(
-      Path directory, RegionId region, InstantSource clock, IdSource ids, SecureRandom random)
-      throws KmsException {
-    KnownKeys known = new KnownKeys(region);
-    RegionKeyRing ring = new RegionKeyRing(directory, known, clock, clock, random);
-    known.heard(ring.createAlone(ids));
-    return ring;
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.sealift.agent.kms.DataKeyPair;
 import io.sealift.agent.kms.KeyVersionContract;
 import io.sealift.agent.kms.Kms;
 import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.kms.LoneKms;
 import io.sealift.agent.kms.ManualTime;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.KeyId;
@@ -49,7 +50,7 @@ class LocalKmsTest extends KeyVersionContract {
   }
 
   private LocalKms open(RegionId region) throws KmsException {
-    return new LocalKms(
+    return LoneKms.open(
         home.resolve("keys"), region, clock, new RandomIdSource(), new SecureRandom());
   }
 

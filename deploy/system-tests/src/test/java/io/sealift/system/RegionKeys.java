@@ -1,0 +1,24 @@
+package io.sealift.system;
+
+import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.kms.local.KnownKeys;
+import io.sealift.agent.kms.local.LocalKms;
+import io.sealift.agent.kms.local.RegionKeyRing;
+import io.sealift.copy.RandomIdSource;
+import io.sealift.copy.RegionId;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
+
+/** Reads the keys of a region behind its cluster's back. */
+public final class RegionKeys {
+  private RegionKeys() {}
+
+  public static LocalKms open(Path keyRing, RegionId region) throws KmsException {
+    KnownKeys known = new KnownKeys(region);
+    Clock clock = Clock.systemUTC();
+    RegionKeyRing ring = new RegionKeyRing(keyRing, known, clock, clock, new SecureRandom());
+    known.heard(ring.createAlone(new RandomIdSource()));
+    return new LocalKms(ring, clock, new SecureRandom());
+  }
+}
