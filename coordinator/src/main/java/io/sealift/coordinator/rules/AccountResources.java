@@ -109,7 +109,8 @@ public record AccountResources(ClusterState state, AccountId account) {
                     "jobId", "there is no job " + id + " that can still change"));
   }
 
-  Optional<KeyDescription> key(String id) {
+  /** Returns a key of the account that is not destroyed. */
+  public Optional<KeyDescription> key(String id) {
     return state
         .key(id)
         .filter(key -> !key.isDestroyed())

@@ -48,11 +48,6 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
         .map(image -> json(state, account, image.seenBy(account), now));
   }
 
-  /** Returns an image of the account as the journal stores it. */
-  public static Optional<Image> find(ClusterState state, AccountId account, ImageId id) {
-    return state.image(id).filter(image -> image.account().equals(account));
-  }
-
   /** Returns the matching snapshots of the account, newest first. */
   public ListPage.Part<SnapshotJson> snapshots(
       ClusterState state, AccountId account, SnapshotQuery query) {

@@ -6,10 +6,9 @@ import io.sealift.coordinator.alibaba.rpc.RpcCall;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.api.agent.AgentCall;
 import io.sealift.coordinator.api.http.Commands;
-import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.KeyProfile;
-import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.coordinator.view.OperationWatch;
 import io.sealift.copy.RegionId;
@@ -90,7 +89,7 @@ public record KmsServices(
    */
   KeyDescription key(RpcCall call, String id) {
     Optional<RegionId> region = namedRegion(call);
-    return view.read(state -> key(state, call, id))
+    return view.read(state -> new AccountResources(state, call.account()).key(id))
         .filter(key -> region.isEmpty() || region.get().equals(key.region()))
         .orElseThrow(KmsServices::noKey);
   }
@@ -105,19 +104,13 @@ public record KmsServices(
             state ->
                 state
                     .find(KeyAlias.class, aliasKey)
-                    .flatMap(alias -> key(state, call, alias.keyId().value())))
+                    .flatMap(
+                        alias ->
+                            new AccountResources(state, call.account()).key(alias.keyId().value())))
         .orElseThrow(
             () ->
                 new RpcException(
                     404, "Forbidden.AliasNotFound", "The specified Alias is not found."));
-  }
-
-  private static Optional<KeyDescription> key(ClusterState state, RpcCall call, String id) {
-    return state
-        .key(id)
-        .filter(key -> !key.isDestroyed())
-        .map(RegionKey::description)
-        .filter(key -> key.owner().equals(Optional.of(call.account())));
   }
 
   Fields metadata(KeyDescription key) {

@@ -8,8 +8,8 @@ import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.FileCommand.ExportImage;
 import io.sealift.coordinator.command.FileCommand.ExportImageRequest;
 import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.view.CatalogReader;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.copy.ImageId;
 import io.sealift.protocol.FileInspection;
@@ -45,7 +45,7 @@ public record ExportsResource(
     ImageExport body = call.body(ImageExport.class);
     String format = body.format().orElse(RAW);
     Image image =
-        view.read(state -> CatalogReader.find(state, call.account(), id))
+        view.read(state -> new AccountResources(state, call.account()).image(id.value()))
             .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id));
     ExportImageRequest request =
         new ExportImageRequest(

@@ -16,6 +16,7 @@ import io.sealift.coordinator.command.CatalogCommand.Retention;
 import io.sealift.coordinator.command.CatalogCommand.ShareImage;
 import io.sealift.coordinator.command.Command.VerifyImage;
 import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.rules.ImageRules;
 import io.sealift.coordinator.rules.UsableImages;
 import io.sealift.coordinator.state.ClusterState;
@@ -155,7 +156,7 @@ public record ImagesResource(
       throw RefusedException.invalid("addAccounts", "name an account here or in removeAccounts");
     }
     Image image =
-        view.read(state -> CatalogReader.find(state, call.account(), id))
+        view.read(state -> new AccountResources(state, call.account()).image(id.value()))
             .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id));
     return commands.send(
         call,
@@ -188,7 +189,8 @@ public record ImagesResource(
     Found found =
         view.read(
             state ->
-                CatalogReader.find(state, call.account(), id)
+                new AccountResources(state, call.account())
+                    .image(id.value())
                     .map(image -> found(state, image))
                     .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id)));
     return completedFuture(

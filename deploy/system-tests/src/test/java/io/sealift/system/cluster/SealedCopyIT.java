@@ -22,7 +22,6 @@ import io.sealift.copy.SealId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.kafka.Topics;
 import io.sealift.protocol.WrappedKey;
-import io.sealift.system.RegionKeys;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

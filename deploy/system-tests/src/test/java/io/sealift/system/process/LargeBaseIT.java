@@ -14,7 +14,7 @@ import io.sealift.agent.kms.local.LocalKms;
 import io.sealift.copy.AttemptId;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.protocol.SegmentReceipt;
-import io.sealift.system.RegionKeys;
+import io.sealift.system.cluster.RegionKeys;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;

@@ -1,4 +1,4 @@
-package io.sealift.system;
+package io.sealift.system.cluster;
 
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.local.KnownKeys;
@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 
-/** Reads the keys of a region behind its cluster's back. */
+/** Opens the key ring of a region directly, without its agents. */
 public final class RegionKeys {
   private RegionKeys() {}
 
