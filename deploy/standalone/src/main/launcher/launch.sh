@@ -69,7 +69,7 @@ class_path() {
   case "${1-}" in
     image | job | snapshot | key | status | region | agent | account | resource-group | context | login | version)
       # These compare and compress blocks.
-      case "${2-}" in import | export) jars+=("$library"/{caffeine,hash4j,zstd-jni}-*.jar) ;; esac ;;
+      case "${2-}" in import | export | @*) jars+=("$library"/{caffeine,hash4j,zstd-jni}-*.jar) ;; esac ;;
     *) jars+=("$library/*") ;;
   esac
   # The ciphers' jar is signed. On the class path, Java would check the signature at each start, and not archive it.

@@ -139,7 +139,6 @@ public final class ChannelSource implements SegmentSource, Original {
     return () -> {
       byte[] answer = channel.receive(Kind.PART, request.maxAnswerBytes());
       meter.received(answer.length);
-      channel.whileWorking().check();
       return Optional.of(answer);
     };
   }
@@ -151,8 +150,6 @@ public final class ChannelSource implements SegmentSource, Original {
     for (int block : wanted.numbers()) {
       nanos = channel.receiveBlock(block, wanted.length(block), arrivals);
       meter.received(wanted.length(block));
-      // A slow link may hold minutes of blocks, while the sender already waits.
-      channel.whileWorking().check();
     }
     return nanos;
   }

@@ -151,15 +151,14 @@ public final class OlderVersion implements AutoCloseable {
     if (!isPresent()) {
       return new BitSet();
     }
+    PageIndexes indexes = opened.orElseThrow().indexes();
+    PageIndexes.Use use = new PageIndexes.Use(opened.orElseThrow().name(), pages);
     PageIndex index =
-        opened
-            .orElseThrow()
-            .indexes()
-            .of(
-                new PageIndexes.Use(opened.orElseThrow().name(), pages),
-                this::dataPages,
-                (empty, filler) -> fill(empty, pages, filler),
-                stop);
+        indexes.of(use, this::dataPages, (empty, filler) -> fill(empty, pages, filler), stop);
+    if (isWithdrawn) {
+      // The index may lack pages that a later transfer is allowed to find.
+      indexes.forget(use);
+    }
     Search search = new Search(pages, fingerprints, into, stop);
     search.lookUp(index);
     if (index.omitsPages()) {

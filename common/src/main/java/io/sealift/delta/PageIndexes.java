@@ -2,6 +2,7 @@ package io.sealift.delta;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.Policy;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.StopSignal;
@@ -21,7 +22,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PageIndexes {
   /** An index that was unused for this time makes room for another one. */
-  private static final Duration KEPT = Duration.ofMinutes(1);
+  private static final Duration NEEDED = Duration.ofMinutes(1);
+
+  /** A transfer may find only equal blocks for a long time, and then search again. */
+  private static final Duration KEPT = Duration.ofHours(1);
 
   /**
    * 64 MiB for 32 GiB of data. The index of a larger disk omits pages, and {@link OlderVersion}
@@ -47,16 +51,17 @@ public final class PageIndexes {
 
   private final long maxPages;
   private final Duration patience;
-  private final Cache<Use, Kept> kept = Caffeine.newBuilder().expireAfterAccess(KEPT).build();
+  private final Cache<Use, Kept> kept;
 
-  PageIndexes(long maxPages, Duration patience) {
+  PageIndexes(long maxPages, Duration patience, LongSupplier nanoTime) {
     this.patience = patience;
+    this.kept = Caffeine.newBuilder().ticker(nanoTime::getAsLong).expireAfterAccess(KEPT).build();
     this.maxPages = maxPages;
   }
 
   /** Indexes that use up to this number of bytes together. */
   public static PageIndexes ofBytes(long bytes) {
-    return new PageIndexes(bytes / PageIndex.BYTES_PER_PAGE, PATIENCE);
+    return new PageIndexes(bytes / PageIndex.BYTES_PER_PAGE, PATIENCE, System::nanoTime);
   }
 
   /**
@@ -97,8 +102,13 @@ public final class PageIndexes {
     }
     kept.cleanUp();
     long wanted = Math.min(pages.getAsLong(), Math.min(MAX_PAGES_OF_DISK, maxPages));
-    long used = kept.asMap().values().stream().mapToLong(each -> each.index().pages()).sum();
-    if (used + wanted > maxPages) {
+    if (used() + wanted > maxPages) {
+      Policy.FixedExpiration<Use, Kept> ages = kept.policy().expireAfterAccess().orElseThrow();
+      kept.asMap()
+          .keySet()
+          .removeIf(each -> ages.ageOf(each).filter(age -> age.compareTo(NEEDED) > 0).isPresent());
+    }
+    if (used() + wanted > maxPages) {
       return Optional.empty();
     }
     Kept added =
@@ -107,12 +117,20 @@ public final class PageIndexes {
     return Optional.of(added);
   }
 
+  void forget(Use use) {
+    kept.invalidate(use);
+  }
+
+  private long used() {
+    return kept.asMap().values().stream().mapToLong(each -> each.index().pages()).sum();
+  }
+
   private void fill(Use use, Kept empty, Filling filling) throws FailureException {
     try {
       filling.fill(
           empty.index(),
           () -> {
-            // Filling may take longer than an unused index is kept.
+            // Filling counts as a use.
             var unused = kept.getIfPresent(use);
             empty.filler().check();
           });

@@ -37,8 +37,8 @@ public final class SealedChannel implements AutoCloseable {
     /** Sends the bytes before the position. It may use them until the next call has returned. */
     void write(ByteBuffer frame) throws FailureException;
 
-    /** Fills the start of the array. */
-    void read(byte[] into, int length) throws FailureException;
+    /** Fills the start of the array. Checks the signal, which may write, while it waits. */
+    void read(byte[] into, int length, StopSignal waiting) throws FailureException;
 
     /** Whether a refusal may have arrived. Never waits. */
     boolean hasInput() throws FailureException;
@@ -82,6 +82,7 @@ public final class SealedChannel implements AutoCloseable {
   private final StopSignal stop;
   private final Duration maxWork;
   private byte[] arrived = {};
+  private long awaitedNanos;
   private long lastSentNanos = System.nanoTime();
 
   // Two buffers take turns: one is filled while the wire sends the other one.
@@ -170,7 +171,9 @@ public final class SealedChannel implements AutoCloseable {
   /** For a sender between two blocks: only a refusal may have arrived meanwhile. */
   void requireNoRefusal() throws FailureException {
     stop.check();
+    awaitedNanos = System.nanoTime();
     while (wire.hasInput()) {
+      requireProgress();
       Frame frame = read(MAX_MESSAGE_BYTES);
       if (!isWait(frame)) {
         throw altered();
@@ -179,17 +182,22 @@ public final class SealedChannel implements AutoCloseable {
   }
 
   private Frame next(int maxBytes) throws FailureException {
-    long began = System.nanoTime();
+    awaitedNanos = System.nanoTime();
     Frame frame = read(maxBytes);
     while (isWait(frame)) {
-      if (System.nanoTime() - began >= maxWork.toNanos()) {
-        throw new FailureException(
-            FailureCode.SOURCE_UNREACHABLE,
-            "the other side has made no progress for %d minutes".formatted(maxWork.toMinutes()));
-      }
+      requireProgress();
       frame = read(maxBytes);
     }
     return frame;
+  }
+
+  /** Neither "wait" nor a trickle of bytes may hold this side for ever. */
+  private void requireProgress() throws FailureException {
+    if (System.nanoTime() - awaitedNanos >= maxWork.toNanos()) {
+      throw new FailureException(
+          FailureCode.SOURCE_UNREACHABLE,
+          "the other side has made no progress for %d minutes".formatted(maxWork.toMinutes()));
+    }
   }
 
   /** Handles the two messages that may arrive at any time. */
@@ -210,7 +218,7 @@ public final class SealedChannel implements AutoCloseable {
   private Frame read(int maxBytes) throws FailureException {
     stop.check();
     byte[] header = new byte[HEADER_BYTES];
-    wire.read(header, HEADER_BYTES);
+    wire.read(header, HEADER_BYTES, stop);
     long began = System.nanoTime();
     Kind kind =
         Arrays.stream(Kind.values())
@@ -224,7 +232,15 @@ public final class SealedChannel implements AutoCloseable {
     if (arrived.length < length + TransferCipher.TAG_LENGTH) {
       arrived = new byte[length + TransferCipher.TAG_LENGTH];
     }
-    wire.read(arrived, length + TransferCipher.TAG_LENGTH);
+    // On a slow link a block may take minutes, while its sender already waits.
+    StopSignal waiting = kind == Kind.BLOCK || kind == Kind.PART ? whileWorking() : stop;
+    wire.read(
+        arrived,
+        length + TransferCipher.TAG_LENGTH,
+        () -> {
+          waiting.check();
+          requireProgress();
+        });
     return new Frame(kind, length, System.nanoTime() - began);
   }
 

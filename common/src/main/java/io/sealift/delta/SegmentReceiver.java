@@ -129,7 +129,11 @@ public final class SegmentReceiver {
     return older.isPresent();
   }
 
-  /** Finds out which pages the older version has. The sender is idle while that takes long. */
+  /**
+   * Finds out which pages the older version has. Reads all answers first, because a search may take
+   * longer than the sender can wait in a write. Of several parts, the pages are read again later,
+   * to save memory.
+   */
   private boolean search(List<Part> parts, SegmentSource source) throws FailureException {
     for (Part part : parts) {
       part.answer = source.ask(part.request(new BitSet()));

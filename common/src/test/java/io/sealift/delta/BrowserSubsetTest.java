@@ -112,7 +112,7 @@ class BrowserSubsetTest {
     }
 
     @Override
-    public void read(byte[] into, int length) throws FailureException {
+    public void read(byte[] into, int length, StopSignal waiting) throws FailureException {
       if (request.remaining() < length) {
         throw new FailureException(FailureCode.SOURCE_UNREACHABLE, "ended too early");
       }

@@ -2,6 +2,7 @@ package io.sealift.delta;
 
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
+import io.sealift.copy.StopSignal;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -68,7 +69,7 @@ final class MemoryLink {
     }
 
     @Override
-    public void read(byte[] into, int length) throws FailureException {
+    public void read(byte[] into, int length, StopSignal waiting) throws FailureException {
       synchronized (MemoryLink.this) {
         awaitedBytes = length;
         try {

@@ -12,12 +12,14 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class PageIndexesTest {
   private static final long FINGERPRINT = 0x1234_5678_9ABC_DEF0L;
   private static final Duration PATIENCE = Duration.ofMinutes(1);
-  private final PageIndexes indexes = PageIndexes.ofBytes(1_000 * PageIndex.BYTES_PER_PAGE);
+  private final AtomicLong nanos = new AtomicLong();
+  private final PageIndexes indexes = new PageIndexes(1_000, PATIENCE, nanos::get);
   private final List<String> read = new ArrayList<>();
 
   private PageIndex of(String base, String source, long pages) throws Exception {
@@ -136,7 +138,7 @@ class PageIndexesTest {
   /** Work that waits holds a slot, which other copies need. */
   @Test
   void workDoesNotWaitLongForALargeIndex() throws Exception {
-    PageIndexes impatient = new PageIndexes(1_000, Duration.ZERO);
+    PageIndexes impatient = new PageIndexes(1_000, Duration.ZERO, System::nanoTime);
     FutureTask<PageIndex> waiting =
         new FutureTask<>(
             () -> impatient.of(large(), () -> 500, (index, stop) -> {}, StopSignal.NONE));
@@ -151,5 +153,16 @@ class PageIndexesTest {
         StopSignal.NONE);
 
     assertThat(waiting.get().pages()).isZero();
+  }
+
+  @Test
+  void anUnusedIndexStaysUntilAnotherOneNeedsItsRoom() throws Exception {
+    of("s-large", "c-1", 900);
+    nanos.addAndGet(Duration.ofMinutes(10).toNanos());
+    of("s-large", "c-1", 900);
+    nanos.addAndGet(Duration.ofMinutes(2).toNanos());
+
+    assertThat(of("s-other", "c-2", 900).find(FINGERPRINT)).isEqualTo(7);
+    assertThat(read).containsExactly("s-large", "s-other");
   }
 }

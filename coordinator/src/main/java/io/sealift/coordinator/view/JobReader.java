@@ -91,10 +91,13 @@ public final class JobReader {
   private static Optional<VersionId> version(ClusterState state, CopyJob job) {
     Stream<ImageId> copies =
         state.targets(job).stream().flatMap(target -> target.imageId().stream());
-    // The source of a repair is a copy of the repaired image, so it mostly has the same name.
+    // A later repair replaces the snapshots. The source is a copy, so it mostly has the same name.
     Stream<ImageId> sources =
         job.kind() == CopyJob.Kind.REPAIR
-            ? job.sourceSnapshots().stream().flatMap(id -> state.images().madeOf(id).stream())
+            ? Stream.concat(
+                    state.targets(job).stream().flatMap(target -> target.snapshots().stream()),
+                    job.sourceSnapshots().stream())
+                .flatMap(id -> state.images().madeOf(id).stream())
             : job.sourceImage().stream();
     return Stream.concat(copies, sources)
         .flatMap(id -> state.image(id).stream())

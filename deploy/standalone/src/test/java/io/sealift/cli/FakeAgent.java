@@ -227,7 +227,7 @@ final class FakeAgent implements AutoCloseable {
     }
 
     @Override
-    public void read(byte[] into, int length) throws FailureException {
+    public void read(byte[] into, int length, StopSignal waiting) throws FailureException {
       try {
         new DataInputStream(exchange.getRequestBody()).readFully(into, 0, length);
       } catch (IOException e) {

@@ -138,7 +138,6 @@ public final class SegmentPull implements AutoCloseable {
 
   private void received(long bytes) {
     receivedBytes.addAndGet(bytes);
-
     timer.lap(StageTimer.Stage.NETWORK);
   }
 

@@ -33,8 +33,10 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
   /** Below this, the socket is read again. */
   private static final int LOW_WAITING_BYTES = MAX_WAITING_BYTES / 2;
 
-  /** How long one call may take. A client that sends slowly must not keep a thread. */
+  /** How long {@link #MIN_BYTES} may take. A client that sends slowly must not keep a thread. */
   private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+  private static final int MIN_BYTES = 64 << 10;
 
   /** A smaller part would keep Netty's whole receive buffer in memory, so it is copied. */
   private static final int SMALL_BYTES = 16 << 10;
@@ -149,6 +151,9 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
       }
       int count = Math.min(length - filled, current.readableBytes());
       current.readBytes(target, filled, count);
+      if (filled / MIN_BYTES != (filled + count) / MIN_BYTES) {
+        deadline = System.nanoTime() + PATIENCE.toNanos();
+      }
       filled += count;
     }
   }
@@ -172,7 +177,8 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
       if (System.nanoTime() - deadline > 0) {
         throw new FailureException(
             FailureCode.SOURCE_UNREACHABLE,
-            "a message did not arrive within %d s".formatted(PATIENCE.toSeconds()));
+            "less than %d KiB arrived within %d s"
+                .formatted(MIN_BYTES >> 10, PATIENCE.toSeconds()));
       }
     }
   }

@@ -19,7 +19,8 @@ import java.util.concurrent.TimeoutException;
  * event loop, then used by one other thread.
  */
 final class RequestWire implements SealedChannel.Wire, AutoCloseable {
-  private static final long WRITE_PATIENCE_SECONDS = 60;
+  /** Enough for a block at 2 KB/s. */
+  private static final long WRITE_PATIENCE_SECONDS = 300;
 
   private final BodyReader body;
   private final HttpServerResponse response;
@@ -74,8 +75,8 @@ final class RequestWire implements SealedChannel.Wire, AutoCloseable {
   }
 
   @Override
-  public void read(byte[] into, int length) throws FailureException {
-    body.readFully(into, length, stop);
+  public void read(byte[] into, int length, StopSignal waiting) throws FailureException {
+    body.readFully(into, length, waiting);
   }
 
   /** A client sends no refusal, and it may send its next messages in advance. */

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * its thread delays the end of the process by 0.3 s.
  */
 public final class HttpCall {
+  /** How many times its patience a whole call may take, so that a trickle of bytes ends, too. */
+  private static final int MAX_ROUNDS = 15;
+
   static {
     // Otherwise the JDK sends a POST again when its connection breaks.
     System.setProperty("sun.net.http.retryPost", "false");
@@ -95,14 +98,15 @@ public final class HttpCall {
 
   private Answer await(Future<Answer> answer, Duration patience)
       throws IOException, InterruptedException, ExecutionException {
-    try {
-      return answer.get(patience.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (TimeoutException e) {
-      // The read timeout limits the rest of an answer, but not the sending of the request.
-      if (isAnswered) {
-        return answer.get();
+    // The read timeout limits each pause of an answer, but not the sending of the request.
+    for (int round = 1; ; round++) {
+      try {
+        return answer.get(patience.toMillis(), TimeUnit.MILLISECONDS);
+      } catch (TimeoutException e) {
+        if (!isAnswered || round == MAX_ROUNDS) {
+          throw stalled(patience, e);
+        }
       }
-      throw stalled(patience, e);
     }
   }
 

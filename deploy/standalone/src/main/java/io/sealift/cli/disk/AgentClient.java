@@ -50,6 +50,7 @@ final class AgentClient {
 
   private static final int TOO_MANY = 429;
   private static final int FIRST_SERVER_ERROR = 500;
+  private static final int NO_SPACE = 507;
 
   private final SecureRandom random = new SecureRandom();
 
@@ -185,6 +186,9 @@ final class AgentClient {
   private static IOException refusal(int status, byte[] body) {
     String reason = new String(body, 0, Math.min(body.length, MAX_REASON_BYTES), UTF_8).strip();
     String words = reason.isEmpty() ? "the agent answered with status " + status : inWords(reason);
+    if (status == NO_SPACE) {
+      return new RegionFullException(words);
+    }
     // After a conflict, a new offer shows whether the job was paused or cancelled.
     boolean passing =
         status == UNAUTHORIZED

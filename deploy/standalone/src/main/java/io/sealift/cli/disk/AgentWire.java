@@ -46,13 +46,13 @@ final class AgentWire implements SealedChannel.Wire, AutoCloseable {
   }
 
   @Override
-  public void read(byte[] into, int length) throws FailureException {
+  public void read(byte[] into, int length, StopSignal waiting) throws FailureException {
     // Anybody on the network may have written the head, so it gives no reason.
     if (!isAnswered && connection.readHead(StopSignal.NONE).status() != OK) {
       throw connection.failure("it did not start the transfer");
     }
     isAnswered = true;
-    connection.readFully(ByteBuffer.wrap(into, 0, length), StopSignal.NONE);
+    connection.readFully(ByteBuffer.wrap(into, 0, length), waiting);
   }
 
   @Override

@@ -27,7 +27,7 @@ import javax.net.ssl.SSLException;
 final class SegmentTransfers {
   private static final long SHOW_MILLIS = 200;
   private static final int MAX_ATTEMPTS = 100;
-  private static final int MAX_TLS_ATTEMPTS = 4;
+  private static final int FEW_ATTEMPTS = 4;
 
   /** A restart of an agent fails one or two attempts, which users need not see. */
   private static final int SILENT_ATTEMPTS = 2;
@@ -147,8 +147,9 @@ final class SegmentTransfers {
     // The first attempt may have waited long for the index of an older file.
     boolean stuck = attempt > 1 && System.nanoTime() - lastSuccess.get() > patience.toNanos();
     // A new offer contains the certificate of a restarted agent. If that one does not match either,
-    // retrying does not help.
-    int attempts = problem instanceof SSLException ? MAX_TLS_ATTEMPTS : MAX_ATTEMPTS;
+    // retrying does not help. A full store needs a person.
+    boolean mayPass = !(problem instanceof SSLException || problem instanceof RegionFullException);
+    int attempts = mayPass ? MAX_ATTEMPTS : FEW_ATTEMPTS;
     if (stuck || attempt >= attempts) {
       throw problem;
     }

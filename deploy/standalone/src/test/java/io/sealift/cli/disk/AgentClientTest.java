@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
+import io.sealift.copy.StopSignal;
 import io.sealift.http.BlockConnection;
 import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.SegmentTransfer;
@@ -62,7 +63,8 @@ class AgentClientTest {
     var ready = new SegmentTransfer.Ready(new Endpoint("127.0.0.1", silent.getLocalPort()), "t-1");
     var timeouts = new BlockConnection.Timeouts(Duration.ofSeconds(10), SHORT);
     try (AgentWire wire = AgentWire.open(ready, "/v1/uploads/s-1/0", timeouts)) {
-      assertThatThrownBy(() -> wire.read(new byte[1], 1)).hasMessageContaining("does not answer");
+      assertThatThrownBy(() -> wire.read(new byte[1], 1, StopSignal.NONE))
+          .hasMessageContaining("does not answer");
       assertThatThrownBy(
               () -> {
                 while (true) {

@@ -8,6 +8,7 @@ import io.sealift.cli.client.RestClient;
 import io.sealift.cli.client.RestFailure;
 import io.sealift.cli.command.version.Families;
 import io.sealift.cli.disk.ImageUpload;
+import io.sealift.cli.disk.RegionFullException;
 import io.sealift.cli.disk.TransferOffer;
 import io.sealift.cli.disk.TransferProgress;
 import io.sealift.cli.terminal.ExitCode;
@@ -50,6 +51,11 @@ final class ImportJob {
       }
       try {
         upload(upload, progress);
+      } catch (RegionFullException e) {
+        throw new IOException(
+            "region %s is full; delete images there, or give up: sealift job cancel %s"
+                .formatted(job.at("/targets/0/region").asText(), jobId),
+            e);
       } catch (RestFailure e) {
         // The job may be paused or cancelled: read its state again.
         if (e.status() != CONFLICT || conflicts > MAX_CONFLICTS) {
