@@ -7,21 +7,22 @@ import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.PublicKey;
-import java.security.Signature;
 import java.security.interfaces.EdECPrivateKey;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.Arrays;
 import java.util.Base64;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 
 /**
- * Ed25519 signatures (RFC 8032), with keys as base64 text. BouncyCastle signs, because it is
- * several times as fast as the JDK. Both give the same bytes.
+ * Ed25519 signatures (RFC 8032), with keys as base64 text. BouncyCastle signs and verifies, because
+ * it is several times as fast as the JDK. Both give the same bytes.
  */
 public final class Ed25519 {
   private static final String ALGORITHM = "Ed25519";
 
   private static final int NAME_LENGTH = 32;
+  private static final int SIGNATURE_LENGTH = 64;
 
   private Ed25519() {}
 
@@ -62,7 +63,7 @@ public final class Ed25519 {
   public static byte[] sign(PrivateKey key, byte[] message) {
     byte[] secret = ((EdECPrivateKey) key).getBytes().orElseThrow();
     try {
-      byte[] signature = new byte[org.bouncycastle.math.ec.rfc8032.Ed25519.SIGNATURE_SIZE];
+      byte[] signature = new byte[SIGNATURE_LENGTH];
       org.bouncycastle.math.ec.rfc8032.Ed25519.sign(
           secret, 0, message, 0, message.length, signature, 0);
       return signature;
@@ -71,15 +72,11 @@ public final class Ed25519 {
     }
   }
 
-  /** Whether the signature is correct for this key and message. False for anything malformed. */
+  /** Whether the signature is correct for this key and message. False for a malformed signature. */
   public static boolean verifies(PublicKey key, byte[] message, byte[] signed) {
-    try {
-      Signature signature = Signature.getInstance(ALGORITHM);
-      signature.initVerify(key);
-      signature.update(message);
-      return signature.verify(signed);
-    } catch (GeneralSecurityException e) {
-      return false;
-    }
+    byte[] point = SubjectPublicKeyInfo.getInstance(key.getEncoded()).getPublicKeyData().getBytes();
+    return signed.length == SIGNATURE_LENGTH
+        && org.bouncycastle.math.ec.rfc8032.Ed25519.verify(
+            signed, 0, point, 0, message, 0, message.length);
   }
 }
