@@ -147,6 +147,7 @@ public final class BlockServer {
         connection -> {
           fileRegions.watch(connection);
           ShortPath.tune(connection);
+          BodyReader.allowLargeReads(connection);
         },
         this::handle);
   }

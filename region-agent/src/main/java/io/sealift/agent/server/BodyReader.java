@@ -2,14 +2,17 @@ package io.sealift.agent.server;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.RecvByteBufAllocator;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.StopSignal;
+import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.impl.ConnectionBase;
 import java.time.Duration;
@@ -30,6 +33,9 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
   /** With more bytes, the socket is not read. Netty may then add the rest of one turn, 1 MiB. */
   private static final int MAX_WAITING_BYTES = 1 << 20;
 
+  /** The most bytes in one read. Each read wakes the reading thread, so few reads are cheaper. */
+  static final int MAX_READ_BYTES = MAX_WAITING_BYTES / 4;
+
   /** Below this, the socket is read again. */
   private static final int LOW_WAITING_BYTES = MAX_WAITING_BYTES / 2;
 
@@ -39,7 +45,7 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
   private static final int MIN_BYTES = 64 << 10;
 
   /** A smaller part would keep Netty's whole receive buffer in memory, so it is copied. */
-  private static final int SMALL_BYTES = 16 << 10;
+  private static final int SMALL_BYTES = MAX_READ_BYTES / 4;
 
   /** More than the memory that a part needs beside its bytes. */
   private static final int PART_BYTES = 256;
@@ -56,6 +62,17 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
   /** Reads the body that arrives at this handler of the channel. */
   BodyReader(Channel channel) {
     this.channel = channel;
+  }
+
+  /** Lets a connection's reads grow with its traffic. Must be called before its first read. */
+  static void allowLargeReads(HttpConnection connection) {
+    RecvByteBufAllocator reads =
+        new AdaptiveRecvByteBufAllocator(
+                AdaptiveRecvByteBufAllocator.DEFAULT_MINIMUM,
+                AdaptiveRecvByteBufAllocator.DEFAULT_INITIAL,
+                MAX_READ_BYTES)
+            .maxMessagesPerRead(MAX_WAITING_BYTES / MAX_READ_BYTES);
+    ((ConnectionBase) connection).channel().config().setRecvByteBufAllocator(reads);
   }
 
   /** Takes over the body of a request. Must be called when the request's head has arrived. */

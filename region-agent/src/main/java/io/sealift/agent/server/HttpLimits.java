@@ -19,7 +19,6 @@ public final class HttpLimits {
   private static final int MAX_CONNECTIONS = 2048;
   private static final Duration HEAD = Duration.ofSeconds(10);
   private static final Duration IDLE = Duration.ofMinutes(1);
-  private static final int MAX_CHUNK_BYTES = 64 << 10;
   private static final int MAX_INITIAL_LINE_BYTES = 1024;
   // A ticket has up to 8 KiB, and a bitmap of 4096 blocks has 1 KiB in hexadecimal.
   private static final int MAX_HEADER_BYTES = 16 << 10;
@@ -34,7 +33,7 @@ public final class HttpLimits {
         .setMaxInitialLineLength(MAX_INITIAL_LINE_BYTES)
         .setMaxHeaderSize(MAX_HEADER_BYTES)
         // The default cuts uploads into pieces of 8 KiB, which halves their speed.
-        .setMaxChunkSize(MAX_CHUNK_BYTES)
+        .setMaxChunkSize(BodyReader.MAX_READ_BYTES)
         .setHttp2ClearTextEnabled(false)
         .setUseAlpn(false)
         .setCompressionSupported(false)
