@@ -48,6 +48,8 @@ java_options() {
   if [ "${1-}" = region-agent ] && ! [[ $chosen =~ -XX:\+Use(Serial|Parallel|G1|Z|Shenandoah)GC ]]; then
     options+=(-XX:+UseSerialGC -Xms96m -Xmn32m)
   fi
+  # Here agents run under G1. In smaller regions, each block's buffer is a huge object that may start a collection.
+  case "${1-}" in up | demo) options+=(-XX:G1HeapRegionSize=4m) ;; esac
   # Newer Javas warn of libraries with native code (ciphers, sparse files) unless they are allowed.
   if [ "$release" -ge 22 ]; then options+=(--enable-native-access=ALL-UNNAMED); fi
   # Java ignores an archive that does not fit its version or the jars. The log would only warn of that.
