@@ -3,6 +3,7 @@ package io.sealift.telemetry;
 import io.sealift.copy.TraceParent;
 import java.security.SecureRandom;
 import java.util.HexFormat;
+import java.util.List;
 
 /** Starts new traces, and continues traces from requests. Safe for use by many threads. */
 public final class Traces {
@@ -20,6 +21,11 @@ public final class Traces {
    */
   public TraceParent next(String header) {
     return TraceParent.parse(header).map(this::next).orElseGet(this::begin);
+  }
+
+  /** Does the same for all trace headers of a request. Of several, none counts. */
+  public TraceParent next(List<String> headers) {
+    return next(headers.size() == 1 ? headers.get(0) : "");
   }
 
   public TraceParent next(TraceParent cause) {

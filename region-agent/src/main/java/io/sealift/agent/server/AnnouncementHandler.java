@@ -91,7 +91,7 @@ public final class AnnouncementHandler {
 
   private byte[] key(SegmentTransfer.Start start, String path, String id)
       throws HttpRefusalException {
-    // Whoever passes a sealed key on can announce it again. That must not repeat a nonce.
+    // A relay that passes a sealed key on can announce it again. That must not repeat a nonce.
     Optional<byte[]> key =
         start.sealedKey().isPresent()
             ? keyPair

@@ -20,6 +20,7 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,7 +50,7 @@ final class Answers {
     channel = Optional.of(sealed);
   }
 
-  /** Ends a response whose messages went through the channel. */
+  /** Ends a response that went through the channel. */
   void endSealed() {
     if (!request.response().closed()) {
       request
@@ -165,5 +166,13 @@ final class Answers {
       long timer = vertx.setTimer(DISCARD_MILLIS, late -> request.connection().close());
       LOGGER.atDebug().addKeyValue("timer", timer).log("rest of a request's body discarded");
     }
+  }
+
+  /** Creates the JSON on a worker thread. An exception becomes an error response. */
+  void jsonOf(Callable<String> body) {
+    vertx
+        .executeBlocking(() -> TraceScope.within(trace, body::call), false)
+        .onSuccess(this::json)
+        .onFailure(this::fail);
   }
 }

@@ -22,17 +22,14 @@ import io.vertx.core.WorkerExecutor;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
-import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -44,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * The block port: sends sealed segment files to agents with a pull ticket, and carries the sealed
  * bytes of users' transfers.
  */
-public final class BlockServer {
+public final class BlockServer extends HttpPort {
   private static final Logger LOGGER = LoggerFactory.getLogger(BlockServer.class);
 
   private static final int DAMAGED = 422;
@@ -97,7 +94,6 @@ public final class BlockServer {
   private record Selection(
       SnapshotId snapshot, int segment, Path file, long length, ByteRange range) {}
 
-  private final Vertx vertx;
   private final SendWatch sends = new SendWatch();
   private final TicketGate gate;
   private final CommittedSegments segments;
@@ -111,8 +107,6 @@ public final class BlockServer {
   private final FileRegionCounter fileRegions;
   private final Counter compressedBytes;
   private final BrokenTransfers broken = new BrokenTransfers();
-  private final HttpServer server;
-  private volatile boolean stopping;
 
   /**
    * Creates the server.
@@ -126,7 +120,7 @@ public final class BlockServer {
       Packing packing,
       Predicate<HttpServerRequest> users,
       MeterRegistry meters) {
-    this.vertx = vertx;
+    super(vertx, serverOptions());
     this.gate = gate;
     this.segments = segments;
     this.packed = packing.segments();
@@ -140,10 +134,7 @@ public final class BlockServer {
             Counter.builder(MetricNames.BYTES).tag("path", "sendfile").register(meters));
     this.compressedBytes =
         Counter.builder(MetricNames.BYTES).tag("path", "compressed").register(meters);
-    this.server = vertx.createHttpServer(HttpLimits.serverOptions());
-    HttpLimits.serve(
-        vertx,
-        server,
+    serve(
         connection -> {
           fileRegions.watch(connection);
           ShortPath.tune(connection);
@@ -152,23 +143,8 @@ public final class BlockServer {
         this::handle);
   }
 
-  public Future<Integer> listen(String host, int port) {
-    return server.listen(port, host).map(HttpServer::actualPort);
-  }
-
-  /** Refuses new requests from now on. Running requests may continue for {@code grace}. */
-  public Future<Void> drain(Duration grace) {
-    stopping = true;
-    return server.shutdown(grace.toMillis(), TimeUnit.MILLISECONDS);
-  }
-
-  public Future<Void> close() {
-    stopping = true;
-    return server.close();
-  }
-
   private void handle(HttpServerRequest request) {
-    if (!stopping && users.test(request)) {
+    if (!isStopping() && users.test(request)) {
       return;
     }
     // Checking signatures and reading manifests would block the event loop.
@@ -186,7 +162,7 @@ public final class BlockServer {
 
   /** Checks the request and prepares its answer. The result sends the answer. */
   private Runnable answer(HttpServerRequest request) throws HttpRefusalException {
-    if (stopping) {
+    if (isStopping()) {
       throw new HttpRefusalException(503, "agent is stopping");
     }
     Matcher matcher = PATH.matcher(String.valueOf(request.path()));

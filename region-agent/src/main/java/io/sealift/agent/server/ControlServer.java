@@ -12,37 +12,27 @@ import io.sealift.agent.transfer.TicketGate;
 import io.sealift.copy.TraceParent;
 import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.StrictJson;
-import io.sealift.telemetry.TraceScope;
 import io.sealift.telemetry.Traces;
-import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.HttpMethod;
-import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.TrustOptions;
 import java.security.SecureRandom;
-import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
  * The control port: grants and manifests for agents, announcements of uploads and downloads for
  * users, and key uses and file inspections for coordinators. Every request needs TLS and a ticket.
  */
-public final class ControlServer {
-  private final Vertx vertx;
+public final class ControlServer extends HttpPort {
   private final Handlers handlers;
   private final UserTransfers transfers;
   private final Endpoint blockPort;
-  private final HttpServer server;
   private final Traces traces = new Traces();
-  private volatile boolean stopping;
 
   /** Answers the requests of agents and coordinators. */
   public static final class Handlers {
@@ -75,52 +65,35 @@ public final class ControlServer {
       Handlers handlers,
       UserTransfers transfers,
       Endpoint blockPort) {
-    this.vertx = vertx;
+    super(
+        vertx,
+        serverOptions()
+            .setSsl(true)
+            .setEnabledSecureTransportProtocols(Set.of("TLSv1.3"))
+            .setKeyCertOptions(KeyCertOptions.wrap(certificate.keyManagers()))
+            // Users have no certificate. Agents that request a grant need one.
+            .setClientAuth(ClientAuth.REQUEST)
+            .setTrustOptions(TrustOptions.wrap(ClientCertificates.any()))
+            .setHandle100ContinueAutomatically(true));
     this.handlers = handlers;
     this.transfers = transfers;
     this.blockPort = blockPort;
-    this.server =
-        vertx.createHttpServer(
-            HttpLimits.serverOptions()
-                .setSsl(true)
-                .setEnabledSecureTransportProtocols(Set.of("TLSv1.3"))
-                .setKeyCertOptions(KeyCertOptions.wrap(certificate.keyManagers()))
-                // Users have no certificate. Agents that request a grant need one.
-                .setClientAuth(ClientAuth.REQUEST)
-                .setTrustOptions(TrustOptions.wrap(ClientCertificates.any()))
-                .setHandle100ContinueAutomatically(true));
-    HttpLimits.serve(vertx, server, ShortPath::tune, this::handle);
-  }
-
-  public Future<Integer> listen(String host, int port) {
-    return server.listen(port, host).map(HttpServer::actualPort);
-  }
-
-  /**
-   * Refuses new requests from now on. Running requests may continue for {@code grace}, unless the
-   * agent's stop signal ends them earlier.
-   */
-  public Future<Void> drain(Duration grace) {
-    stopping = true;
-    return server.shutdown(grace.toMillis(), TimeUnit.MILLISECONDS);
-  }
-
-  public Future<Void> close() {
-    stopping = true;
-    return server.close();
+    serve(ShortPath::tune, this::handle);
   }
 
   private void handle(HttpServerRequest request) {
-    Answers answers = new Answers(request, trace(request), vertx);
+    Answers answers =
+        new Answers(request, traces.next(request.headers().getAll(TraceParent.HEADER)), vertx);
     String path = String.valueOf(request.path());
-    if (stopping) {
+    if (isStopping()) {
       answers.refuse(new HttpRefusalException(503, "agent is stopping"));
     } else if (request.query() != null) {
       answers.refuse(new HttpRefusalException(400, "a query is not allowed here"));
     } else if (path.equals(SourceClient.GRANTS) && request.method().equals(HttpMethod.POST)) {
-      answer(answers, () -> json(handlers.grants.handle(request, answers.trace())));
+      // This request and the next have no body. One that is sent anyway is dropped unread.
+      answers.jsonOf(() -> json(handlers.grants.handle(request, answers.trace())));
     } else if (path.startsWith(SourceClient.MANIFESTS) && request.method().equals(HttpMethod.GET)) {
-      answer(answers, () -> handlers.manifests.handle(request));
+      answers.jsonOf(() -> handlers.manifests.handle(request));
     } else if (path.equals(KeyUseHandler.PATH) && request.method().equals(HttpMethod.POST)) {
       answerShort(
           request, answers, body -> json(handlers.keyUses.handle(request, body, answers.trace())));
@@ -134,37 +107,14 @@ public final class ControlServer {
     }
   }
 
-  // If there are two trace headers, both are ignored: it is unclear which one is right.
-  private TraceParent trace(HttpServerRequest request) {
-    List<String> given = request.headers().getAll(TraceParent.HEADER);
-    return traces.next(given.size() == 1 ? given.get(0) : "");
-  }
-
-  // These requests have no body. If one is sent anyway, it is dropped unread when the connection
-  // closes.
-  private void answer(Answers answers, Callable<String> answer) {
-    vertx
-        .executeBlocking(() -> TraceScope.within(answers.trace(), answer::call), false)
-        .onSuccess(answers::json)
-        .onFailure(answers::fail);
-  }
-
   /** Creates a response from a short request body. An exception becomes an error response. */
   private interface ShortAnswer {
     @SuppressWarnings("checkstyle:IllegalThrows")
     String to(byte[] body) throws Exception;
   }
 
-  private void answerShort(HttpServerRequest request, Answers answers, ShortAnswer answer) {
-    receiveShort(
-        request,
-        answers,
-        body ->
-            vertx
-                .executeBlocking(
-                    () -> TraceScope.within(answers.trace(), () -> answer.to(body)), false)
-                .onSuccess(answers::json)
-                .onFailure(answers::fail));
+  private static void answerShort(HttpServerRequest request, Answers answers, ShortAnswer answer) {
+    receiveShort(request, answers, body -> answers.jsonOf(() -> answer.to(body)));
   }
 
   private static void receiveShort(

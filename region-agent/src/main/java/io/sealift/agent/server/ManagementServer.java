@@ -6,7 +6,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
-import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.KeyCertOptions;
@@ -16,11 +15,9 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /** The HTTP server for metrics and health. */
-public final class ManagementServer {
-  private final Vertx vertx;
+public final class ManagementServer extends HttpPort {
   private final Telemetry telemetry;
   private final BooleanSupplier ready;
-  private final HttpServer server;
 
   /**
    * Creates a server that does not listen yet.
@@ -33,15 +30,14 @@ public final class ManagementServer {
       Telemetry telemetry,
       BooleanSupplier ready,
       Optional<TlsCertificate> certificate) {
-    this.vertx = vertx;
+    super(vertx, options(certificate));
     this.telemetry = telemetry;
     this.ready = ready;
-    this.server = vertx.createHttpServer(options(certificate));
-    HttpLimits.serve(vertx, server, connection -> {}, this::handle);
+    serve(connection -> {}, this::handle);
   }
 
   private static HttpServerOptions options(Optional<TlsCertificate> certificate) {
-    HttpServerOptions options = HttpLimits.serverOptions();
+    HttpServerOptions options = serverOptions();
     certificate.ifPresent(shown -> overTls(options, shown));
     return options;
   }
@@ -61,11 +57,7 @@ public final class ManagementServer {
   /** Starts to listen at an address of this machine, and returns the port. */
   public Future<Integer> listen(InetAddress address, int port) {
     // Use the address, not the name: Vert.x treats two servers with the same name and port as one.
-    return server.listen(port, address.getHostAddress()).map(HttpServer::actualPort);
-  }
-
-  public Future<Void> close() {
-    return server.close();
+    return listen(address.getHostAddress(), port);
   }
 
   private void handle(HttpServerRequest request) {

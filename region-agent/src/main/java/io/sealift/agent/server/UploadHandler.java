@@ -80,7 +80,7 @@ public final class UploadHandler {
         dependencies, trace, ticket.head(), attempt, StopPolicy.CANCEL_OR_PAUSE);
   }
 
-  /** Receives the segment. The last message names the attempt whose file holds it. */
+  /** Receives the segment. The last message names the attempt that wrote its file. */
   void handle(AttemptContext context, Announced transfer, int segment, SealedChannel channel)
       throws HttpRefusalException, FailureException, ReportFailedException {
     TransferTicket.Upload ticket = (TransferTicket.Upload) transfer.ticket();
@@ -119,7 +119,7 @@ public final class UploadHandler {
     }
   }
 
-  /** An upload whose blocks are known. */
+  /** An upload with known blocks. */
   private record Upload(
       AttemptContext context,
       Announced transfer,

@@ -64,13 +64,8 @@ public final class UserTransfers implements AutoCloseable {
 
   /** Accepts the announcement of a transfer. */
   void announce(HttpServerRequest request, byte[] body, Answers answers, Endpoint blockPort) {
-    vertx
-        .executeBlocking(
-            () ->
-                ControlServer.json(announcements.accept(request, body, answers.trace(), blockPort)),
-            false)
-        .onSuccess(answers::json)
-        .onFailure(answers::fail);
+    answers.jsonOf(
+        () -> ControlServer.json(announcements.accept(request, body, answers.trace(), blockPort)));
   }
 
   /**

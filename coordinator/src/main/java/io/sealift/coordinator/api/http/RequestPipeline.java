@@ -21,7 +21,6 @@ import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerRequest;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -87,13 +86,11 @@ public final class RequestPipeline {
   public HttpExchange begin(HttpServerRequest request, String requestId) {
     request.pause();
     guard.awaitBody(request.connection());
-    return new HttpExchange(Vertx.currentContext(), request, requestId, trace(request));
-  }
-
-  // With two headers, it is unclear which trace is meant, so the request gets a new trace.
-  private TraceParent trace(HttpServerRequest request) {
-    List<String> given = request.headers().getAll(TraceParent.HEADER);
-    return traces.next(given.size() == 1 ? given.get(0) : "");
+    return new HttpExchange(
+        Vertx.currentContext(),
+        request,
+        requestId,
+        traces.next(request.headers().getAll(TraceParent.HEADER)));
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.sealift.agent.server;
 
 import io.sealift.connection.ConnectionGuard;
+import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
@@ -12,9 +13,9 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The limits of all HTTP servers of an agent. By default, Vert.x has no timeouts. */
-public final class HttpLimits {
-  private static final Logger LOGGER = LoggerFactory.getLogger(HttpLimits.class);
+/** An HTTP server of an agent, with limits. By default, Vert.x has no timeouts. Thread-safe. */
+public abstract class HttpPort {
+  private static final Logger LOGGER = LoggerFactory.getLogger(HttpPort.class);
   // On a long link, an agent opens up to 32 connections to another one.
   private static final int MAX_CONNECTIONS = 2048;
   private static final Duration HEAD = Duration.ofSeconds(10);
@@ -23,10 +24,17 @@ public final class HttpLimits {
   // A ticket has up to 8 KiB, and a bitmap of 4096 blocks has 1 KiB in hexadecimal.
   private static final int MAX_HEADER_BYTES = 16 << 10;
 
-  private HttpLimits() {}
+  final Vertx vertx;
+  final HttpServer server;
+  private volatile boolean stopping;
+
+  HttpPort(Vertx vertx, HttpServerOptions options) {
+    this.vertx = vertx;
+    this.server = vertx.createHttpServer(options);
+  }
 
   /** HTTP/1.1 only, no compression, with timeouts and limited heads. */
-  public static HttpServerOptions serverOptions() {
+  static HttpServerOptions serverOptions() {
     return new HttpServerOptions()
         .setIdleTimeout(Math.toIntExact(IDLE.toSeconds()))
         .setIdleTimeoutUnit(TimeUnit.SECONDS)
@@ -51,11 +59,7 @@ public final class HttpLimits {
    *
    * @param tune prepares each new connection
    */
-  public static void serve(
-      Vertx vertx,
-      HttpServer server,
-      Handler<HttpConnection> tune,
-      Handler<HttpServerRequest> requests) {
+  final void serve(Handler<HttpConnection> tune, Handler<HttpServerRequest> requests) {
     ConnectionGuard<HttpConnection> guard =
         new ConnectionGuard<>(
             new ConnectionGuard.Limits(MAX_CONNECTIONS, HEAD, IDLE),
@@ -80,5 +84,25 @@ public final class HttpLimits {
           request.response().endHandler(ended -> guard.answered(request.connection()));
           requests.handle(request);
         });
+  }
+
+  /** Returns the port, which is a free one if 0 was given. */
+  public Future<Integer> listen(String host, int port) {
+    return server.listen(port, host).map(HttpServer::actualPort);
+  }
+
+  /** Refuses new requests from now on. Running ones may continue for at most {@code grace}. */
+  public Future<Void> drain(Duration grace) {
+    stopping = true;
+    return server.shutdown(grace.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  public Future<Void> close() {
+    stopping = true;
+    return server.close();
+  }
+
+  final boolean isStopping() {
+    return stopping;
   }
 }
