@@ -39,6 +39,9 @@ public final class BlockConnection implements AutoCloseable {
   /** The JDK copies all bytes that a write is offered, also if the socket takes only a few. */
   private static final int MAX_WRITE_BYTES = 256 << 10;
 
+  /** How often arriving bytes extend the wait of one write: 15 minutes, at one message in 5 s. */
+  private static final int MAX_SIGNS_OF_LIFE = 180;
+
   /** How long to wait for a connection, and for the next byte in either direction. */
   public record Timeouts(Duration connect, Duration progress) {
     public static final Timeouts DEFAULT =
@@ -167,13 +170,21 @@ public final class BlockConnection implements AutoCloseable {
   private void write(StopSignal stop, ByteBuffer... parts) throws FailureException {
     stop.check();
     long since = System.nanoTime();
+    int unread = 0;
+    int signsOfLife = 0;
     try {
       while (parts[parts.length - 1].hasRemaining()) {
         if (channel.write(parts) > 0) {
           since = System.nanoTime();
-        } else {
-          await(SelectionKey.OP_WRITE, since, progress, stop);
+          continue;
         }
+        // A peer that keeps a low rate reads nothing for minutes, but it still sends messages.
+        int now = channel.socket().getInputStream().available();
+        if (now > unread && signsOfLife++ < MAX_SIGNS_OF_LIFE) {
+          unread = now;
+          since = System.nanoTime();
+        }
+        await(SelectionKey.OP_WRITE, since, progress, stop);
       }
     } catch (IOException e) {
       broken = true;

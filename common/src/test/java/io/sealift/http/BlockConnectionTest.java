@@ -3,9 +3,11 @@ package io.sealift.http;
 import static io.sealift.copy.StopSignal.NONE;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.copy.FailureException;
+import io.sealift.copy.StopSignal;
 import io.sealift.protocol.Endpoint;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -125,5 +127,25 @@ class BlockConnectionTest {
 
     assertThatThrownBy(() -> connection.readHead(NONE)).isInstanceOf(FailureException.class);
     assertThat(Thread.interrupted()).isTrue();
+  }
+
+  /** The peer sends a byte at each check, for longer than the patience, and reads only then. */
+  @Test
+  void aWriteWaitsForAPeerThatStillSends() throws Exception {
+    close();
+    connect(Duration.ofSeconds(2));
+    FutureTask<byte[]> received = new FutureTask<>(peer.getInputStream()::readAllBytes);
+    Thread reader = new Thread(received);
+    long readAt = System.nanoTime() + Duration.ofSeconds(3).toNanos();
+    StopSignal slowPeer =
+        () -> {
+          assertThatCode(() -> answer("w")).doesNotThrowAnyException();
+          if (System.nanoTime() - readAt > 0 && reader.getState() == Thread.State.NEW) {
+            reader.start();
+          }
+        };
+
+    assertThatCode(() -> connection.sendChunk(ByteBuffer.allocate(32 << 20), slowPeer))
+        .doesNotThrowAnyException();
   }
 }
