@@ -59,7 +59,11 @@ public final class ImageImport extends FollowingCommand {
             + " input, as in: zcat web.raw.gz | sealift image import - --name web",
         "One of several disks in an OVA: vm.ova/disk.vmdk"
       })
+  private String argument = "";
+
   private Path file = Path.of("");
+
+  @Mixin private SourceOptions sourceOptions = new SourceOptions();
 
   @Option(
       names = "--data-disk",
@@ -121,10 +125,16 @@ public final class ImageImport extends FollowingCommand {
   @Override
   protected ExitCode run(RestClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    ObjectNode typed = options.typed(client, file);
+    FileArgument given = FileArgument.parse(argument, "FILE");
+    ImportSource origin = sourceOptions.resolve(given);
+    file = origin.path();
+    ObjectNode typed = options.typed(client, given);
     if (!ImportState.exists(file, typed)) {
       // First, because it may refuse, and the disks may be large.
       options.resolved(client, typed, requestToken != null, this::note);
+    }
+    try (ProgressDisplay display = progress()) {
+      origin.fetch(display);
     }
     List<Path> files = new ArrayList<>(List.of(file));
     files.addAll(dataDisks);

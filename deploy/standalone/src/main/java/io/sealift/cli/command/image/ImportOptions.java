@@ -74,16 +74,23 @@ final class ImportOptions {
   }
 
   /** The request without the disks, with the key and the base as the user typed them. */
-  ObjectNode typed(RestClient client, Path file)
+  ObjectNode typed(RestClient client, FileArgument file)
       throws IOException, InterruptedException, CommandFailure {
-    if (name == null && file.equals(PipedDisk.ARGUMENT)) {
-      throw new CommandFailure(ExitCode.USAGE, "--name: is needed with standard input");
+    if (name == null && file.fileName().isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "--name: is needed with "
+              + (file instanceof FileArgument.Remote ? "this URL" : "standard input"));
     }
     ObjectNode request =
         StrictJson.mapper()
             .createObjectNode()
             .put("region", Regions.choose(client, Optional.ofNullable(region)))
-            .put("name", name == null ? nameOf(file) : name);
+            .put(
+                "name",
+                name == null
+                    ? nameOf(Path.of(file.fileName().orElseThrow().replaceAll("[/\\x00]", "-")))
+                    : name);
     labels.addTo(request);
     Optional.ofNullable(label).ifPresent(text -> request.put("label", text));
     return request.put(KEY, key).put(BASE, base);

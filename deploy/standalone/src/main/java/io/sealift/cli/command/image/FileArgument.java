@@ -1,0 +1,47 @@
+package io.sealift.cli.command.image;
+
+import io.sealift.cli.download.Address;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** The {@code FILE} of an import: a local file, standard input or a URL. */
+sealed interface FileArgument {
+  /** A file or a block device, or {@link PipedDisk#ARGUMENT} for standard input. */
+  record Local(Path path) implements FileArgument {
+    @Override
+    public Optional<String> fileName() {
+      return path.equals(PipedDisk.ARGUMENT)
+          ? Optional.empty()
+          : Optional.ofNullable(path.getFileName()).map(Path::toString);
+    }
+  }
+
+  /** A file to download. */
+  record Remote(Address address) implements FileArgument {
+    @Override
+    public Optional<String> fileName() {
+      return Optional.of(address.fileName()).filter(name -> !name.isEmpty());
+    }
+  }
+
+  /**
+   * The name without a directory. Standard input has none, nor has a URL that ends with a slash.
+   */
+  Optional<String> fileName();
+
+  /**
+   * Reads an argument. Picocli does not call this, because its messages would repeat a URL's
+   * secrets.
+   *
+   * @param label names the argument in a message
+   */
+  static FileArgument parse(String text, String label) throws CommandFailure {
+    try {
+      return Address.isUrl(text) ? new Remote(Address.parse(text)) : new Local(Path.of(text));
+    } catch (IllegalArgumentException e) {
+      throw new CommandFailure(ExitCode.USAGE, label + ": " + e.getMessage(), e);
+    }
+  }
+}

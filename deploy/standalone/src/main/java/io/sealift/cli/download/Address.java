@@ -1,0 +1,145 @@
+package io.sealift.cli.download;
+
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * An HTTP or HTTPS URL. Its credentials and its query are secret: {@link #toString} and all
+ * messages leave them out. Immutable.
+ */
+public final class Address {
+  private static final Pattern SCHEME = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]+://");
+  private static final Pattern URL =
+      Pattern.compile("(?is)(https?://)(?:([^/?#]*)@)?([^?#]*)(\\?[^#]*)?(?:#.*)?");
+  private static final int MAX_PORT = 65_535;
+
+  private final URI target;
+  private final String shown;
+  private final Optional<String> credentials;
+
+  private Address(URI target, String shown, Optional<String> credentials) {
+    this.target = target;
+    this.shown = shown;
+    this.credentials = credentials;
+  }
+
+  /** Whether an argument is meant as a URL, of any scheme. */
+  public static boolean isUrl(String text) {
+    return SCHEME.matcher(text).lookingAt();
+  }
+
+  /**
+   * Reads a URL.
+   *
+   * @throws IllegalArgumentException if it is malformed or has another scheme; the message does not
+   *     repeat it
+   */
+  public static Address parse(String text) {
+    Matcher parts = URL.matcher(text);
+    if (!parts.matches()) {
+      throw new IllegalArgumentException("only https:// and http:// URLs are supported");
+    }
+    String shown = parts.group(1).toLowerCase(Locale.ROOT) + escaped(parts.group(3));
+    try {
+      URI target = new URI(shown + escaped(Objects.requireNonNullElse(parts.group(4), "")));
+      if (target.getHost() == null || target.getPort() > MAX_PORT) {
+        throw new URISyntaxException("", "no host");
+      }
+      return new Address(target, shown, Optional.ofNullable(parts.group(2)).map(Address::decoded));
+    } catch (URISyntaxException | IllegalArgumentException e) {
+      // Without the cause, whose message contains the URL.
+      throw new IllegalArgumentException(
+          "the URL is malformed; check its host, and percent-encode special characters");
+    }
+  }
+
+  /** Browsers and servers leave these characters unescaped, but {@link URI} refuses them. */
+  private static String escaped(String text) {
+    StringBuilder escaped = new StringBuilder();
+    for (byte each : text.getBytes(StandardCharsets.UTF_8)) {
+      boolean isPlain = each > ' ' && "\"<>\\^`{|}".indexOf(each) < 0;
+      escaped.append(isPlain ? Character.toString(each) : "%%%02X".formatted(each));
+    }
+    return escaped.toString();
+  }
+
+  private static String decoded(String text) {
+    return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
+  }
+
+  /**
+   * The target of a redirect. It keeps the credentials only for the same scheme, host and port.
+   *
+   * @throws IllegalArgumentException if the target is malformed, or leads from HTTPS to HTTP
+   */
+  Address redirected(String location) {
+    String origin = target.getScheme() + "://" + target.getRawAuthority();
+    String path = target.getRawPath().isEmpty() ? "/" : target.getRawPath();
+    String absolute;
+    if (isUrl(location)) {
+      absolute = location;
+    } else if (location.startsWith("/")) {
+      absolute = (location.startsWith("//") ? target.getScheme() + ":" : origin) + location;
+    } else {
+      absolute =
+          origin
+              + (location.startsWith("?") ? path : path.substring(0, path.lastIndexOf('/') + 1))
+              + location;
+    }
+    Address next = parse(absolute);
+    if (isSecure() && !next.isSecure()) {
+      throw new IllegalArgumentException("it leads from https to " + next);
+    }
+    boolean isSameServer =
+        isSecure() == next.isSecure()
+            && target.getHost().equalsIgnoreCase(next.target.getHost())
+            && port() == next.port();
+    URI normal = next.target.getRawPath().contains("./") ? next.target.normalize() : next.target;
+    return new Address(
+        normal, next.shown, next.credentials.or(() -> credentials.filter(any -> isSameServer)));
+  }
+
+  private int port() {
+    int standard = isSecure() ? 443 : 80;
+    return target.getPort() < 0 ? standard : target.getPort();
+  }
+
+  /** Whether the scheme is HTTPS. */
+  public boolean isSecure() {
+    return target.getScheme().equals("https");
+  }
+
+  /** The last part of the path, decoded; empty if the path ends with a slash. */
+  public String fileName() {
+    return decoded(target.getRawPath().substring(target.getRawPath().lastIndexOf('/') + 1));
+  }
+
+  /** The URL to request: with the query, without the credentials. */
+  URI target() {
+    return target;
+  }
+
+  /** The value of the header {@code Authorization}, if the URL has credentials. */
+  Optional<String> authorization() {
+    return credentials
+        .map(text -> text.contains(":") ? text : text + ":")
+        .map(
+            text ->
+                "Basic "
+                    + Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  /** The URL without credentials, query and fragment. */
+  @Override
+  public String toString() {
+    return shown;
+  }
+}

@@ -1,0 +1,102 @@
+package io.sealift.cli.download;
+
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Finds a file in a list of checksums, in GNU form ({@code HEX name}) or BSD form ({@code SHA256
+ * (name) = HEX}). Of a list with a PGP signature, only the signed text counts. The signature is not
+ * verified.
+ */
+public final class ChecksumList {
+  /** The size of the largest list. */
+  public static final int MAX_BYTES = 4 << 20;
+
+  private static final String HEX = "(?<hex>[0-9a-fA-F]{128}|[0-9a-fA-F]{64})";
+  private static final Pattern GNU = Pattern.compile(HEX + "[ \\t]++\\*?(?<name>.+)");
+  private static final Pattern BSD =
+      Pattern.compile("(?i)SHA(?:2?-)?(?<bits>256|512) ?\\((?<name>.+)\\) ?= ?" + HEX);
+  private static final int MAX_LINE = 4_500;
+
+  private ChecksumList() {}
+
+  /**
+   * Returns the checksum of a file; SHA-512 if the list has both. An entry in a directory counts
+   * only if no entry has exactly this name.
+   *
+   * @param name the file's name without a directory
+   * @throws CommandFailure if the list has no entry for the name, or entries that contradict each
+   *     other
+   */
+  public static Checksum find(byte[] list, String name) throws CommandFailure {
+    Set<Checksum> exact = new HashSet<>();
+    Set<Checksum> inDirectories = new HashSet<>();
+    boolean hasEntries = false;
+    for (Iterator<String> lines = signedLines(new String(list, StandardCharsets.UTF_8)).iterator();
+        lines.hasNext(); ) {
+      Optional<Matcher> entry = entry(lines.next());
+      if (entry.isPresent()) {
+        hasEntries = true;
+        String listed = entry.get().group("name");
+        if (listed.equals(name) || listed.equals("./" + name)) {
+          exact.add(new Checksum(entry.get().group("hex")));
+        } else if (listed.endsWith("/" + name)) {
+          inDirectories.add(new Checksum(entry.get().group("hex")));
+        }
+      }
+    }
+    if (!hasEntries) {
+      throw refused("is not a list of SHA-256 or SHA-512 checksums with file names");
+    }
+    Set<Checksum> found = exact.isEmpty() ? inDirectories : exact;
+    // In different directories, a SHA-256 and a SHA-512 may belong to different files.
+    long allowed = exact.isEmpty() ? 1 : found.stream().map(Checksum::bits).distinct().count();
+    if (found.size() > allowed) {
+      throw refused(
+          "has different checksums for \"%s\"; give the right one as sha256:HEX or sha512:HEX"
+              .formatted(name));
+    }
+    return found.stream()
+        .max(Comparator.comparingInt(Checksum::bits))
+        .orElseThrow(() -> refused("has no checksum for \"%s\"".formatted(name)));
+  }
+
+  private static Stream<String> signedLines(String text) {
+    String start = "-----BEGIN PGP SIGNED MESSAGE-----";
+    Stream<String> lines = text.replace("\uFEFF", "").lines().map(String::strip);
+    return text.lines().anyMatch(line -> line.strip().equals(start))
+        ? lines
+            .dropWhile(line -> !line.equals(start))
+            .dropWhile(line -> !line.isEmpty())
+            .takeWhile(line -> !line.equals("-----BEGIN PGP SIGNATURE-----"))
+            .map(line -> line.startsWith("- ") ? line.substring(2) : line)
+        : lines;
+  }
+
+  private static Optional<Matcher> entry(String line) {
+    if (line.length() > MAX_LINE) {
+      return Optional.empty();
+    }
+    Matcher gnu = GNU.matcher(line);
+    if (gnu.matches()) {
+      return Optional.of(gnu);
+    }
+    Matcher bsd = BSD.matcher(line);
+    return bsd.matches() && Integer.parseInt(bsd.group("bits")) == bsd.group("hex").length() * 4
+        ? Optional.of(bsd)
+        : Optional.empty();
+  }
+
+  private static CommandFailure refused(String reason) {
+    return new CommandFailure(ExitCode.REFUSED, reason);
+  }
+}
