@@ -14,12 +14,19 @@ import java.util.regex.Pattern;
  */
 public enum FileKind {
   QCOW2("qcow2", "", "", at(0, "QFI\u00fb")),
-  VMDK("vmdk", "", "", at(0, "KDMV"), at(0, "COWD"), at(0, "# Disk Descriptor")),
+  VMDK(
+      "vmdk",
+      "",
+      "",
+      at(0, "KDMV"),
+      at(0, VmdkInspection.VMFS_SPARSE),
+      at(0, VmdkInspection.SE_SPARSE),
+      at(0, "# Disk Descriptor")),
   VHD("vhd", "", "", at(0, "conectix"), at(-512, "conectix")),
   /** Hyper-V's second format. */
-  VHDX("vhdx", "qemu-img convert -f vhdx -O raw %s %s", ".raw", at(0, "vhdxfile")),
+  VHDX("vhdx", "", "", at(0, "vhdxfile")),
   /** VirtualBox's format. */
-  VDI("vdi", "qemu-img convert -f vdi -O raw %s %s", ".raw", at(64, "\u007f\u0010\u00da\u00be")),
+  VDI("vdi", "", "", at(64, "\u007f\u0010\u00da\u00be")),
   /** An old format of QEMU. */
   QED("qed", "qemu-img convert -f qed -O raw %s %s", ".raw", at(0, "QED\0")),
   /** The format of Parallels Desktop. */

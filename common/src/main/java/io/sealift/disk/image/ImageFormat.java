@@ -16,7 +16,11 @@ public enum ImageFormat {
   /** VMware's format: monolithicSparse and streamOptimized. */
   VMDK("vmdk"),
   /** The format of Virtual PC and early Hyper-V: fixed and dynamic. */
-  VHD("vpc");
+  VHD("vpc"),
+  /** The format of Hyper-V: fixed and dynamic, with logical sectors of 512 bytes. Import only. */
+  VHDX("vhdx"),
+  /** VirtualBox's format: fixed and dynamic. Import only. */
+  VDI("vdi");
 
   private final String driver;
 

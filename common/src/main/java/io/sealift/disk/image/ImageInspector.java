@@ -67,6 +67,8 @@ public final class ImageInspector {
           case QCOW2 -> new Qcow2Inspection(file).sizeBytes();
           case VMDK -> new VmdkInspection(file).sizeBytes();
           case VHD -> new VhdInspection(file).sizeBytes();
+          case VHDX -> new VhdxInspection(file).sizeBytes();
+          case VDI -> new VdiInspection(file).sizeBytes();
         };
     if (sizeBytes < 1 || sizeBytes > SnapshotGeometry.MAX_SIZE_BYTES) {
       throw new ImageRefusedException("the disk's size must be 1 byte to 32 TiB");

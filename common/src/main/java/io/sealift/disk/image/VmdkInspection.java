@@ -17,6 +17,12 @@ import java.util.Locale;
  * Such a file has a second header, the footer, 1,024 bytes before its end.
  */
 final class VmdkInspection {
+  /** The first bytes of a snapshot file of ESXi on VMFS 5, {@code NAME-delta.vmdk}. */
+  static final String VMFS_SPARSE = "COWD";
+
+  /** The first bytes of a snapshot file of ESXi on VMFS 6, {@code NAME-sesparse.vmdk}. */
+  static final String SE_SPARSE = "\u00be\u00ba\u00fe\u00ca\0\0\0\0";
+
   private static final int SECTOR_BYTES = 512;
   private static final int PARENT_RANGE_BYTES = 20 * SECTOR_BYTES;
   private static final int FOOTER_FROM_END = 1_024;
@@ -37,6 +43,10 @@ final class VmdkInspection {
   VmdkInspection(ImageBytes file) throws IOException, ImageRefusedException {
     this.file = file;
     this.named = new NamedBytes(file.size());
+    refuseIf(
+        file.has(0, VMFS_SPARSE) || file.has(0, SE_SPARSE),
+        "it is an ESXi snapshot, which contains only changes to another disk; join them with"
+            + " qemu-img convert -f vmdk -O raw NAME-000001.vmdk DISK.raw");
     refuseIf(
         !file.has(0, "KDMV"),
         "it only lists other files; join them with qemu-img convert -f vmdk -O raw FILE DISK.raw");

@@ -47,6 +47,11 @@ class ForeignImagesTest {
     "VMDK, subformat=streamOptimized",
     "VHD, 'subformat=fixed,force_size=on'",
     "VHD, 'subformat=dynamic,force_size=on'",
+    "VHDX, subformat=dynamic",
+    "VHDX, 'subformat=fixed,block_size=1M'",
+    "VHDX, 'block_size=2M,block_state_zero=off'",
+    "VDI, static=off",
+    "VDI, static=on",
   })
   void whatQemuImgWrites(ImageFormat format, String options) throws Exception {
     assertSameDisk(images.converted(raw, format, options), format);
@@ -143,8 +148,6 @@ class ForeignImagesTest {
     "tar czf disk.tar.gz disk.raw, disk.tar.gz, GZIP",
     "zip -q disk.zip disk.raw, disk.zip, ZIP",
     "7z a disk.7z disk.raw, disk.7z, SEVEN_ZIP",
-    "qemu-img convert -O vhdx disk.raw disk.vhdx, disk.vhdx, VHDX",
-    "qemu-img convert -O vdi disk.raw disk.vdi, disk.vdi, VDI",
     "qemu-img convert -O qed disk.raw disk.raw.qed, disk.raw.qed, QED",
     "qemu-img convert -O parallels disk.raw disk.hdd, disk.hdd, PARALLELS",
   })
@@ -173,7 +176,7 @@ class ForeignImagesTest {
           GZIP | x/my disk.gz  | gzip -dc 'x/my disk.gz' > 'x/my disk'
           XZ   | $(touch a).xz | xz -dc '$(touch a).xz' > '$(touch a)'
           XZ   | -rf.xz        | xz -dc './-rf.xz' > './-rf'
-          VDI  | it"s.raw      | qemu-img convert -f vdi -O raw 'it"s.raw' 'it"s.raw.raw'
+          QED  | it"s.raw      | qemu-img convert -f qed -O raw 'it"s.raw' 'it"s.raw.raw'
           """)
   void theCommandsAreSafeForAnyName(FileKind kind, String name, String command) {
     assertThat(kind.unpacking(Path.of(name))).isEqualTo(command);
@@ -189,12 +192,9 @@ class ForeignImagesTest {
   }
 
   private void assertSameDisk(Path file, ImageFormat format) throws Exception {
-    Path back = directory.resolve("back.raw");
-    Files.deleteIfExists(back);
     InspectedImage image = new ImageInspector().inspect(file, format);
-    new QemuImg().convert(image, ImageFormat.RAW, back);
 
     assertThat(image.sizeBytes()).isEqualTo(TestImages.DISK_BYTES);
-    assertThat(Files.mismatch(raw, back)).isEqualTo(-1);
+    images.assertConvertsTo(raw, image);
   }
 }

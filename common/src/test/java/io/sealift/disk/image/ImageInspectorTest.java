@@ -18,7 +18,7 @@ class ImageInspectorTest {
   private final ImageInspector inspector = new ImageInspector();
 
   @ParameterizedTest
-  @EnumSource(names = {"QCOW2", "VMDK", "VHD"})
+  @EnumSource(names = {"QCOW2", "VMDK", "VHD", "VHDX", "VDI"})
   void aTruncatedImageIsRefused(ImageFormat format) throws Exception {
     Path image =
         images()
@@ -34,7 +34,7 @@ class ImageInspectorTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"QCOW2", "VMDK", "VHD"})
+  @EnumSource(names = {"QCOW2", "VMDK", "VHD", "VHDX", "VDI"})
   void aRawDiskIsNoneOfTheOtherFormats(ImageFormat format) throws Exception {
     Path raw = directory.resolve("plain.raw");
     Files.write(raw, new byte[TestImages.DISK_BYTES]);

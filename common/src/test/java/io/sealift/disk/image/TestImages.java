@@ -66,6 +66,13 @@ final class TestImages {
     return image;
   }
 
+  void assertConvertsTo(Path raw, InspectedImage image) throws IOException, InterruptedException {
+    Path back = directory.resolve("back.raw");
+    Files.deleteIfExists(back);
+    new QemuImg().convert(image, ImageFormat.RAW, back);
+    assertThat(Files.mismatch(raw, back)).isEqualTo(-1);
+  }
+
   static void qemuImg(String... arguments) throws IOException, InterruptedException {
     assumeTrue(QemuImg.available(), "qemu-img is not installed");
     String[] command = new String[arguments.length + 1];

@@ -102,4 +102,13 @@ class VmdkInspectionTest {
   private TestImages images() {
     return new TestImages(directory);
   }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0xbeba_feca_0000_0000L, 0x434f_5744_0100_0000L})
+  void aSnapshotFileOfEsxiIsRefusedWithTheCommandThatJoinsIt(long firstBytes) throws Exception {
+    Path image = images().rawDisk();
+    TestImages.patch(image, 0, 8, firstBytes);
+
+    TestImages.assertRefused(image, ImageFormat.VMDK, "it is an ESXi snapshot");
+  }
 }

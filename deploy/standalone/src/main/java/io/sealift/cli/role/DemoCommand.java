@@ -53,7 +53,7 @@ public final class DemoCommand implements Callable<Integer> {
 
   @Option(
       names = "--format",
-      paramLabel = "raw|qcow2|vmdk|vhd",
+      paramLabel = "raw|qcow2|vmdk|vhd|vhdx|vdi",
       description = "Format of your image; needed if name and content do not agree.")
   private @Nullable ImageFormat format;
 

@@ -80,7 +80,7 @@ public final class ImageImport extends FollowingCommand {
 
   @Option(
       names = "--format",
-      paramLabel = "raw|qcow2|vmdk|vhd",
+      paramLabel = "raw|qcow2|vmdk|vhd|vhdx|vdi",
       description = "Format of the files; needed if names and contents do not agree.")
   private @Nullable ImageFormat format;
 

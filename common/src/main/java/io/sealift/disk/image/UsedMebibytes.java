@@ -1,0 +1,36 @@
+package io.sealift.disk.image;
+
+import java.util.BitSet;
+
+/**
+ * Finds parts of a file that overlap, in formats that allocate whole mebibytes. Such a file is
+ * damaged, or turns a few bytes into a huge disk. Takes at most 16 MiB. Confined to one thread.
+ */
+final class UsedMebibytes {
+  static final int MEBIBYTE = 1 << 20;
+
+  /** Twice the largest disk. */
+  private static final long MAX_OFFSET = 64L << 40;
+
+  private final BitSet used = new BitSet();
+  private final String format;
+
+  UsedMebibytes(String format) {
+    this.format = format;
+  }
+
+  /** Marks a part as used. Refuses it unless it starts at a whole mebibyte and was unused. */
+  void claim(long offset, long length) throws ImageRefusedException {
+    if (offset < 0 || offset > MAX_OFFSET || offset % MEBIBYTE != 0) {
+      throw new ImageRefusedException(format + ": its tables contain a wrong offset");
+    }
+    int from = (int) (offset / MEBIBYTE);
+    int to = (int) ((offset + length + MEBIBYTE - 1) / MEBIBYTE);
+    for (int i = from; i < to; i++) {
+      if (used.get(i)) {
+        throw new ImageRefusedException(format + ": its tables use the same bytes again");
+      }
+    }
+    used.set(from, to);
+  }
+}
