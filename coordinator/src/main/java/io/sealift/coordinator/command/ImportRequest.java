@@ -2,6 +2,7 @@ package io.sealift.coordinator.command;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonView;
+import io.sealift.coordinator.state.ImportedFrom;
 import io.sealift.protocol.CopyTargetRequest;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,9 @@ import java.util.Optional;
  * @param label free text of the new version, 1 to 128 characters
  * @param afterVersion the newest version that the client has seen, or 0. The import is refused if
  *     there is a newer one
+ * @param bootMode {@code BIOS} or {@code UEFI}
+ * @param architecture {@code i386}, {@code x86_64} or {@code arm64}
+ * @param platform the operating system, such as {@code Debian}
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record ImportRequest(
@@ -32,7 +36,11 @@ public record ImportRequest(
     @JsonView(CopyTargetRequest.Hint.class) Optional<String> baseId,
     @JsonView(CopyTargetRequest.Hint.class) Optional<String> transfer,
     Optional<String> label,
-    @JsonView(CopyTargetRequest.Hint.class) Optional<Integer> afterVersion) {
+    @JsonView(CopyTargetRequest.Hint.class) Optional<Integer> afterVersion,
+    Optional<String> bootMode,
+    Optional<String> architecture,
+    Optional<String> platform,
+    Optional<ImportedFrom> importedFrom) {
   public ImportRequest {
     disks = List.copyOf(disks);
   }

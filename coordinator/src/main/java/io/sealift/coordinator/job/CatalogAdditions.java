@@ -208,7 +208,7 @@ record CatalogAdditions(
             version);
     health.follow(image);
     if (unfinished.isEmpty()) {
-      lifecycle.versions().entered(image, described.label());
+      lifecycle.versions().entered(image, described.label(), described.importedFrom());
     }
     if (unfinished.isEmpty() && !version.equals(described.version())) {
       lifecycle.versions().move(Version.of(state(), version), Version.Standing.WITHDRAWN);

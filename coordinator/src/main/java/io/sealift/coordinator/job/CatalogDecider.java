@@ -108,7 +108,7 @@ record CatalogDecider(
     String imageId = apply(change);
     if (!change.put().isEmpty()) {
       Image image = state().image(imageId).orElseThrow();
-      lifecycle.versions().entered(image, Optional.empty());
+      lifecycle.versions().entered(image, Optional.empty(), Optional.empty());
       lifecycle.versions().finished(image);
     }
     Snapshot system = state().snapshot(request.snapshots().get(0)).orElseThrow();
@@ -122,7 +122,7 @@ record CatalogDecider(
     String id = apply(ImageRules.modify(state(), account, change));
     Image image = state().image(id).orElseThrow();
     if (!image.version().equals(before.orElseThrow().version())) {
-      lifecycle.versions().entered(image, Optional.empty());
+      lifecycle.versions().entered(image, Optional.empty(), Optional.empty());
       lifecycle.versions().left(before.get());
     }
     Releases releases =

@@ -4,6 +4,7 @@ import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImportedFrom;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RebuildTally;
@@ -125,6 +126,11 @@ record JobEvents(IdSource ids) {
     data.put("name", family.id().name());
     data.put("version", version.number());
     version.label().ifPresent(label -> data.put("label", label));
+    version.importedFrom().ifPresent(file -> data.put("checksum", file.checksum()));
+    version
+        .importedFrom()
+        .flatMap(ImportedFrom::address)
+        .ifPresent(url -> data.put("address", url));
     family.latest().ifPresent(latest -> data.put("latest", latest.number()));
     data.put(
         "images",

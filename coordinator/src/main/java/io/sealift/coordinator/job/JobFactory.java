@@ -19,7 +19,6 @@ import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.SnapshotProfile;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
-import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
@@ -177,16 +176,7 @@ final class JobFactory {
     List<SnapshotId> snapshots =
         addSnapshots(job, plan.sourceSnapshots(), wanted.region(), wanted.keyReference());
     Optional<ImageId> imageId =
-        plan.sourceImage()
-            .map(
-                source ->
-                    addImage(
-                        job,
-                        wanted,
-                        ImageProfile.of(state(), source.imageId()).traits().ofCopy(),
-                        snapshots,
-                        Optional.of(new Image.Source(source.region(), source.imageId())),
-                        Version.of(state(), source.version()).label()));
+        plan.sourceImage().map(source -> addCopy(job, wanted, snapshots, source));
     wanted
         .existing()
         .ifPresent(
@@ -226,13 +216,21 @@ final class JobFactory {
             target.transfer()));
   }
 
-  private ImageId addImage(
+  private ImageId addCopy(
+      CopyJob job, CopyPlan.Target target, List<SnapshotId> disks, Image source) {
+    Traits traits = ImageProfile.of(state(), source.imageId()).traits().ofCopy();
+    Image.Source origin = new Image.Source(source.region(), source.imageId());
+    Image image = addImage(job, target, traits, disks, Optional.of(origin));
+    lifecycle().versions().enteredAsCopy(image, source);
+    return image.imageId();
+  }
+
+  private Image addImage(
       CopyJob job,
       CopyPlan.Target target,
       Traits traits,
       List<SnapshotId> snapshots,
-      Optional<Image.Source> source,
-      Optional<String> label) {
+      Optional<Image.Source> source) {
     ImageId id = new ImageId(ImageId.PREFIX + ids.next());
     Image image =
         new Image(
@@ -248,11 +246,11 @@ final class JobFactory {
             now,
             target.version().orElse(VersionId.unnamed(job.account(), id)));
     changes.put(image);
-    lifecycle().versions().entered(image, label);
+
     if (!traits.equals(Traits.NONE)) {
       changes.put(new ImageProfile(id, ImageProfile.Standing.CURRENT, traits, List.of()));
     }
-    return id;
+    return image;
   }
 
   /**
@@ -347,12 +345,12 @@ final class JobFactory {
               Optional.empty()));
     }
     CopyPlan.Target target = plan.target();
-    ImageId imageId =
-        addImage(job, target, plan.traits(), snapshots, Optional.empty(), plan.label());
+    Image image = addImage(job, target, plan.traits(), snapshots, Optional.empty());
+    lifecycle().versions().entered(image, plan.label(), plan.importedFrom());
     addTarget(
         job,
         target,
-        Optional.of(imageId),
+        Optional.of(image.imageId()),
         snapshots,
         plan.geometries().stream().mapToLong(SnapshotGeometry::sizeBytes).sum());
     return job;

@@ -91,6 +91,7 @@ record VersionDecider(
               version.id(),
               version.standing(),
               version.label(),
+              version.importedFrom(),
               version.pinned(),
               Optional.empty(),
               List.of());

@@ -4,6 +4,7 @@ import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Family;
 import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImportedFrom;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Version.Standing;
 import io.sealift.coordinator.state.VersionId;
@@ -23,21 +24,31 @@ record VersionLedger(Changes changes, IdSource ids, Instant now) {
   }
 
   /** Must follow the first record of an image in its version. Under a rule, a new version waits. */
-  void entered(Image image, Optional<String> label) {
+  void entered(Image image, Optional<String> label, Optional<ImportedFrom> importedFrom) {
     VersionId id = image.version();
     if (state().families().images(id).size() == 1) {
       boolean hasRule = Family.of(state(), id.family()).rule().isPresent();
-      if (hasRule || label.isPresent()) {
+      if (hasRule || label.isPresent() || importedFrom.isPresent()) {
         changes.put(
             new Version(
                 id,
                 hasRule ? Standing.WAITING : Standing.RELEASED,
                 label,
+                importedFrom,
                 false,
                 Optional.empty(),
                 List.of()));
       }
     }
+  }
+
+  /** Another account's word about a file must not make an import skip its download. */
+  void enteredAsCopy(Image image, Image source) {
+    Version of = Version.of(state(), source.version());
+    entered(
+        image,
+        of.label(),
+        of.importedFrom().filter(file -> source.account().equals(image.account())));
   }
 
   /** Without a rule, a version is released when its first image becomes available. */

@@ -2,6 +2,7 @@ package io.sealift.coordinator.rules;
 
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile.Traits;
+import io.sealift.coordinator.state.ImportedFrom;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
@@ -31,7 +32,8 @@ public record ImportPlan(
     Transfer transfer,
     List<SnapshotId> bases,
     Optional<VersionId> version,
-    Optional<String> label) {
+    Optional<String> label,
+    Optional<ImportedFrom> importedFrom) {
   public ImportPlan {
     bases = List.copyOf(bases);
     geometries = List.copyOf(geometries);

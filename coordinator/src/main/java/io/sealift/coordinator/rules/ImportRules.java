@@ -8,21 +8,29 @@ import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile.Traits;
+import io.sealift.coordinator.state.ImportedFrom;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotGeometry;
+import io.sealift.protocol.ForeignText;
 import io.sealift.protocol.FoundFile;
 import io.sealift.protocol.Transfer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** The rules for importing images, from uploads and from files. */
 public final class ImportRules {
   private static final int MAX_DISKS = 17;
+  private static final int MAX_READ_AS = 300;
+  private static final Pattern CHECKSUM =
+      Pattern.compile("sha256:[0-9a-f]{64}|sha512:[0-9a-f]{128}");
+  private static final Pattern ADDRESS =
+      Pattern.compile("(?=.{0,1000}$)https?://[!-~&&[^/@?#]]+(/[!-~&&[^?#]]*)?");
 
   private ImportRules() {}
 
@@ -39,6 +47,7 @@ public final class ImportRules {
     FieldRules.name("name", request.name());
     ImageReference.requireNoVersion("name", request.name());
     request.label().ifPresent(FieldRules::versionLabel);
+    request.importedFrom().ifPresent(ImportRules::requireValid);
     requireAdmitted(own, policy, region, attributes);
     Transfer transfer =
         request
@@ -50,13 +59,25 @@ public final class ImportRules {
         FieldRules.token(request.requestToken()),
         region,
         attributes,
-        Traits.NONE,
+        traits(request),
         key(own, region, request),
         geometries(request.disks()),
         transfer,
         request.baseId().map(id -> own.requireDisks("baseId", region, id)).orElse(List.of()),
         Optional.of(version(state, account, request)),
-        request.label());
+        request.label(),
+        request.importedFrom());
+  }
+
+  private static Traits traits(ImportRequest request) {
+    FieldRules.oneOf(Reason.MALFORMED_BOOT_MODE, "bootMode", request.bootMode(), Traits.BOOT_MODES);
+    if (request.architecture().filter(name -> !Traits.ARCHITECTURES.contains(name)).isPresent()) {
+      throw RefusedException.invalid(
+          "architecture", "must be one of " + String.join(", ", Traits.ARCHITECTURES));
+    }
+    Traits traits = Traits.ofImport(request.platform(), request.architecture(), request.bootMode());
+    FieldRules.traits(traits);
+    return traits;
   }
 
   /** Two clients may import the same file at once. The second must compare it with the first. */
@@ -148,7 +169,26 @@ public final class ImportRules {
         Transfer.AUTO,
         List.of(),
         version,
+        Optional.empty(),
         Optional.empty());
+  }
+
+  private static void requireValid(ImportedFrom file) {
+    if (!CHECKSUM.matcher(file.checksum()).matches()) {
+      throw RefusedException.invalid(
+          "importedFrom.checksum", "must be sha256: or sha512: and the digits in lower case");
+    }
+    if (file.address().filter(text -> !ADDRESS.matcher(text).matches()).isPresent()) {
+      throw RefusedException.invalid(
+          "importedFrom.address",
+          "must be an HTTP address of up to 1000 characters, without credentials or query");
+    }
+    if (file.readAs()
+        .filter(text -> text.length() > MAX_READ_AS || !ForeignText.isPrintable(text))
+        .isPresent()) {
+      throw RefusedException.invalid(
+          "importedFrom.readAs", "must have up to %d printable characters".formatted(MAX_READ_AS));
+    }
   }
 
   /** Checks the fields of the request, without the files or the cluster state. */

@@ -54,7 +54,8 @@ public record CatalogEntry(
       Instant createdAt,
       List<Disk> disks,
       VersionId version,
-      Optional<String> label) {
+      Optional<String> label,
+      Optional<ImportedFrom> importedFrom) {
     public OfImage {
       disks = List.copyOf(disks);
     }
@@ -109,7 +110,8 @@ public record CatalogEntry(
         image.createdAt(),
         disks,
         image.version(),
-        Version.of(state, image.version()).label());
+        Version.of(state, image.version()).label(),
+        Version.of(state, image.version()).importedFrom());
   }
 
   public CatalogText text() {

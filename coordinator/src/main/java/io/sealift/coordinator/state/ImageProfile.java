@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Attributes of an image that only the ECS interface has. An image without a profile has none of
- * them. The profile is deleted with its image.
+ * Attributes that not every image has. An image without a profile has none of them. The profile is
+ * deleted with its image.
  *
  * @param shares the accounts that may see the image and copy it within its region
  */
@@ -88,6 +88,27 @@ public record ImageProfile(ImageId imageId, Standing standing, Traits traits, Li
             Optional.empty(),
             Optional.empty(),
             Optional.empty());
+
+    public static final List<String> BOOT_MODES = List.of("BIOS", "UEFI");
+    public static final List<String> ARCHITECTURES = List.of("i386", "x86_64", "arm64");
+
+    /** The traits of an upload. As in the ECS interface, an ARM machine boots with UEFI. */
+    public static Traits ofImport(
+        Optional<String> platform, Optional<String> architecture, Optional<String> bootMode) {
+      return new Traits(
+          Optional.empty(),
+          platform,
+          platform
+              .filter(name -> name.regionMatches(true, 0, "windows", 0, 7))
+              .map(name -> "windows"),
+          architecture,
+          bootMode.or(() -> architecture.filter("arm64"::equals).map(arm -> "UEFI")),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty());
+    }
 
     /** Returns these traits, with missing values taken from {@code others}. */
     public Traits or(Traits others) {

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.state;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.RegionId;
@@ -22,6 +23,7 @@ public record Version(
     VersionId id,
     Standing standing,
     Optional<String> label,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ImportedFrom> importedFrom,
     boolean pinned,
     Optional<Instant> expiredAt,
     List<Copy> copies)
@@ -67,7 +69,13 @@ public record Version(
         .orElseGet(
             () ->
                 new Version(
-                    id, Standing.RELEASED, Optional.empty(), false, Optional.empty(), List.of()));
+                    id,
+                    Standing.RELEASED,
+                    Optional.empty(),
+                    Optional.empty(),
+                    false,
+                    Optional.empty(),
+                    List.of()));
   }
 
   public static String key(VersionId id) {
@@ -92,15 +100,16 @@ public record Version(
   }
 
   public Version with(Standing other) {
-    return new Version(id, other, label, pinned, expiredAt, copies);
+    return new Version(id, other, label, importedFrom, pinned, expiredAt, copies);
   }
 
   public Version withPin(boolean other) {
-    return new Version(id, standing, label, other, expiredAt.filter(at -> !other), copies);
+    return new Version(
+        id, standing, label, importedFrom, other, expiredAt.filter(at -> !other), copies);
   }
 
   public Version withExpiry(Optional<Instant> other) {
-    return new Version(id, standing, label, pinned, other, copies);
+    return new Version(id, standing, label, importedFrom, pinned, other, copies);
   }
 
   /** Replaces or removes the job for a region. */
@@ -109,6 +118,7 @@ public record Version(
         id,
         standing,
         label,
+        importedFrom,
         pinned,
         expiredAt,
         Stream.concat(copies.stream().filter(copy -> !copy.region().equals(region)), other.stream())

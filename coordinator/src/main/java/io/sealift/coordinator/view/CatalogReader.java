@@ -100,6 +100,7 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
                 .toList()
             : List.of();
     Image.Attributes attributes = image.attributes();
+    ImageProfile.Traits traits = ImageProfile.of(state, image.imageId()).traits();
     Optional<Unusable> unusable = Unusable.of(state, image).or(() -> withoutAgent(image, now));
     return new ImageJson(
         image.imageId(),
@@ -110,6 +111,10 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
         image.version().family().name(),
         image.version().number(),
         Version.of(state, image.version()).label(),
+        Version.of(state, image.version()).importedFrom().filter(file -> isOwn),
+        traits.bootMode(),
+        traits.architecture(),
+        traits.platform(),
         attributes.description(),
         ImageJson.Status.of(
             unusable.map(Unusable::stage).orElseGet(() -> ImageIndex.Stage.of(state, image))),

@@ -183,6 +183,7 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
     return new VersionJson(
         version.number(),
         version.label(),
+        version.importedFrom().filter(file -> family.viewer().equals(family.id().account())),
         state(version, images),
         isLatest,
         version.pinned() && family.viewer().equals(family.id().account()),

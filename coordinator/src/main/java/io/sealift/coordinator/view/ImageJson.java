@@ -2,6 +2,7 @@ package io.sealift.coordinator.view;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.coordinator.state.ImageIndex;
+import io.sealift.coordinator.state.ImportedFrom;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
@@ -15,7 +16,7 @@ import java.util.Optional;
 
 /**
  * An image as users see it. Every image is encrypted; the region's default key has no id here. Only
- * the owner sees the key, shares, tags, resource group, source, origin and job.
+ * the owner sees the key, shares, tags, resource group, source, origin, imported file and job.
  *
  * @param family the name of its versions. It is the name, unless an ECS client gave a family
  * @param keyName {@code default}, {@code service}, the name of a key, or its id
@@ -34,6 +35,10 @@ public record ImageJson(
     String family,
     int version,
     Optional<String> label,
+    Optional<ImportedFrom> importedFrom,
+    Optional<String> bootMode,
+    Optional<String> architecture,
+    Optional<String> platform,
     Optional<String> description,
     Status status,
     Optional<String> statusReason,

@@ -1,6 +1,7 @@
 package io.sealift.coordinator.view;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.coordinator.state.ImportedFrom;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
@@ -21,6 +22,7 @@ import java.util.Optional;
 public record VersionJson(
     int version,
     Optional<String> label,
+    Optional<ImportedFrom> importedFrom,
     VersionState state,
     boolean latest,
     boolean pinned,

@@ -204,6 +204,7 @@ final class FamilyRoutesTest extends WithApi {
             new FamilyId(ALICE, "web").version(4),
             Version.Standing.READY,
             Optional.empty(),
+            Optional.empty(),
             false,
             Optional.empty(),
             List.of()));

@@ -3,6 +3,7 @@ package io.sealift.coordinator.engine;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Family;
 import io.sealift.coordinator.state.FamilyId;
+import io.sealift.coordinator.state.ImportedFrom;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Version;
 import io.sealift.copy.AccountId;
@@ -38,6 +39,11 @@ final class TestVersions {
                 WEB.version(8),
                 Version.Standing.CANDIDATE,
                 Optional.of("build 1041"),
+                Optional.of(
+                    new ImportedFrom(
+                        Optional.of("https://images.example/web.qcow2"),
+                        "sha256:" + "0".repeat(64),
+                        Optional.of("qcow2"))),
                 true,
                 Optional.of(TestEntities.AT),
                 List.of(new Version.Copy(TestEntities.SOUTH, new CopyJobId("j-1"), 2))));

@@ -176,6 +176,10 @@ class LargeStateTest {
                     one.baseId(),
                     Optional.empty(),
                     Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
                     Optional.empty())));
     cluster.perform(cluster.take(TaskMessage.PrepareTarget.class));
     TargetCopy target = cluster.target(job, NORTH);

@@ -230,6 +230,10 @@ final class OlderVersionsTest {
         Optional.of(older),
         transfer,
         Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

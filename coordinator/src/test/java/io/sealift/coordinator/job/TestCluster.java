@@ -158,7 +158,7 @@ final class TestCluster {
 
   void request(AccountId account, CopyRequest request) {
     Changes changes = new Changes(state, now);
-    var sent = new RefusedRequest.Sent(0, 7, Optional.empty());
+    var sent = new RefusedRequest.Sent(0, 7, empty());
     decider.request(changes, account, request, sent, now.plus(clockError));
     decided(changes);
   }
@@ -293,20 +293,24 @@ final class TestCluster {
         token,
         NORTH.value(),
         "web",
-        Optional.empty(),
+        empty(),
         List.of(new ImportRequest.Disk(200L << 20)),
         encrypt,
         key,
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
+        empty(),
+        empty(),
+        empty(),
+        empty(),
+        empty(),
+        empty(),
+        empty(),
+        empty(),
+        empty(),
+        empty());
   }
 
   TargetCopy creatingImport(AccountId account, String token, Optional<Boolean> encrypt) {
-    return creatingImport(account, importRequest(token, encrypt, Optional.empty()));
+    return creatingImport(account, importRequest(token, encrypt, empty()));
   }
 
   TargetCopy creatingImport(AccountId account, ImportRequest request) {
@@ -325,7 +329,7 @@ final class TestCluster {
   }
 
   Image image(Integer... segments) {
-    return image(ACME, "import-" + next(), Optional.empty(), segments);
+    return image(ACME, "import-" + next(), empty(), segments);
   }
 
   static Command.CompleteImport complete(TargetCopy target, Integer... segments) {
@@ -344,7 +348,7 @@ final class TestCluster {
   }
 
   static CopyRequest copy(String token, Image image, CopyTargetRequest... targets) {
-    return copy(token, image, 5, Optional.empty(), targets);
+    return copy(token, image, 5, empty(), targets);
   }
 
   static CopyRequest copy(
@@ -365,7 +369,7 @@ final class TestCluster {
   }
 
   CommandOutcome control(CopyJobId job, Command.Action action) {
-    return command(ACME, new Command.ControlJob(job, Optional.empty(), action));
+    return command(ACME, new Command.ControlJob(job, empty(), action));
   }
 
   CopyJob job(CopyJobId job) {

@@ -128,7 +128,11 @@ final class TestFamily {
         empty(),
         empty(),
         label,
-        afterVersion);
+        afterVersion,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   TargetCopy uploaded(AccountId account, ImportRequest request) {

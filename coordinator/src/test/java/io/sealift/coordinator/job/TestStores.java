@@ -159,6 +159,10 @@ final class TestStores {
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
                     Optional.empty())));
     work();
     TargetCopy target = cluster.target(job, TestCluster.NORTH);

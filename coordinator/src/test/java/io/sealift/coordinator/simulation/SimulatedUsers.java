@@ -188,6 +188,10 @@ final class SimulatedUsers {
                 scheduler.chance(40) ? base(region) : Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty())));
   }
 

@@ -114,6 +114,10 @@ final class VersionUsers {
                 Optional.empty(),
                 Optional.empty(),
                 maybe(30, "build " + scheduler.millis()),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty())));
   }
 

@@ -120,11 +120,12 @@ final class ImportedFiles {
         given.oneOf(
             "Architecture",
             malformed("InvalidArchitecture.Malformed", "Architecture"),
-            "i386",
-            "x86_64",
-            "arm64"),
+            Traits.ARCHITECTURES.toArray(String[]::new)),
         given
-            .oneOf("BootMode", malformed("InvalidBootMode.Malformed", "BootMode"), "BIOS", "UEFI")
+            .oneOf(
+                "BootMode",
+                malformed("InvalidBootMode.Malformed", "BootMode"),
+                Traits.BOOT_MODES.toArray(String[]::new))
             .or(() -> given.text("Architecture").filter("arm64"::equals).map(arm -> "UEFI")),
         given.oneOf(
             "LicenseType",

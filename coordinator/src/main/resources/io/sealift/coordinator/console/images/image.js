@@ -115,6 +115,11 @@ const Facts = ({ image, isOwn }) => html`<dl class="facts">
   ${isOwn && html`<div><dt>${t('jobs.source')}</dt><dd class="lineage"><${Source} image=${image} /></dd></div>`}
   ${isOwn && image.origin !== 'SNAPSHOTS' && html`<div><dt>${t('jobs.job')}</dt><dd><${Link} page="jobs" id=${image.jobId} /></dd></div>`}
   ${image.label && html`<div><dt>${t('version.label')}</dt><dd>${image.label}</dd></div>`}
+  ${image.platform && html`<div><dt>${t('image.platform')}</dt><dd>${image.platform}</dd></div>`}
+  ${image.architecture && html`<div><dt>${t('image.architecture')}</dt><dd>${image.architecture}</dd></div>`}
+  ${image.bootMode && html`<div><dt>${t('image.bootMode')}</dt><dd>${image.bootMode}</dd></div>`}
+  ${image.importedFrom?.address && html`<div class="whole-row"><dt>${t('image.address')}</dt><dd>${image.importedFrom.address}</dd></div>`}
+  ${image.importedFrom && html`<div class="whole-row"><dt>${t('image.checksum')}</dt><dd><code>${image.importedFrom.checksum}</code></dd></div>`}
   ${image.resourceGroup && html`<div><dt>${t('group')}</dt><dd>${image.resourceGroup}</dd></div>`}
   ${image.description && html`<div><dt>${t('image.description')}</dt><dd>${image.description}</dd></div>`}
   ${Object.keys(image.tags).length > 0 && html`<div><dt>${t('images.tags')}</dt><dd><${Tags} tags=${image.tags} /></dd></div>`}

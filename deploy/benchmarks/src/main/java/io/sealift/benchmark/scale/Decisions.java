@@ -202,6 +202,10 @@ final class Decisions {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     CopyJobId job =
         new CopyJobId(engine.command(account, new Command.SubmitImport(request), tasks));

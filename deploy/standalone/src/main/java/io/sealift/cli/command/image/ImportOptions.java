@@ -66,6 +66,8 @@ final class ImportOptions {
               + " version of the same name.")
   private @Nullable String base;
 
+  @Mixin private MachineOptions machine = new MachineOptions();
+
   @Mixin private TransferOption transfer = new TransferOption();
 
   /** The user's choice of the transfer, or else the one in a coordinator's answer. */
@@ -92,6 +94,7 @@ final class ImportOptions {
                     ? nameOf(Path.of(file.fileName().orElseThrow().replaceAll("[/\\x00]", "-")))
                     : name);
     labels.addTo(request);
+    machine.addTo(request);
     Optional.ofNullable(label).ifPresent(text -> request.put("label", text));
     return request.put(KEY, key).put(BASE, base);
   }

@@ -71,7 +71,7 @@ record NewestVersion(
           joins && !first.equals("CREATE_FAILED")
               ? image(version.at("/regions/0"))
               : Optional.empty();
-      if (image.isPresent() && hasSameSizes(image.get())) {
+      if (image.isPresent() && mayBeSame(image.get())) {
         if (awaitEnd(image.get())) {
           return compare(true);
         }
@@ -95,11 +95,13 @@ record NewestVersion(
     }
   }
 
-  private boolean hasSameSizes(JsonNode image) {
-    return image
-        .path("disks")
-        .findValuesAsText("sizeBytes")
-        .equals(request.path("disks").findValuesAsText("sizeBytes"));
+  /** The same bytes for another kind of machine are a new version. */
+  private boolean mayBeSame(JsonNode image) {
+    return MachineOptions.fits(image, request)
+        && image
+            .path("disks")
+            .findValuesAsText("sizeBytes")
+            .equals(request.path("disks").findValuesAsText("sizeBytes"));
   }
 
   /** One readable image answers for its version. The import's own region is asked first. */
@@ -118,7 +120,7 @@ record NewestVersion(
         Optional<JsonNode> image = image(copy);
         if (image.isPresent()) {
           boolean isSame =
-              hasSameSizes(image.get())
+              mayBeSame(image.get())
                   && uploads
                       .get()
                       .equalsImage(
