@@ -289,24 +289,7 @@ final class TestCluster {
   }
 
   ImportRequest importRequest(String token, Optional<Boolean> encrypt, Optional<String> key) {
-    return new ImportRequest(
-        token,
-        NORTH.value(),
-        "web",
-        empty(),
-        List.of(new ImportRequest.Disk(200L << 20)),
-        encrypt,
-        key,
-        empty(),
-        empty(),
-        empty(),
-        empty(),
-        empty(),
-        empty(),
-        empty(),
-        empty(),
-        empty(),
-        empty());
+    return TestImages.upload(token, encrypt, key);
   }
 
   TargetCopy creatingImport(AccountId account, String token, Optional<Boolean> encrypt) {

@@ -2,6 +2,7 @@ package io.sealift.coordinator.job;
 
 import io.sealift.coordinator.command.CatalogCommand.CreateSnapshot;
 import io.sealift.coordinator.command.CatalogCommand.CreateSnapshotRequest;
+import io.sealift.coordinator.command.ImportRequest;
 import io.sealift.coordinator.rules.DiskIds;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
@@ -11,6 +12,7 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.CopyTargetRequest;
 import io.sealift.protocol.SourceSnapshot;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -92,6 +94,28 @@ final class TestImages {
         encrypt,
         Optional.empty(),
         Optional.of(name),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  /** The import of a disk of 200 MiB into the north. */
+  static ImportRequest upload(String token, Optional<Boolean> encrypt, Optional<String> key) {
+    return new ImportRequest(
+        token,
+        TestCluster.NORTH.value(),
+        "web",
+        Optional.empty(),
+        List.of(new ImportRequest.Disk(200L << 20)),
+        encrypt,
+        key,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),

@@ -9,7 +9,6 @@ import io.sealift.cli.client.RestClient;
 import io.sealift.cli.client.RestFailure;
 import io.sealift.cli.command.ByteCount;
 import io.sealift.cli.command.FollowingCommand;
-import io.sealift.cli.command.StartedCopy;
 import io.sealift.cli.disk.DiskFile;
 import io.sealift.cli.disk.ImageUpload;
 import io.sealift.cli.disk.LocalFileException;
@@ -25,14 +24,13 @@ import io.sealift.protocol.Transfer;
 import io.sealift.protocol.VersionNumbers;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -130,6 +128,14 @@ public final class ImageImport extends FollowingCommand {
     ImportSource origin = sourceOptions.resolve(given);
     file = origin.path();
     ObjectNode typed = options.typed(client, given);
+    origin.describe(readAs()).ifPresent(described -> typed.set("importedFrom", described));
+    if (origin.address().isPresent() && dataDisks.isEmpty() && requestToken == null) {
+      ObjectNode request = options.resolved(client, typed, false, this::note);
+      Optional<NewestVersion.IsSame> same = NewestVersion.withSameFile(client, request);
+      if (same.isPresent()) {
+        return finish(client, printout, upToDate(client, printout, request, same.get()));
+      }
+    }
     if (!ImportState.exists(file, typed)) {
       // First, because it may refuse, and the disks may be large.
       options.resolved(client, typed, requestToken != null, this::note);
@@ -142,16 +148,33 @@ public final class ImageImport extends FollowingCommand {
     PipedDisk piped = new PipedDisk(input, Optional.ofNullable(sizeBytes));
     try (InspectedFiles source =
         InspectedFiles.open(files, Optional.ofNullable(format), temporaryDirectory, piped)) {
-      ObjectNode result = importDisks(client, printout, source, typed);
-      try {
-        if (wait && !result.path("withdrawn").asBoolean()) {
-          awaitRelease(client, result);
-        }
-      } finally {
-        printout.result(result);
-      }
-      return ExitCode.DONE;
+      return finish(client, printout, importDisks(client, printout, source, typed));
     }
+  }
+
+  /** What decides, beside its bytes, which disks the file gives. */
+  private List<String> readAs() {
+    List<String> choices = new ArrayList<>();
+    Optional.ofNullable(format).ifPresent(stated -> choices.add(stated.label()));
+    if (file.getParent() != null && Files.isRegularFile(file.getParent())) {
+      choices.add("one disk of an archive");
+    }
+    if (!dataDisks.isEmpty()) {
+      choices.add("with data disks");
+    }
+    return choices;
+  }
+
+  private ExitCode finish(RestClient client, Printout printout, ObjectNode result)
+      throws IOException, InterruptedException, CommandFailure {
+    try {
+      if (wait && !result.path("withdrawn").asBoolean()) {
+        awaitRelease(client, result);
+      }
+    } finally {
+      printout.result(result);
+    }
+    return ExitCode.DONE;
   }
 
   private ObjectNode importDisks(
@@ -223,60 +246,16 @@ public final class ImageImport extends FollowingCommand {
     return send(client, printout, source, accepted, state);
   }
 
-  /** If the region lacks the version, it gets a copy. That also refuses another key. */
   private ObjectNode upToDate(
       RestClient client, Printout printout, ObjectNode request, NewestVersion.IsSame same)
       throws IOException, InterruptedException, CommandFailure {
-    JsonNode image = same.image();
-    ObjectNode result =
-        image.<ObjectNode>deepCopy().retain("imageId", "jobId", "family", "version", "label");
-    if (!image.path("region").equals(request.path("region"))
-        || (request.has("encrypt") && !NewestVersion.hasKey(image, request))) {
-      ObjectNode copy =
-          image
-              .<ObjectNode>deepCopy()
-              .retain("region", "imageId")
-              .put("requestToken", "cli-" + UUID.randomUUID());
-      copy.putArray("targets").add(request.deepCopy().retain("region", "encrypt", "keyId"));
-      StartedCopy started = StartedCopy.joining(client, copy, image.path("family").asText());
-      ExitCode end = JobWatcher.exitCode(follow(client, started, printout));
-      notResumable();
-      if (end != ExitCode.DONE) {
-        throw new CommandFailure(
-            end,
-            "%s has this content, but could not be copied from region %s"
-                .formatted(Wording.version(image), image.path("region").asText()));
-      }
-      result.set("imageId", started.accepted().at("/targets/0/imageId"));
-      if (!started.changesNothing()) {
-        note(
-            "copied %s from region %s"
-                .formatted(Wording.version(image), image.path("region").asText()));
-      }
-    }
-    List<String> ignored =
-        Stream.of("label", "description", "tags")
-            .filter(field -> request.has(field) && !request.path(field).equals(image.path(field)))
-            .filter(field -> !request.path(field).isObject() || !request.path(field).isEmpty())
-            .toList();
-    boolean isWithdrawn = same.version().path("state").asText().equals("WITHDRAWN");
-    printout.line(result.path("imageId").asText());
-    note(
-        "%s is up to date%s%s"
-            .formatted(
-                Wording.version(image),
-                ignored.isEmpty()
-                    ? ""
-                    : ", and does not get the new " + String.join(" and ", ignored),
-                isWithdrawn
-                    ? ", but it is withdrawn; to use it again: sealift image release "
-                        + Wording.version(image)
-                    : ""));
-    return result
-        .put("region", request.path("region").asText())
-        .put("sentBytes", 0)
-        .put("upToDate", true)
-        .put("withdrawn", isWithdrawn);
+    UnchangedImport.Follower follower =
+        started -> {
+          JsonNode job = follow(client, started, printout);
+          notResumable();
+          return job;
+        };
+    return new UnchangedImport(client, printout, follower, this::note).finish(request, same);
   }
 
   private void awaitRelease(RestClient client, ObjectNode result)

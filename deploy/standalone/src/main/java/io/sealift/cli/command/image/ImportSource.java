@@ -1,11 +1,14 @@
 package io.sealift.cli.command.image;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.download.Checksum;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.ProgressDisplay;
+import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /** Where the first file of an import comes from. This is known before the file is read. */
@@ -31,6 +34,19 @@ final class ImportSource {
     return file instanceof FileArgument.Remote remote
         ? Optional.of(remote.address().toString())
         : Optional.empty();
+  }
+
+  /** The field {@code importedFrom} of the request. Only a file with a checksum has one. */
+  Optional<ObjectNode> describe(List<String> readAs) {
+    return checksum()
+        .map(
+            sum -> {
+              ObjectNode described = StrictJson.mapper().createObjectNode().put("checksum", sum);
+              address().ifPresent(url -> described.put("address", url));
+              return readAs.isEmpty()
+                  ? described
+                  : described.put("readAs", String.join(", ", readAs));
+            });
   }
 
   /** Where the file is, or will be after {@link #fetch}. */

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Compares the disks of an import with the newest version of its name. Agents compute digests for
@@ -62,14 +63,12 @@ record NewestVersion(
         Families.own(client, request.path("name").asText(), VERSIONS).path("versions");
     IsNew isNew = new IsNew(versions.path(0).path("version").asInt());
     for (JsonNode version : versions) {
-      String first = version.at("/regions/0/state").asText();
-      if (version.path("regions").size() > 1
-          || !Set.of("WAITING", "CREATING", "CREATE_FAILED").contains(first)) {
+      if (isImported(version)) {
         return same(version).orElse(isNew);
       }
       Optional<JsonNode> image =
-          joins && !first.equals("CREATE_FAILED")
-              ? image(version.at("/regions/0"))
+          joins && !version.at("/regions/0/state").asText().equals("CREATE_FAILED")
+              ? image(client, version.at("/regions/0"))
               : Optional.empty();
       if (image.isPresent() && mayBeSame(image.get())) {
         if (awaitEnd(image.get())) {
@@ -83,8 +82,55 @@ record NewestVersion(
     return isNew;
   }
 
+  /**
+   * Returns the newest version if it came from a file with the request's checksum, and has a usable
+   * copy. Reads no disk.
+   */
+  static Optional<IsSame> withSameFile(RestClient client, JsonNode request)
+      throws IOException, InterruptedException {
+    JsonNode file = request.path("importedFrom");
+    Optional<JsonNode> newest =
+        Families.own(client, request.path("name").asText(), VERSIONS)
+            .path("versions")
+            .valueStream()
+            .filter(NewestVersion::isImported)
+            .findFirst()
+            .filter(
+                version ->
+                    file.has("checksum")
+                        && Stream.of("checksum", "readAs")
+                            .allMatch(
+                                field ->
+                                    file.path(field)
+                                        .equals(version.path("importedFrom").path(field))));
+    for (JsonNode copy : newest.map(version -> usableCopies(version, request)).orElse(List.of())) {
+      Optional<JsonNode> image = image(client, copy);
+      if (image.filter(found -> MachineOptions.fits(found, request)).isPresent()) {
+        return Optional.of(new IsSame(newest.orElseThrow(), image.get()));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static boolean isImported(JsonNode version) {
+    return version.path("regions").size() > 1
+        || !Set.of("WAITING", "CREATING", "CREATE_FAILED")
+            .contains(version.at("/regions/0/state").asText());
+  }
+
+  /** The import's own region is first. */
+  private static List<JsonNode> usableCopies(JsonNode version, JsonNode request) {
+    return version
+        .path("regions")
+        .valueStream()
+        .filter(copy -> copy.path("state").asText().equals("AVAILABLE"))
+        .sorted(Comparator.comparing(copy -> !copy.path("region").equals(request.path("region"))))
+        .toList();
+  }
+
   /** Returns empty if the image was deleted meanwhile. */
-  private Optional<JsonNode> image(JsonNode copy) throws IOException, InterruptedException {
+  private static Optional<JsonNode> image(RestClient client, JsonNode copy)
+      throws IOException, InterruptedException {
     try {
       return Optional.of(client.get("/v1/images/" + copy.path("imageId").asText(), Map.of()));
     } catch (RestFailure e) {
@@ -104,20 +150,12 @@ record NewestVersion(
             .equals(request.path("disks").findValuesAsText("sizeBytes"));
   }
 
-  /** One readable image answers for its version. The import's own region is asked first. */
+  /** One readable image answers for its version. */
   private Optional<Verdict> same(JsonNode version) throws IOException, InterruptedException {
-    List<JsonNode> copies =
-        version
-            .path("regions")
-            .valueStream()
-            .filter(copy -> copy.path("state").asText().equals("AVAILABLE"))
-            .sorted(
-                Comparator.comparing(copy -> !copy.path("region").equals(request.path("region"))))
-            .toList();
     String problem = "no region has a usable copy";
-    for (JsonNode copy : copies) {
+    for (JsonNode copy : usableCopies(version, request)) {
       try {
-        Optional<JsonNode> image = image(copy);
+        Optional<JsonNode> image = image(client, copy);
         if (image.isPresent()) {
           boolean isSame =
               mayBeSame(image.get())
@@ -164,6 +202,7 @@ record NewestVersion(
     boolean isSameRequest =
         image.path("region").equals(request.path("region"))
             && image.path("label").equals(request.path("label"))
+            && image.path("importedFrom").equals(request.path("importedFrom"))
             && (!request.has("encrypt") || hasKey(image, request));
     try {
       return isSameRequest
