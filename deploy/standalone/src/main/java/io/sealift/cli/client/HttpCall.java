@@ -45,17 +45,28 @@ public final class HttpCall {
   public record Answer(int status, byte[] body) {}
 
   /**
-   * Prepares a request, and sends nothing yet.
+   * Prepares a request without a proxy, and sends nothing yet.
    *
    * @param trust decides about the server's certificate; without it, the system's authorities do
    */
   public HttpCall(
       String method, URI uri, Map<String, String> headers, Optional<SSLSocketFactory> trust)
       throws IOException {
+    this(method, uri, headers, trust, Proxies.NONE);
+  }
+
+  /** Prepares a request that may go through a proxy. */
+  HttpCall(
+      String method,
+      URI uri,
+      Map<String, String> headers,
+      Optional<SSLSocketFactory> trust,
+      Proxies proxies)
+      throws IOException {
     // Without a default, the JDK would take 70 ms to load all authorities of the system. No call
     // uses the default, because each one sets its factory.
     trust.ifPresent(HttpsURLConnection::setDefaultSSLSocketFactory);
-    connection = (HttpURLConnection) uri.toURL().openConnection();
+    connection = proxies.open(uri);
     if (connection instanceof HttpsURLConnection secure) {
       secure.setSSLSocketFactory(trust.orElseGet(() -> SystemTrust.SOCKETS));
     }

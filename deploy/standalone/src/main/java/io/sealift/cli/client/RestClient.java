@@ -36,6 +36,7 @@ public final class RestClient {
   private static final int NOTED_ATTEMPT = 6;
 
   private static final int UNAUTHORIZED = 401;
+  private static final int PROXY_UNAUTHORIZED = 407;
   private static final int SERVICE_UNAVAILABLE = 503;
   private static final int FIRST_ERROR = 300;
   private static final int MAX_ANSWER_BYTES = 64 << 20;
@@ -44,10 +45,11 @@ public final class RestClient {
   private final Optional<SSLSocketFactory> trust;
   private final Duration patience;
   private final Outage outage;
+  private final Proxies proxies;
 
   /** Creates a client that waits up to this long for a coordinator that is away. */
   public RestClient(ClientSettings settings, Duration patience) {
-    this(settings, trust(settings), patience, new Outage(note -> {}, true));
+    this(settings, trust(settings), patience, new Outage(note -> {}, true), Proxies.NONE);
   }
 
   /**
@@ -57,7 +59,7 @@ public final class RestClient {
    * @param notes receives a line when the coordinator goes away, and one when it is back
    */
   public RestClient(ClientSettings settings, Duration patience, Consumer<String> notes) {
-    this(settings, trust(settings), patience, new Outage(notes, false));
+    this(settings, trust(settings), patience, new Outage(notes, false), Proxies.NONE);
   }
 
   private static Optional<SSLSocketFactory> trust(ClientSettings settings) {
@@ -71,7 +73,12 @@ public final class RestClient {
   }
 
   private RestClient(
-      ClientSettings settings, Optional<SSLSocketFactory> trust, Duration patience, Outage outage) {
+      ClientSettings settings,
+      Optional<SSLSocketFactory> trust,
+      Duration patience,
+      Outage outage,
+      Proxies proxies) {
+    this.proxies = proxies;
     this.settings = settings;
     this.trust = trust;
     this.patience = patience;
@@ -80,7 +87,12 @@ public final class RestClient {
 
   /** The same client with a longer patience, for running work that survives a restart. */
   public RestClient withPatience(Duration longer) {
-    return new RestClient(settings, trust, longer, outage);
+    return new RestClient(settings, trust, longer, outage, proxies);
+  }
+
+  /** The same client, with the proxy that these environment variables name. */
+  public RestClient withProxyOf(Map<String, String> environment) {
+    return new RestClient(settings, trust, patience, outage, new Proxies(environment));
   }
 
   /** The coordinator's address. */
@@ -159,7 +171,7 @@ public final class RestClient {
             settings.accessKey(),
             date,
             UUID.randomUUID().toString()));
-    HttpCall call = new HttpCall(method, uri, headers, trust);
+    HttpCall call = new HttpCall(method, uri, headers, trust, proxies);
     HttpCall.Answer answer;
     try {
       answer = call.send(body, MAX_ANSWER_BYTES, ANSWER_TIMEOUT);
@@ -175,7 +187,10 @@ public final class RestClient {
     return read(answer.status(), answer.body());
   }
 
-  private IOException unconnected(IOException cause) {
+  private IOException unconnected(IOException cause) throws IOException {
+    if (!proxies.route(settings.endpoint()).isEmpty()) {
+      return unreachable(reason(cause) + "; to connect directly, add the host to NO_PROXY", cause);
+    }
     return outage.isReached()
         ? unreachable("no connection", cause)
         : new IOException(
@@ -184,8 +199,11 @@ public final class RestClient {
             cause);
   }
 
-  private IOException unreachable(String reason, IOException cause) {
-    return new IOException("cannot reach %s: %s".formatted(settings.endpoint(), reason), cause);
+  private IOException unreachable(String reason, IOException cause) throws IOException {
+    return new IOException(
+        "cannot reach %s%s: %s"
+            .formatted(settings.endpoint(), proxies.route(settings.endpoint()), reason),
+        cause);
   }
 
   private static String reason(IOException e) {
@@ -211,7 +229,12 @@ public final class RestClient {
     } catch (com.fasterxml.jackson.core.JsonProcessingException e) {
       // Not one of our answers: the status alone has to do.
     }
-    throw new RestFailure(status, "Http" + status, "the server answered with status " + status);
+    throw new RestFailure(
+        status,
+        "Http" + status,
+        status == PROXY_UNAUTHORIZED
+            ? Proxies.REFUSED
+            : "the server answered with status " + status);
   }
 
   private static String queryText(List<Map.Entry<String, String>> parameters) {

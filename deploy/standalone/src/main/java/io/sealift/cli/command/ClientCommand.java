@@ -3,6 +3,7 @@ package io.sealift.cli.command;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.cli.client.ClusterFinder;
 import io.sealift.cli.client.RestClient;
+import io.sealift.cli.download.Address;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.GracefulStop;
@@ -60,7 +61,8 @@ public abstract class ClientCommand implements Callable<Integer> {
       try (limit) {
         ClusterFinder.Cluster cluster = options.cluster(environment);
         clusterSource = cluster.source();
-        RestClient client = new RestClient(cluster.settings(), PATIENCE, this::note);
+        RestClient client =
+            new RestClient(cluster.settings(), PATIENCE, this::note).withProxyOf(environment);
         return run(client, printout).value();
       } catch (IOException | InterruptedException | CommandFailure e) {
         // Reported here, because after a signal the process ends as soon as the stop is closed.
@@ -88,6 +90,7 @@ public abstract class ClientCommand implements Callable<Integer> {
                 spec.commandLine().getParseResult().originalArgs().stream(),
                 Stream.of(furtherOptions))
             .flatMap(words -> words)
+            .map(Address::withoutSecrets)
             .map(ShellWord::quoted)
             .collect(Collectors.joining(" ", "to continue: ", ""));
   }
@@ -115,6 +118,11 @@ public abstract class ClientCommand implements Callable<Integer> {
   /** Where the cluster's address comes from, as {@code context berlin}. */
   protected final String clusterSource() {
     return clusterSource;
+  }
+
+  /** The environment variables of the command. */
+  protected final Map<String, String> environment() {
+    return environment;
   }
 
   /** The command as picocli knows it. */

@@ -1,6 +1,7 @@
 package io.sealift.cli.command;
 
 import io.sealift.cli.client.RestFailure;
+import io.sealift.cli.download.Address;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.protocol.ForeignText;
@@ -40,7 +41,7 @@ public final class CommandFailures
   @Override
   public int handleParseException(CommandLine.ParameterException problem, String[] args) {
     CommandLine command = problem.getCommandLine();
-    print(command.getErr(), message(problem));
+    print(command.getErr(), Address.withoutSecrets(message(problem), args));
     if (problem instanceof CommandLine.UnmatchedArgumentException unmatched) {
       nearest(unmatched)
           .ifPresent(name -> print(command.getErr(), "did you mean %s?".formatted(name)));

@@ -89,7 +89,9 @@ public final class LoginCommand implements Callable<Integer> {
     requireServer(endpoint, trusted);
     ClientSettings settings = new ClientSettings(endpoint, accessKey(), trusted);
     JsonNode session =
-        new RestClient(settings, PATIENCE, note -> {}).get("/v1/sessions/current", Map.of());
+        new RestClient(settings, PATIENCE, note -> {})
+            .withProxyOf(environment)
+            .get("/v1/sessions/current", Map.of());
     String name = context == null ? contexts.nameFor(settings) : context;
     contexts.save(name, settings);
     String account = session.path("accountId").asText();
@@ -106,13 +108,15 @@ public final class LoginCommand implements Callable<Integer> {
   }
 
   /** Checks the address before the user types a secret. */
-  private static void requireServer(URI endpoint, Optional<Path> trusted)
+  private void requireServer(URI endpoint, Optional<Path> trusted)
       throws IOException, InterruptedException {
     // This path needs no access key.
     ClientSettings anyone = new ClientSettings(endpoint, new AccessKey("none", "none"), trusted);
     try {
       JsonNode unused =
-          new RestClient(anyone, Duration.ZERO, note -> {}).get("/health/live", Map.of());
+          new RestClient(anyone, Duration.ZERO, note -> {})
+              .withProxyOf(environment)
+              .get("/health/live", Map.of());
     } catch (RestFailure e) {
       // A server answers. The next request shows whether it accepts the access key.
     }

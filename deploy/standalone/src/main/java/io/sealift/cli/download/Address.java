@@ -61,6 +61,25 @@ public final class Address {
     }
   }
 
+  /** Replaces the credentials and the query of a URL in an argument by placeholders. */
+  public static String withoutSecrets(String argument) {
+    return argument
+        .replaceFirst("://[^/?#]*@", "://USER:PASSWORD@")
+        .replaceFirst("(?s)(://[^?#]*)[?#].*", "$1?QUERY");
+  }
+
+  /** Hides the secrets of all URLs that a message repeats from these arguments. */
+  public static String withoutSecrets(String message, String[] arguments) {
+    String safe = message;
+    for (String argument : arguments) {
+      if (argument.contains("://")) {
+        String url = argument.substring(argument.indexOf("://"));
+        safe = safe.replace(url, withoutSecrets(url));
+      }
+    }
+    return safe;
+  }
+
   /** Browsers and servers leave these characters unescaped, but {@link URI} refuses them. */
   private static String escaped(String text) {
     StringBuilder escaped = new StringBuilder();
@@ -96,7 +115,7 @@ public final class Address {
     }
     Address next = parse(absolute);
     if (isSecure() && !next.isSecure()) {
-      throw new IllegalArgumentException("it leads from https to " + next);
+      throw new IllegalArgumentException("it leads from https to http");
     }
     boolean isSameServer =
         isSecure() == next.isSecure()

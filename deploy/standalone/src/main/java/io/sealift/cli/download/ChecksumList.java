@@ -33,7 +33,8 @@ public final class ChecksumList {
    * Returns the checksum of a file; SHA-512 if the list has both. An entry in a directory counts
    * only if no entry has exactly this name.
    *
-   * @param name the file's name without a directory
+   * @param name the file's name without a directory; if it is empty, the list must have only one
+   *     checksum
    * @throws CommandFailure if the list has no entry for the name, or entries that contradict each
    *     other
    */
@@ -49,7 +50,7 @@ public final class ChecksumList {
         String listed = entry.get().group("name");
         if (listed.equals(name) || listed.equals("./" + name)) {
           exact.add(new Checksum(entry.get().group("hex")));
-        } else if (listed.endsWith("/" + name)) {
+        } else if (name.isEmpty() || listed.endsWith("/" + name)) {
           inDirectories.add(new Checksum(entry.get().group("hex")));
         }
       }
@@ -62,8 +63,9 @@ public final class ChecksumList {
     long allowed = exact.isEmpty() ? 1 : found.stream().map(Checksum::bits).distinct().count();
     if (found.size() > allowed) {
       throw refused(
-          "has different checksums for \"%s\"; give the right one as sha256:HEX or sha512:HEX"
-              .formatted(name));
+          "has several checksums%s; give the right one as sha256:HEX or sha512:HEX"
+              .formatted(
+                  name.isEmpty() ? ", and the input has no file name" : " for \"" + name + "\""));
     }
     return found.stream()
         .max(Comparator.comparingInt(Checksum::bits))

@@ -77,7 +77,11 @@ final class ProgressBar {
       String whole = bytesDone > bytesAtStart ? "  " + wholePace() + "  " + elapsed(changedAt) : "";
       return words + "  " + Amounts.bytes(bytesTotal) + whole;
     }
-    return bytesDone > 0 && bytesTotal > 0 ? percent() + "%  " + words : words;
+    if (bytesDone > 0 && bytesTotal == 0) {
+      return "%s %s %s"
+          .formatted(words, Amounts.bytes(bytesDone), pace(changedAt, markAt, markBytes));
+    }
+    return bytesDone > 0 ? percent() + "%  " + words : words;
   }
 
   private String moving(int columns, long now) {

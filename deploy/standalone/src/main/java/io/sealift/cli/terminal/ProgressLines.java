@@ -51,10 +51,12 @@ public final class ProgressLines implements ProgressDisplay {
     if (!complete) {
       long bytesPerSecond = perSecond(bytesDone - last.bytesDone, Duration.between(last.at, now));
       rate =
-          "  %s/s  %s left"
-              .formatted(
-                  Amounts.bytes(bytesPerSecond),
-                  Amounts.duration((bytesTotal - bytesDone) / bytesPerSecond));
+          bytesTotal == 0
+              ? "  %s  %s/s".formatted(Amounts.bytes(bytesDone), Amounts.bytes(bytesPerSecond))
+              : "  %s/s  %s left"
+                  .formatted(
+                      Amounts.bytes(bytesPerSecond),
+                      Amounts.duration((bytesTotal - bytesDone) / bytesPerSecond));
     }
     print(work, state, bytesDone, bytesTotal, rate);
   }

@@ -3,7 +3,9 @@ package io.sealift.cli.command.image;
 import io.sealift.cli.download.Address;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /** The {@code FILE} of an import: a local file, standard input or a URL. */
@@ -23,6 +25,17 @@ sealed interface FileArgument {
     @Override
     public Optional<String> fileName() {
       return Optional.of(address.fileName()).filter(name -> !name.isEmpty());
+    }
+  }
+
+  /** Refuses URLs among the data disks. A {@link Path} has made one slash of the two. */
+  static void requireLocal(List<Path> dataDisks) throws CommandFailure {
+    if (dataDisks.stream()
+        .anyMatch(
+            disk ->
+                disk.toString().matches("(?s)\\p{Alpha}\\p{Alnum}+:/.*") && !Files.exists(disk))) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "--data-disk: URLs are not supported; download the file first");
     }
   }
 

@@ -13,6 +13,7 @@ import io.sealift.cli.disk.DiskFile;
 import io.sealift.cli.disk.ImageUpload;
 import io.sealift.cli.disk.LocalFileException;
 import io.sealift.cli.disk.TransferRefusedException;
+import io.sealift.cli.download.DownloadDirectory;
 import io.sealift.cli.terminal.Amounts;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
@@ -24,7 +25,6 @@ import io.sealift.protocol.Transfer;
 import io.sealift.protocol.VersionNumbers;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,8 +54,8 @@ public final class ImageImport extends FollowingCommand {
   @Parameters(
       paramLabel = "FILE",
       description = {
-        "The system disk: a raw, qcow2, vmdk, vhd or OVA file, a block device, or - for standard"
-            + " input, as in: zcat web.raw.gz | sealift image import - --name web",
+        "The system disk: a URL, a raw, qcow2, vmdk, vhd or OVA file, a block device, or - for"
+            + " standard input, as in: zcat web.raw.gz | sealift image import - --name web",
         "One of several disks in an OVA: vm.ova/disk.vmdk"
       })
   private String argument = "";
@@ -101,8 +101,7 @@ public final class ImageImport extends FollowingCommand {
   @Option(
       names = "--temp-dir",
       paramLabel = "DIR",
-      description =
-          "Directory for converted disks and for standard input; the system's by default.")
+      description = "Directory for downloads, converted disks and standard input.")
   private Path temporaryDirectory = Path.of(System.getProperty("java.io.tmpdir"));
 
   private final InputStream input;
@@ -125,10 +124,26 @@ public final class ImageImport extends FollowingCommand {
   protected ExitCode run(RestClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     FileArgument given = FileArgument.parse(argument, "FILE");
-    ImportSource origin = sourceOptions.resolve(given);
+    FileArgument.requireLocal(dataDisks);
+    try (ImportInput origin =
+        sourceOptions.resolve(given, environment(), this::downloads, this::note)) {
+      return run(client, printout, given, origin);
+    }
+  }
+
+  private DownloadDirectory downloads() throws CommandFailure {
+    return spec().commandLine().getParseResult().hasMatchedOption("--temp-dir")
+        ? DownloadDirectory.in(temporaryDirectory)
+        : DownloadDirectory.inCache(environment(), temporaryDirectory);
+  }
+
+  private ExitCode run(RestClient client, Printout printout, FileArgument given, ImportInput origin)
+      throws IOException, InterruptedException, CommandFailure {
     file = origin.path();
     ObjectNode typed = options.typed(client, given);
-    origin.describe(readAs()).ifPresent(described -> typed.set("importedFrom", described));
+    origin
+        .describe(origin.readAs(Optional.ofNullable(format), dataDisks))
+        .ifPresent(described -> typed.set("importedFrom", described));
     if (origin.address().isPresent() && dataDisks.isEmpty() && requestToken == null) {
       ObjectNode request = options.resolved(client, typed, false, this::note);
       Optional<NewestVersion.IsSame> same = NewestVersion.withSameFile(client, request);
@@ -142,27 +157,22 @@ public final class ImageImport extends FollowingCommand {
     }
     try (ProgressDisplay display = progress()) {
       origin.fetch(display);
+    } catch (IOException | InterruptedException | CommandFailure e) {
+      if (origin.hasDownloaded()) {
+        resumable();
+      }
+      throw e;
     }
     List<Path> files = new ArrayList<>(List.of(file));
     files.addAll(dataDisks);
-    PipedDisk piped = new PipedDisk(input, Optional.ofNullable(sizeBytes));
+    PipedDisk piped = new PipedDisk(input, Optional.ofNullable(sizeBytes), origin.pipedChecksum());
     try (InspectedFiles source =
         InspectedFiles.open(files, Optional.ofNullable(format), temporaryDirectory, piped)) {
-      return finish(client, printout, importDisks(client, printout, source, typed));
+      origin.requireUnchanged();
+      ObjectNode result = importDisks(client, printout, source, typed);
+      origin.imported();
+      return finish(client, printout, result);
     }
-  }
-
-  /** What decides, beside its bytes, which disks the file gives. */
-  private List<String> readAs() {
-    List<String> choices = new ArrayList<>();
-    Optional.ofNullable(format).ifPresent(stated -> choices.add(stated.label()));
-    if (file.getParent() != null && Files.isRegularFile(file.getParent())) {
-      choices.add("one disk of an archive");
-    }
-    if (!dataDisks.isEmpty()) {
-      choices.add("with data disks");
-    }
-    return choices;
   }
 
   private ExitCode finish(RestClient client, Printout printout, ObjectNode result)

@@ -13,7 +13,6 @@ import io.sealift.cli.terminal.ExitCode;
 import io.sealift.protocol.StrictJson;
 import io.sealift.protocol.Transfer;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -88,11 +87,7 @@ final class ImportOptions {
         StrictJson.mapper()
             .createObjectNode()
             .put("region", Regions.choose(client, Optional.ofNullable(region)))
-            .put(
-                "name",
-                name == null
-                    ? nameOf(Path.of(file.fileName().orElseThrow().replaceAll("[/\\x00]", "-")))
-                    : name);
+            .put("name", name == null ? nameOf(file.fileName().orElseThrow()) : name);
     labels.addTo(request);
     machine.addTo(request);
     Optional.ofNullable(label).ifPresent(text -> request.put("label", text));
@@ -129,9 +124,9 @@ final class ImportOptions {
     return request;
   }
 
-  /** The name for the image of a file: {@code web} for {@code /vms/web.qcow2}. */
-  static String nameOf(Path file) {
-    String stem = file.getFileName().toString().replaceFirst("(?<=.)\\.[A-Za-z][A-Za-z0-9]*$", "");
+  /** The name for the image of a file: {@code web} for {@code web.qcow2}. */
+  static String nameOf(String fileName) {
+    String stem = fileName.replaceFirst("(?<=.)\\.[A-Za-z][A-Za-z0-9]*$", "");
     String allowed = stem.replaceAll("[^\\p{L}\\p{N}.:_-]+", "-");
     return allowed.matches("\\p{L}.+") ? allowed : "image-" + allowed;
   }

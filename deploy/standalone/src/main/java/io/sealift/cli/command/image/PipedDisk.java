@@ -1,5 +1,6 @@
 package io.sealift.cli.command.image;
 
+import io.sealift.cli.download.Checksum;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.security.MessageDigest;
 import java.util.Optional;
 
 /**
@@ -18,8 +20,9 @@ import java.util.Optional;
  *
  * @param sizeBytes the required size of the input. Without it, the failure of the program that
  *     writes to the pipe looks like the end of the disk
+ * @param checksum the required checksum of the input
  */
-record PipedDisk(InputStream input, Optional<Long> sizeBytes) {
+record PipedDisk(InputStream input, Optional<Long> sizeBytes, Optional<Checksum> checksum) {
   /** The file name that means standard input. */
   static final Path ARGUMENT = Path.of("-");
 
@@ -29,17 +32,22 @@ record PipedDisk(InputStream input, Optional<Long> sizeBytes) {
   /** Writes the input to an empty file, with holes instead of zeros. */
   void writeTo(Path file) throws IOException, CommandFailure {
     try (FileChannel to = FileChannel.open(file, StandardOpenOption.WRITE)) {
-      long received = copy(Channels.newChannel(input), to);
+      Optional<MessageDigest> digest = checksum.map(Checksum::newDigest);
+      long received = copy(Channels.newChannel(input), to, digest);
       if (sizeBytes.isPresent() && sizeBytes.get() != received) {
         throw new CommandFailure(
             ExitCode.REFUSED,
             "standard input ended after %d bytes, but --size is %d"
                 .formatted(received, sizeBytes.get()));
       }
+      if (checksum.isPresent()) {
+        checksum.get().require(Checksum.of(digest.orElseThrow()), "standard input");
+      }
     }
   }
 
-  private static long copy(ReadableByteChannel from, FileChannel to) throws IOException {
+  private static long copy(ReadableByteChannel from, FileChannel to, Optional<MessageDigest> digest)
+      throws IOException {
     ByteBuffer piece = ByteBuffer.allocateDirect(PIECE_BYTES);
     long received = 0;
     boolean ended = false;
@@ -49,6 +57,7 @@ record PipedDisk(InputStream input, Optional<Long> sizeBytes) {
         ended = from.read(piece) < 0;
       }
       piece.flip();
+      digest.ifPresent(sum -> sum.update(piece.duplicate()));
       while (piece.hasRemaining()) {
         ByteBuffer next = piece.slice(piece.position(), Math.min(HOLE_BYTES, piece.remaining()));
         piece.position(piece.position() + next.remaining());

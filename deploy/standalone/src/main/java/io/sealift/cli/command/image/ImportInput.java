@@ -1,0 +1,132 @@
+package io.sealift.cli.command.image;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.cli.disk.DiskFile;
+import io.sealift.cli.download.Checksum;
+import io.sealift.cli.download.Download;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.ProgressDisplay;
+import io.sealift.disk.image.DiskSource;
+import io.sealift.disk.image.ImageFormat;
+import io.sealift.protocol.StrictJson;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Where the first file of an import comes from. This is known before the file is read. */
+final class ImportInput implements AutoCloseable {
+  private final FileArgument file;
+  private final Optional<Checksum> expected;
+
+  private final Optional<Download> download;
+
+  /** A local file as it was before its checksum was computed. */
+  private Optional<Map.Entry<Path, DiskFile.Identity>> checked = Optional.empty();
+
+  ImportInput(FileArgument file, Optional<Checksum> expected, Optional<Download> download) {
+    this.download = download;
+    this.file = file;
+    this.expected = expected;
+  }
+
+  /**
+   * The checksum that the file must have, as {@code sha256:hex} or {@code sha512:hex}. It does not
+   * cover data disks.
+   */
+  Optional<String> checksum() {
+    return expected.map(Checksum::toString);
+  }
+
+  /** The file's URL without credentials, query and fragment. */
+  Optional<String> address() {
+    return file instanceof FileArgument.Remote remote
+        ? Optional.of(remote.address().toString())
+        : Optional.empty();
+  }
+
+  /** The field {@code importedFrom} of the request. Only a file with a checksum has one. */
+  Optional<ObjectNode> describe(List<String> readAs) {
+    return checksum()
+        .map(
+            sum -> {
+              ObjectNode described = StrictJson.mapper().createObjectNode().put("checksum", sum);
+              address().ifPresent(url -> described.put("address", url));
+              return readAs.isEmpty()
+                  ? described
+                  : described.put("readAs", String.join(", ", readAs));
+            });
+  }
+
+  /** What decides, beside its bytes, which disks the file gives. */
+  List<String> readAs(Optional<ImageFormat> format, List<Path> dataDisks) {
+    List<String> choices = new ArrayList<>();
+    format.ifPresent(stated -> choices.add(stated.label()));
+    Path parent = path().getParent();
+    if (parent != null && Files.isRegularFile(parent)) {
+      choices.add("one disk of an archive");
+    }
+    if (!dataDisks.isEmpty()) {
+      choices.add("with data disks");
+    }
+    return choices;
+  }
+
+  /** Where the file is, or will be after {@link #fetch}. */
+  Path path() {
+    return file instanceof FileArgument.Local local ? local.path() : download.orElseThrow().file();
+  }
+
+  /** The checksum for standard input, which is checked while it is read. */
+  Optional<Checksum> pipedChecksum() {
+    return expected.filter(any -> path().equals(PipedDisk.ARGUMENT));
+  }
+
+  /** Downloads the file if it has a URL, and checks its checksum. */
+  void fetch(ProgressDisplay display) throws IOException, InterruptedException, CommandFailure {
+    if (download.isPresent()) {
+      download.get().fetch(display);
+    } else if (expected.isPresent() && pipedChecksum().isEmpty()) {
+      Path parent = path().getParent();
+      // The checksum of a disk inside an OVA is that of the OVA.
+      Path whole = parent != null && Files.isRegularFile(parent) ? parent : path();
+      if (Files.exists(whole) && !Files.isRegularFile(whole) && !DiskSource.isBlockDevice(whole)) {
+        throw new CommandFailure(
+            ExitCode.REFUSED, "%s is no file or block device; use - for a pipe".formatted(whole));
+      }
+      checked = Optional.of(Map.entry(whole, DiskFile.Identity.of(whole)));
+      expected.get().require(expected.get().actual(whole, display), whole.toString());
+    }
+  }
+
+  /** Refuses a file that has changed since {@link #fetch}. Call it when the file is open. */
+  void requireUnchanged() throws IOException, CommandFailure {
+    if (checked.isPresent()
+        && !DiskFile.Identity.of(checked.get().getKey()).equals(checked.get().getValue())) {
+      throw new CommandFailure(ExitCode.REFUSED, "%s changed during the import".formatted(path()));
+    }
+  }
+
+  /** Whether the next run can continue a download of this one. */
+  boolean hasDownloaded() {
+    return download.filter(Download::hasBytes).isPresent();
+  }
+
+  /** Deletes a download after its import. */
+  void imported() throws IOException {
+    if (download.isPresent()) {
+      download.get().delete();
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    if (download.isPresent()) {
+      download.get().close();
+    }
+  }
+}
