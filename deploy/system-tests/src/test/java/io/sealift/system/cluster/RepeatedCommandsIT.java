@@ -7,19 +7,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.sun.net.httpserver.HttpServer;
 import io.sealift.cli.Sealift;
 import io.sealift.protocol.StrictJson;
+import io.sealift.signature.Hashes;
 import io.sealift.system.cluster.ClusterClient.Run;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -177,5 +185,46 @@ class RepeatedCommandsIT {
     Run stuck = run("image import %s -r north --wait", disk("ruled", 8));
     assertThat(stuck.exitCode()).isEqualTo(1);
     assertThat(stuck.err()).contains("ruled:3 needs you: west: key prod is disabled");
+  }
+
+  @Test
+  void aCronLineDownloadsOnlyNewFilesAndTheVersionNamesItsFile() throws Exception {
+    AtomicReference<byte[]> file = new AtomicReference<>(Files.readAllBytes(disk("cron", 20)));
+    AtomicInteger downloads = new AtomicInteger();
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext(
+        "/cron.raw",
+        exchange -> {
+          try (exchange) {
+            downloads.incrementAndGet();
+            exchange.sendResponseHeaders(200, Objects.requireNonNull(file.get()).length);
+            exchange.getResponseBody().write(Objects.requireNonNull(file.get()));
+          }
+        });
+    server.start();
+    String address = "http://127.0.0.1:%d/cron.raw".formatted(server.getAddress().getPort());
+    Supplier<String> sum = () -> "sha256:" + Hashes.sha256Hex(Objects.requireNonNull(file.get()));
+    String line = "image import %s --checksum %s --temp-dir %s -r north --architecture aarch64";
+    try {
+      json(line, address + "?token=secret", sum.get(), work);
+      assertThat(json(line, address, sum.get(), work).path("upToDate").asBoolean()).isTrue();
+      assertThat(downloads).hasValue(1);
+
+      file.set(Files.readAllBytes(disk("cron", 21)));
+      json(line, address + "?token=secret", sum.get(), work);
+      json("image rollback cron:2");
+      assertThat(json(line, address, sum.get(), work).path("withdrawn").asBoolean()).isTrue();
+      assertThat(downloads).hasValue(2);
+
+      assertThat(run("image show cron:2").out())
+          .contains(address, sum.get(), "arm64", "UEFI")
+          .doesNotContain("secret");
+      assertThat(
+              json(line + " --platform Debian", address, sum.get(), work).path("version").asInt())
+          .isEqualTo(3);
+    } finally {
+      server.stop(0);
+    }
   }
 }

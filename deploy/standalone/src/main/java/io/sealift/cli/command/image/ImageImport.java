@@ -3,7 +3,6 @@ package io.sealift.cli.command.image;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.sealift.cli.client.JobWatcher;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.client.RestFailure;
@@ -200,7 +199,7 @@ public final class ImageImport extends FollowingCommand {
           client, printout, source, start(client, earlier.get(), state, Optional.empty()), state);
     }
     ObjectNode request = options.resolved(client, typed, requestToken != null, this::note);
-    source.bootMode().ifPresent(mode -> request.putIfAbsent("bootMode", TextNode.valueOf(mode)));
+
     ArrayNode disks = request.putArray("disks");
     source.disks().forEach(disk -> disks.addObject().put("sizeBytes", disk.sizeBytes()));
     yieldsJob = requestToken == null;

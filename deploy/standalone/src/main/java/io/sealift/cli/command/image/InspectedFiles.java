@@ -61,11 +61,6 @@ final class InspectedFiles implements AutoCloseable {
     return List.copyOf(disks);
   }
 
-  /** The firmware that an OVA names for the system disk: "UEFI" or "BIOS". */
-  Optional<String> bootMode() {
-    return Optional.empty();
-  }
-
   /** The identities of the user's files, in order. */
   List<DiskFile.Identity> identities() {
     return List.copyOf(identities);

@@ -16,7 +16,7 @@ final class MachineOptions {
   @Option(
       names = "--boot-mode",
       paramLabel = "bios|uefi",
-      description = "Firmware that starts the image; by default, the one that an OVA names.")
+      description = "Firmware that starts the image.")
   private @Nullable String bootMode;
 
   @Option(
