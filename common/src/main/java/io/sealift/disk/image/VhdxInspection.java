@@ -30,7 +30,7 @@ final class VhdxInspection {
   private static final int SECTOR_BYTES = 512;
   private static final int MAX_BLOCK_BYTES = 256 << 20;
 
-  /** After the entries for so many bytes of the disk, the block table has one for a bitmap. */
+  /** The block table has an entry for a bitmap after each 4 GiB of the disk. */
   private static final long CHUNK_BYTES = 4L << 30;
 
   private static final int REQUIRED_REGION = 1;

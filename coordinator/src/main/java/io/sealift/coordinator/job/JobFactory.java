@@ -246,7 +246,6 @@ final class JobFactory {
             now,
             target.version().orElse(VersionId.unnamed(job.account(), id)));
     changes.put(image);
-
     if (!traits.equals(Traits.NONE)) {
       changes.put(new ImageProfile(id, ImageProfile.Standing.CURRENT, traits, List.of()));
     }

@@ -101,6 +101,7 @@ public record CatalogEntry(
             .map(id -> state.snapshot(replaced.apply(id)).orElseThrow())
             .map(disk -> new Disk(disk.snapshotId(), disk.origin(), disk.geometry()))
             .toList();
+    Version version = Version.of(state, image.version());
     return new OfImage(
         image.imageId(),
         image.attributes(),
@@ -110,8 +111,8 @@ public record CatalogEntry(
         image.createdAt(),
         disks,
         image.version(),
-        Version.of(state, image.version()).label(),
-        Version.of(state, image.version()).importedFrom());
+        version.label(),
+        version.importedFrom());
   }
 
   public CatalogText text() {

@@ -92,7 +92,12 @@ public record ImageProfile(ImageId imageId, Standing standing, Traits traits, Li
     public static final List<String> BOOT_MODES = List.of("BIOS", "UEFI");
     public static final List<String> ARCHITECTURES = List.of("i386", "x86_64", "arm64");
 
-    /** The traits of an upload. As in the ECS interface, an ARM machine boots with UEFI. */
+    /** The boot mode of an import that names none: an ARM machine boots with UEFI. */
+    public static Optional<String> defaultBootMode(Optional<String> architecture) {
+      return architecture.filter("arm64"::equals).map(arm -> "UEFI");
+    }
+
+    /** The traits of an upload. */
     public static Traits ofImport(
         Optional<String> platform, Optional<String> architecture, Optional<String> bootMode) {
       return new Traits(
@@ -102,7 +107,7 @@ public record ImageProfile(ImageId imageId, Standing standing, Traits traits, Li
               .filter(name -> name.regionMatches(true, 0, "windows", 0, 7))
               .map(name -> "windows"),
           architecture,
-          bootMode.or(() -> architecture.filter("arm64"::equals).map(arm -> "UEFI")),
+          bootMode.or(() -> defaultBootMode(architecture)),
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),

@@ -93,14 +93,12 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
 
   private ImageJson json(ClusterState state, AccountId viewer, Image image, Instant now) {
     boolean isOwn = image.account().equals(viewer);
+    ImageProfile profile = ImageProfile.of(state, image.imageId());
+    Version version = Version.of(state, image.version());
     List<AccountId> sharedWith =
-        isOwn
-            ? ImageProfile.of(state, image.imageId()).shares().stream()
-                .map(ImageProfile.Share::account)
-                .toList()
-            : List.of();
+        isOwn ? profile.shares().stream().map(ImageProfile.Share::account).toList() : List.of();
     Image.Attributes attributes = image.attributes();
-    ImageProfile.Traits traits = ImageProfile.of(state, image.imageId()).traits();
+    ImageProfile.Traits traits = profile.traits();
     Optional<Unusable> unusable = Unusable.of(state, image).or(() -> withoutAgent(image, now));
     return new ImageJson(
         image.imageId(),
@@ -110,8 +108,8 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
         attributes.name(),
         image.version().family().name(),
         image.version().number(),
-        Version.of(state, image.version()).label(),
-        Version.of(state, image.version()).importedFrom().filter(file -> isOwn),
+        version.label(),
+        version.importedFrom().filter(file -> isOwn),
         traits.bootMode(),
         traits.architecture(),
         traits.platform(),
@@ -119,8 +117,7 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
         ImageJson.Status.of(
             unusable.map(Unusable::stage).orElseGet(() -> ImageIndex.Stage.of(state, image))),
         unusable.map(cause -> cause.reason() + (isOwn ? repairFailure(state, image) : "")),
-        Optional.of(Version.of(state, image.version()).has(Version.Standing.WITHDRAWN))
-            .filter(withdrawn -> withdrawn),
+        Optional.of(version.has(Version.Standing.WITHDRAWN)).filter(withdrawn -> withdrawn),
         percent(state, image, now),
         Optional.of(KeyAlias.nameOf(state, image.keyReference())).filter(name -> isOwn),
         Optional.of(image.keyReference()).filter(key -> isOwn && image.isEncrypted()),

@@ -126,7 +126,7 @@ final class ImportedFiles {
                 "BootMode",
                 malformed("InvalidBootMode.Malformed", "BootMode"),
                 Traits.BOOT_MODES.toArray(String[]::new))
-            .or(() -> given.text("Architecture").filter("arm64"::equals).map(arm -> "UEFI")),
+            .or(() -> Traits.defaultBootMode(given.text("Architecture"))),
         given.oneOf(
             "LicenseType",
             new RpcException(

@@ -10,10 +10,7 @@ import java.net.PasswordAuthentication;
 import java.net.Proxy;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.net.URLDecoder;
 import java.net.UnknownHostException;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -64,21 +61,16 @@ public final class Proxies {
       return (HttpURLConnection) target.toURL().openConnection();
     }
     InetSocketAddress address =
-        InetSocketAddress.createUnresolved(proxy.get().getHost(), port(proxy.get()));
+        InetSocketAddress.createUnresolved(proxy.get().getHost(), Urls.port(proxy.get()));
     HttpURLConnection connection =
         (HttpURLConnection) target.toURL().openConnection(new Proxy(Proxy.Type.HTTP, address));
     String user = proxy.get().getRawUserInfo();
     if (user != null) {
-      String credentials =
-          URLDecoder.decode(user.replace("+", "%2B"), StandardCharsets.UTF_8)
-              + (user.contains(":") ? "" : ":");
+      String credentials = Urls.credentials(user);
       if (target.getScheme().equals("https")) {
         connection.setAuthenticator(logins.computeIfAbsent(credentials, Login::new));
       } else {
-        connection.setRequestProperty(
-            "Proxy-Authorization",
-            "Basic "
-                + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8)));
+        connection.setRequestProperty("Proxy-Authorization", Urls.basic(credentials));
       }
     }
     return connection;
@@ -87,7 +79,7 @@ public final class Proxies {
   /** For messages: {@code " through the proxy HOST:PORT"}, or nothing for a direct connection. */
   public String route(URI target) throws IOException {
     return proxyFor(target)
-        .map(proxy -> " through the proxy %s:%d".formatted(proxy.getHost(), port(proxy)))
+        .map(proxy -> " through the proxy %s:%d".formatted(proxy.getHost(), Urls.port(proxy)))
         .orElse("");
   }
 
@@ -117,11 +109,6 @@ public final class Proxies {
     return (lower.isBlank() ? environment.getOrDefault(name, "") : lower).strip();
   }
 
-  private static int port(URI uri) {
-    int standard = "https".equals(uri.getScheme()) ? 443 : 80;
-    return uri.getPort() < 0 ? standard : uri.getPort();
-  }
-
   private boolean isExempt(URI target) {
     String host = target.getHost().toLowerCase(Locale.ROOT).replaceAll("[\\[\\]]", "");
     return Pattern.compile("[,\\s]+")
@@ -129,7 +116,7 @@ public final class Proxies {
             "localhost,127.0.0.0/8,::1,0.0.0.0," + variable("NO_PROXY").toLowerCase(Locale.ROOT))
         .map(
             entry ->
-                entry.matches("([^:]*|\\[.*]):" + port(target))
+                entry.matches("([^:]*|\\[.*]):" + Urls.port(target))
                     ? entry.substring(0, entry.lastIndexOf(':'))
                     : entry)
         .map(entry -> entry.replaceAll("^\\*?\\.|[\\[\\]]", ""))

@@ -1,10 +1,9 @@
 package io.sealift.cli.download;
 
+import io.sealift.cli.client.Urls;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
@@ -53,9 +52,9 @@ public final class Address {
       if (target.getHost() == null || target.getPort() > MAX_PORT) {
         throw new URISyntaxException("", "no host");
       }
-      return new Address(target, shown, Optional.ofNullable(parts.group(2)).map(Address::decoded));
+      return new Address(target, shown, Optional.ofNullable(parts.group(2)).map(Urls::credentials));
     } catch (URISyntaxException | IllegalArgumentException e) {
-      // Without the cause, whose message contains the URL.
+      // The cause is left out, because its message contains the URL.
       throw new IllegalArgumentException(
           "the URL is malformed; check its host, and percent-encode special characters");
     }
@@ -90,10 +89,6 @@ public final class Address {
     return escaped.toString();
   }
 
-  private static String decoded(String text) {
-    return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
-  }
-
   /**
    * The target of a redirect. It keeps the credentials only for the same scheme, host and port.
    *
@@ -120,15 +115,10 @@ public final class Address {
     boolean isSameServer =
         isSecure() == next.isSecure()
             && target.getHost().equalsIgnoreCase(next.target.getHost())
-            && port() == next.port();
+            && Urls.port(target) == Urls.port(next.target);
     URI normal = next.target.getRawPath().contains("./") ? next.target.normalize() : next.target;
     return new Address(
         normal, next.shown, next.credentials.or(() -> credentials.filter(any -> isSameServer)));
-  }
-
-  private int port() {
-    int standard = isSecure() ? 443 : 80;
-    return target.getPort() < 0 ? standard : target.getPort();
   }
 
   /** Whether the scheme is HTTPS. */
@@ -138,7 +128,7 @@ public final class Address {
 
   /** The last part of the path, decoded; empty if the path ends with a slash. */
   public String fileName() {
-    return decoded(target.getRawPath().substring(target.getRawPath().lastIndexOf('/') + 1));
+    return Urls.decoded(target.getRawPath().substring(target.getRawPath().lastIndexOf('/') + 1));
   }
 
   /** The URL to request: with the query, without the credentials. */
@@ -148,12 +138,7 @@ public final class Address {
 
   /** The value of the header {@code Authorization}, if the URL has credentials. */
   Optional<String> authorization() {
-    return credentials
-        .map(text -> text.contains(":") ? text : text + ":")
-        .map(
-            text ->
-                "Basic "
-                    + Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8)));
+    return credentials.map(Urls::basic);
   }
 
   /** The URL without credentials, query and fragment. */

@@ -44,12 +44,9 @@ public record Checksum(String hex) {
 
   /** An empty digest of this algorithm. */
   public MessageDigest newDigest() {
-    return digest(bits());
-  }
 
-  static MessageDigest digest(int bits) {
     try {
-      return MessageDigest.getInstance("SHA-" + bits);
+      return MessageDigest.getInstance("SHA-" + bits());
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException(e);
     }

@@ -71,7 +71,7 @@ public final class Download implements AutoCloseable {
             expected.isPresent() ? address.toString() : "unchecked " + address.target());
   }
 
-  /** Where the file is after {@link #fetch}. It has the ending of the URL's path. */
+  /** Where the file is after {@link #fetch}. Its name ends like the URL's path. */
   public Path file() {
     String name = address.fileName().replaceAll("[^A-Za-z0-9._+-]", "_");
     String end = name.substring(Math.max(0, name.length() - MAX_NAME));

@@ -2,6 +2,7 @@ package io.sealift.cli.download;
 
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
+import io.sealift.signature.Hashes;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -18,7 +19,6 @@ import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -101,15 +101,14 @@ public final class DownloadDirectory {
 
   /** The subdirectory for a download. Its name does not reveal the key. */
   Path entry(String key) {
-    MessageDigest digest = Checksum.digest(256);
-    digest.update(key.getBytes(StandardCharsets.UTF_8));
-    return root.resolve(Checksum.of(digest).hex().substring(0, DIGITS));
+    return root.resolve(
+        Hashes.sha256Hex(key.getBytes(StandardCharsets.UTF_8)).substring(0, DIGITS));
   }
 
   /**
    * Locks and creates a subdirectory, and deletes old ones.
    *
-   * @return holds the lock until it is closed; empty if another run has the lock
+   * @return holds the lock until it is closed; empty if another run holds it
    */
   Optional<FileChannel> lock(Path entry) throws IOException {
     FileChannel locks =

@@ -11,8 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Lists of checksums as distributions publish them. A, B and L stand for digits, and | for a line
- * end.
+ * Lists of checksums as distributions publish them. A, B and L mean digits, and | means a line end.
  */
 class ChecksumListTest {
   private static final String SIGNED =

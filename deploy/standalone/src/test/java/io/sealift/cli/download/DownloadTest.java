@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ProgressDisplay;
+import io.sealift.signature.Hashes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -22,7 +23,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -274,8 +274,7 @@ class DownloadTest {
   }
 
   private static Optional<Checksum> sumOf(byte[] content) {
-    return Optional.of(
-        new Checksum(HexFormat.of().formatHex(Checksum.digest(256).digest(content))));
+    return Optional.of(new Checksum(Hashes.sha256Hex(content)));
   }
 
   private static byte[] random(long seed) {

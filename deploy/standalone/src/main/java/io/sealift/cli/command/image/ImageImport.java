@@ -53,8 +53,8 @@ public final class ImageImport extends FollowingCommand {
   @Parameters(
       paramLabel = "FILE",
       description = {
-        "The system disk: a URL, a raw, qcow2, vmdk, vhd or OVA file, a block device, or - for"
-            + " standard input, as in: zcat web.raw.gz | sealift image import - --name web",
+        "The system disk: a URL, a raw, qcow2, vmdk, vhd, vhdx, vdi or OVA file, a block device, or"
+            + " - for standard input, as in: zcat web.raw.gz | sealift image import - --name web",
         "One of several disks in an OVA: vm.ova/disk.vmdk"
       })
   private String argument = "";
@@ -141,7 +141,7 @@ public final class ImageImport extends FollowingCommand {
     file = origin.path();
     ObjectNode typed = options.typed(client, given);
     origin
-        .describe(origin.readAs(Optional.ofNullable(format), dataDisks))
+        .describe(Optional.ofNullable(format), dataDisks)
         .ifPresent(described -> typed.set("importedFrom", described));
     if (origin.address().isPresent() && dataDisks.isEmpty() && requestToken == null) {
       ObjectNode request = options.resolved(client, typed, false, this::note);
@@ -149,8 +149,7 @@ public final class ImageImport extends FollowingCommand {
       if (same.isPresent()) {
         return finish(client, printout, upToDate(client, printout, request, same.get()));
       }
-    }
-    if (!ImportState.exists(file, typed)) {
+    } else if (!ImportState.exists(file, typed)) {
       // First, because it may refuse, and the disks may be large.
       options.resolved(client, typed, requestToken != null, this::note);
     }
@@ -199,7 +198,6 @@ public final class ImageImport extends FollowingCommand {
           client, printout, source, start(client, earlier.get(), state, Optional.empty()), state);
     }
     ObjectNode request = options.resolved(client, typed, requestToken != null, this::note);
-
     ArrayNode disks = request.putArray("disks");
     source.disks().forEach(disk -> disks.addObject().put("sizeBytes", disk.sizeBytes()));
     yieldsJob = requestToken == null;

@@ -34,14 +34,6 @@ final class ImportInput implements AutoCloseable {
     this.expected = expected;
   }
 
-  /**
-   * The checksum that the file must have, as {@code sha256:hex} or {@code sha512:hex}. It does not
-   * cover data disks.
-   */
-  Optional<String> checksum() {
-    return expected.map(Checksum::toString);
-  }
-
   /** The file's URL without credentials, query and fragment. */
   Optional<String> address() {
     return file instanceof FileArgument.Remote remote
@@ -50,30 +42,33 @@ final class ImportInput implements AutoCloseable {
   }
 
   /** The field {@code importedFrom} of the request. Only a file with a checksum has one. */
-  Optional<ObjectNode> describe(List<String> readAs) {
-    return checksum()
-        .map(
-            sum -> {
-              ObjectNode described = StrictJson.mapper().createObjectNode().put("checksum", sum);
-              address().ifPresent(url -> described.put("address", url));
-              return readAs.isEmpty()
-                  ? described
-                  : described.put("readAs", String.join(", ", readAs));
-            });
+  Optional<ObjectNode> describe(Optional<ImageFormat> format, List<Path> dataDisks) {
+    List<String> readAs = readAs(format, dataDisks);
+    return expected.map(
+        sum -> {
+          ObjectNode described =
+              StrictJson.mapper().createObjectNode().put("checksum", sum.toString());
+          address().ifPresent(url -> described.put("address", url));
+          return readAs.isEmpty() ? described : described.put("readAs", String.join(", ", readAs));
+        });
   }
 
   /** What decides, beside its bytes, which disks the file gives. */
-  List<String> readAs(Optional<ImageFormat> format, List<Path> dataDisks) {
+  private List<String> readAs(Optional<ImageFormat> format, List<Path> dataDisks) {
     List<String> choices = new ArrayList<>();
     format.ifPresent(stated -> choices.add(stated.label()));
-    Path parent = path().getParent();
-    if (parent != null && Files.isRegularFile(parent)) {
+    if (archive().isPresent()) {
       choices.add("one disk of an archive");
     }
     if (!dataDisks.isEmpty()) {
       choices.add("with data disks");
     }
     return choices;
+  }
+
+  /** The OVA, if the path names a disk inside one. */
+  private Optional<Path> archive() {
+    return Optional.ofNullable(path().getParent()).filter(Files::isRegularFile);
   }
 
   /** Where the file is, or will be after {@link #fetch}. */
@@ -91,9 +86,8 @@ final class ImportInput implements AutoCloseable {
     if (download.isPresent()) {
       download.get().fetch(display);
     } else if (expected.isPresent() && pipedChecksum().isEmpty()) {
-      Path parent = path().getParent();
       // The checksum of a disk inside an OVA is that of the OVA.
-      Path whole = parent != null && Files.isRegularFile(parent) ? parent : path();
+      Path whole = archive().orElse(path());
       if (Files.exists(whole) && !Files.isRegularFile(whole) && !DiskSource.isBlockDevice(whole)) {
         throw new CommandFailure(
             ExitCode.REFUSED, "%s is no file or block device; use - for a pipe".formatted(whole));

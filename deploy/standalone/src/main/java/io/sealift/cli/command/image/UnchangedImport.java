@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Ends an import whose disks the newest version already has.
+ * Ends an import that equals the newest version.
  *
  * @param notes takes lines for people
  */
