@@ -1,5 +1,6 @@
 package io.sealift.delta;
 
+import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.StopSignal;
@@ -25,7 +26,7 @@ public final class OlderVersion implements AutoCloseable {
   private static final long NOWHERE = -1;
 
   /** An index holds only what can be read in this time. */
-  static final Duration MAX_INDEX_TIME = Duration.ofMinutes(5);
+  private static final Duration MAX_INDEX_TIME = Duration.ofMinutes(5);
 
   /** After this time, the disk is opened again, because its key may have been disabled. */
   private static final long ALLOWED_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -44,7 +45,8 @@ public final class OlderVersion implements AutoCloseable {
   private long[] heldFingerprints = {};
 
   /**
-   * Opens the disk of an older version. It is called again to see whether that is still allowed.
+   * Opens the disk of an older version. Any thread may call it again, also to see whether that is
+   * still allowed.
    */
   @FunctionalInterface
   public interface Opener {
@@ -144,21 +146,21 @@ public final class OlderVersion implements AutoCloseable {
 
   /**
    * Finds pages anywhere in the older version, and copies them to their places in {@code into}. The
-   * first search reads the whole older version. Returns the pages that were found.
+   * first search starts to index it. Returns the pages that were found.
    */
   BitSet findPages(Pages pages, long[] fingerprints, byte[] into, StopSignal stop)
       throws FailureException {
     if (!isPresent()) {
       return new BitSet();
     }
-    PageIndexes indexes = opened.orElseThrow().indexes();
-    PageIndexes.Use use = new PageIndexes.Use(opened.orElseThrow().name(), pages);
+    Opened own = opened.orElseThrow();
     PageIndex index =
-        indexes.of(use, this::dataPages, (empty, filler) -> fill(empty, pages, filler), stop);
-    if (isWithdrawn) {
-      // The index may lack pages that a later transfer is allowed to find.
-      indexes.forget(use);
-    }
+        own.indexes()
+            .of(
+                new PageIndexes.Use(own.name(), pages),
+                this::dataPages,
+                (empty, filler) -> index(own, empty, pages, filler),
+                stop);
     Search search = new Search(pages, fingerprints, into, stop);
     search.lookUp(index);
     if (index.omitsPages()) {
@@ -166,6 +168,19 @@ public final class OlderVersion implements AutoCloseable {
       search.followNeighbours(-1);
     }
     return search.found();
+  }
+
+  /** Opens the disk again, because this runs on the index's thread. */
+  private static void index(Opened other, PageIndex index, Pages pages, StopSignal stop)
+      throws FailureException {
+    Opened again = new Opened(other.opener().open(), other.opener(), other.name(), other.indexes());
+    try (OlderVersion reader = new OlderVersion(Optional.of(again))) {
+      reader.fill(index, pages, stop);
+      if (reader.isWithdrawn) {
+        // The index lacks pages that a later transfer may be allowed to find.
+        throw new FailureException(FailureCode.RIGHT_WITHDRAWN, "it can no longer be opened");
+      }
+    }
   }
 
   private long dataPages() {

@@ -14,13 +14,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the page indexes of older versions, because all segments of a disk need the same one. All
- * indexes together have a limit, so that large disks cannot exhaust the memory. Safe for use by
- * many threads.
+ * indexes together have a limit, so that large disks cannot exhaust the memory. Each index is
+ * filled by a thread of its own, so that it takes no transfer's slot. Safe for use by many threads.
  */
 public final class PageIndexes {
+  private static final Logger LOGGER = LoggerFactory.getLogger(PageIndexes.class);
+
   /** An index that was unused for this time makes room for another one. */
   private static final Duration NEEDED = Duration.ofMinutes(1);
 
@@ -33,21 +37,25 @@ public final class PageIndexes {
    */
   private static final long MAX_PAGES_OF_DISK = 8 << 20;
 
-  /** Transfers that wait hold slots. After this time they send their pages, and so use the link. */
-  private static final Duration PATIENCE = Duration.ofSeconds(15);
+  /**
+   * Transfers that wait hold slots. So they wait only as long as one segment takes at 100 Mbit/s,
+   * once for each index. Then they send their pages until the index is ready.
+   */
+  private static final Duration PATIENCE = Duration.ofSeconds(5);
 
   /** The name of an older version, and the fingerprints that it is indexed by. */
   record Use(String older, Pages pages) {}
 
-  /** Adds the pages of an older version to an index. */
+  /**
+   * Adds the pages of an older version to an index. It may outlive the transfer that started it.
+   */
   @FunctionalInterface
   interface Filling {
     void fill(PageIndex index, StopSignal stop) throws FailureException;
   }
 
   /** An index, and the work that fills it. The future ends when that work ends, in any way. */
-  private record Kept(
-      PageIndex index, StopSignal filler, CompletableFuture<Boolean> isFilled, long sinceNanos) {}
+  private record Kept(PageIndex index, CompletableFuture<Boolean> isFilled, long sinceNanos) {}
 
   private final long maxPages;
   private final Duration patience;
@@ -65,38 +73,34 @@ public final class PageIndexes {
   }
 
   /**
-   * Returns the index for this use, and fills it if necessary. Only callers with the same use wait
-   * meanwhile, and only at first. Later, or while other indexes use the memory, the result is
+   * Returns the index for this use, and starts to fill it if necessary. Callers with the same use
+   * wait meanwhile, but only at first. Later, or while other indexes use the memory, the result is
    * empty.
    *
    * @param pages the number of pages that hold data
    */
   PageIndex of(Use use, LongSupplier pages, Filling filling, StopSignal stop)
       throws FailureException {
-    while (true) {
+    stop.check();
+    Optional<Kept> added = addIfAbsent(use, pages);
+    added.ifPresent(
+        empty -> {
+          Thread filler = new Thread(() -> fill(use, empty, filling), "page-index");
+          filler.setDaemon(true);
+          filler.start();
+        });
+    @Nullable Kept known = added.orElseGet(() -> kept.getIfPresent(use));
+    while (known != null
+        && !known.isFilled().isDone()
+        && System.nanoTime() - known.sinceNanos() < patience.toNanos()) {
       stop.check();
-      Optional<Kept> own = addIfAbsent(use, pages, stop);
-      if (own.isPresent()) {
-        fill(use, own.get(), filling);
-        return own.get().index();
-      }
-      @Nullable Kept known = kept.getIfPresent(use);
-      if (known == null) {
-        return new PageIndex(0);
-      }
-      if (await(known.isFilled())) {
-        return known.index();
-      }
-      if (known.filler().isGivenUp()) {
-        kept.asMap().remove(use, known);
-      } else if (System.nanoTime() - known.sinceNanos() > patience.toNanos()) {
-        return new PageIndex(0);
-      }
+      await(known.isFilled());
     }
+    return known != null && known.isFilled().getNow(false) ? known.index() : new PageIndex(0);
   }
 
   /** Returns a new, empty index. Empty if this use has one, or if there is no room. */
-  private synchronized Optional<Kept> addIfAbsent(Use use, LongSupplier pages, StopSignal filler) {
+  private synchronized Optional<Kept> addIfAbsent(Use use, LongSupplier pages) {
     if (kept.getIfPresent(use) != null) {
       return Optional.empty();
     }
@@ -111,43 +115,41 @@ public final class PageIndexes {
     if (used() + wanted > maxPages) {
       return Optional.empty();
     }
-    Kept added =
-        new Kept(new PageIndex(wanted), filler, new CompletableFuture<>(), System.nanoTime());
+    Kept added = new Kept(new PageIndex(wanted), new CompletableFuture<>(), System.nanoTime());
     kept.put(use, added);
     return Optional.of(added);
-  }
-
-  void forget(Use use) {
-    kept.invalidate(use);
   }
 
   private long used() {
     return kept.asMap().values().stream().mapToLong(each -> each.index().pages()).sum();
   }
 
-  private void fill(Use use, Kept empty, Filling filling) throws FailureException {
+  private void fill(Use use, Kept empty, Filling filling) {
+    StopSignal evicted =
+        () -> {
+          if (!empty.equals(kept.policy().getIfPresentQuietly(use))) {
+            throw new FailureException(FailureCode.CANCELLED, "another index needs the memory");
+          }
+        };
     try {
-      filling.fill(
-          empty.index(),
-          () -> {
-            // Filling counts as a use.
-            var unused = kept.getIfPresent(use);
-            empty.filler().check();
-          });
+      filling.fill(empty.index(), evicted);
       empty.isFilled().complete(true);
+    } catch (FailureException e) {
+      LOGGER.atInfo().addKeyValue("reason", e.getMessage()).log("the older version is not indexed");
     } finally {
-      if (empty.isFilled().complete(false)) {
+      if (!empty.isFilled().isDone()) {
         kept.asMap().remove(use, empty);
+        empty.isFilled().complete(false);
       }
     }
   }
 
   /** Waits until the next check of the stop signal is due. */
-  private static boolean await(CompletableFuture<Boolean> isFilled) throws FailureException {
+  private static void await(CompletableFuture<Boolean> isFilled) throws FailureException {
     try {
-      return isFilled.get(StopSignal.CHECK_MILLIS, TimeUnit.MILLISECONDS);
+      isFilled.get(StopSignal.CHECK_MILLIS, TimeUnit.MILLISECONDS);
     } catch (TimeoutException | ExecutionException e) {
-      return false;
+      // The caller looks at the future again.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new FailureException(FailureCode.AGENT_STOPPING, "the transfer was interrupted", e);

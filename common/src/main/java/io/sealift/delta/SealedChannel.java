@@ -29,8 +29,8 @@ public final class SealedChannel implements AutoCloseable {
   /** Far below the minute after which a silent connection counts as broken. */
   private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** How long the other side may work between two messages. An index takes less. */
-  private static final Duration MAX_WORK = OlderVersion.MAX_INDEX_TIME.multipliedBy(3);
+  /** How long the other side may work between two messages. */
+  private static final Duration MAX_WORK = Duration.ofMinutes(15);
 
   /** The bytes of a connection. Each call fails if the connection is broken or silent. */
   public interface Wire {

@@ -9,11 +9,12 @@ import io.sealift.copy.StopSignal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class PageIndexesTest {
   private static final long FINGERPRINT = 0x1234_5678_9ABC_DEF0L;
@@ -21,6 +22,18 @@ class PageIndexesTest {
   private final AtomicLong nanos = new AtomicLong();
   private final PageIndexes indexes = new PageIndexes(1_000, PATIENCE, nanos::get);
   private final List<String> read = new ArrayList<>();
+
+  private final CompletableFuture<Boolean> mayEnd = new CompletableFuture<>();
+  private final PageIndexes.Filling endless =
+      (index, stop) -> {
+        mayEnd.join();
+        index.add(FINGERPRINT, 9);
+      };
+
+  @AfterEach
+  void endIndexes() {
+    mayEnd.complete(true);
+  }
 
   private PageIndex of(String base, String source, long pages) throws Exception {
     return indexes.of(
@@ -74,60 +87,44 @@ class PageIndexesTest {
     assertThat(read).containsExactly("s-large");
   }
 
-  /** The second index is asked for while the first one is being filled. */
   @Test
   void oneIndexDoesNotHoldUpAnother() throws Exception {
     PageIndex ready = of("s-ready", "c-1", 10);
-    FutureTask<List<PageIndex>> others =
-        new FutureTask<>(() -> List.of(of("s-ready", "c-1", 10), of("s-new", "c-2", 10)));
+    assertThatThrownBy(() -> indexes.of(large(), () -> 500, endless, soon()))
+        .hasMessage("cancelled");
 
-    indexes.of(
-        large(),
-        () -> 500,
-        (index, stop) -> {
-          new Thread(others).start();
-          assertThat(others).succeedsWithin(PATIENCE);
-        },
-        StopSignal.NONE);
-
-    assertThat(others.get().get(0)).isSameAs(ready);
-    assertThat(others.get().get(1).find(FINGERPRINT)).isEqualTo(7);
+    assertThat(of("s-ready", "c-1", 10)).isSameAs(ready);
+    assertThat(of("s-new", "c-2", 10).find(FINGERPRINT)).isEqualTo(7);
   }
 
   @Test
-  void workThatWaitsForAnIndexCanBeStopped() throws Exception {
-    AtomicInteger checks = new AtomicInteger();
-    StopSignal soon =
-        () -> {
-          if (checks.incrementAndGet() > 1) {
-            throw new FailureException(FailureCode.CANCELLED, "cancelled");
-          }
-        };
-    FutureTask<PageIndex> waiting =
-        new FutureTask<>(() -> indexes.of(large(), () -> 500, (index, stop) -> {}, soon));
+  void anIndexIsFinishedAfterItsFirstTransferHasStopped() throws Exception {
+    assertThatThrownBy(() -> indexes.of(large(), () -> 500, endless, soon()))
+        .hasMessage("cancelled");
+    mayEnd.complete(true);
 
-    indexes.of(
-        large(),
-        () -> 500,
-        (index, stop) -> {
-          new Thread(waiting).start();
-          assertThat(waiting)
-              .failsWithin(PATIENCE)
-              .withThrowableOfType(ExecutionException.class)
-              .withMessageContaining("cancelled");
-        },
-        StopSignal.NONE);
+    assertThat(of("s-large", "c-1", 500).find(FINGERPRINT)).isEqualTo(9);
+  }
+
+  /** Stops work that has started to wait. */
+  private static StopSignal soon() {
+    AtomicInteger checks = new AtomicInteger();
+    return () -> {
+      if (checks.incrementAndGet() > 1) {
+        throw new FailureException(FailureCode.CANCELLED, "cancelled");
+      }
+    };
   }
 
   @Test
   void aHalfFilledIndexIsNotUsed() throws Exception {
     PageIndexes.Filling stopped =
         (index, stop) -> {
-          throw new FailureException(FailureCode.CANCELLED, "cancelled");
+          index.add(FINGERPRINT, 9);
+          throw new FailureException(FailureCode.KEY_DISABLED, "disabled");
         };
-    assertThatThrownBy(() -> indexes.of(large(), () -> 900, stopped, StopSignal.NONE))
-        .hasMessage("cancelled");
 
+    assertThat(indexes.of(large(), () -> 900, stopped, StopSignal.NONE).pages()).isZero();
     assertThat(of("s-large", "c-1", 900).find(FINGERPRINT)).isEqualTo(7);
   }
 
@@ -137,22 +134,13 @@ class PageIndexesTest {
 
   /** Work that waits holds a slot, which other copies need. */
   @Test
-  void workDoesNotWaitLongForALargeIndex() throws Exception {
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void notEvenTheFirstTransferWaitsLongForALargeIndex() throws Exception {
     PageIndexes impatient = new PageIndexes(1_000, Duration.ZERO, System::nanoTime);
-    FutureTask<PageIndex> waiting =
-        new FutureTask<>(
-            () -> impatient.of(large(), () -> 500, (index, stop) -> {}, StopSignal.NONE));
 
-    impatient.of(
-        large(),
-        () -> 500,
-        (index, stop) -> {
-          new Thread(waiting).start();
-          assertThat(waiting).succeedsWithin(PATIENCE);
-        },
-        StopSignal.NONE);
-
-    assertThat(waiting.get().pages()).isZero();
+    for (int transfer = 0; transfer < 2; transfer++) {
+      assertThat(impatient.of(large(), () -> 500, endless, StopSignal.NONE).pages()).isZero();
+    }
   }
 
   @Test

@@ -68,7 +68,7 @@ class LargeBaseIT {
 
       JsonNode job =
           terminal.here(
-              "image", "copy", "newer", "--to=b", "--base=older", "--transfer=compact", "--wait");
+              "image", "copy", "newer", "--to=b", "--base=older", "--max-rate=256K", "--wait");
 
       long sent = terminal.bytesTransferred(job).asLong();
       System.out.printf(
