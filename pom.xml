@@ -36,6 +36,8 @@
     <aliyun-tea-openapi.version>0.3.5</aliyun-tea-openapi.version>
     <aliyun-tea-util.version>0.2.23</aliyun-tea-util.version>
     <aliyun-tea.version>1.3.0</aliyun-tea.version>
+    <commons-compress.version>1.28.0</commons-compress.version>
+    <xz.version>1.12</xz.version>
     <commons-io.version>2.22.0</commons-io.version>
     <archunit.version>1.5.1</archunit.version>
     <checkstyle.version>12.3.1</checkstyle.version>
@@ -528,6 +530,16 @@
         <groupId>commons-io</groupId>
         <artifactId>commons-io</artifactId>
         <version>${commons-io.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-compress</artifactId>
+        <version>${commons-compress.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.tukaani</groupId>
+        <artifactId>xz</artifactId>
+        <version>${xz.version}</version>
       </dependency>
       <!-- Kafka's broker and its libraries ask for different ones. -->
       <dependency>
