@@ -1,7 +1,6 @@
 package io.sealift.cli.disk;
 
 import com.sun.jna.LastErrorException;
-import com.sun.jna.Native;
 import com.sun.jna.Platform;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,11 +14,9 @@ import org.slf4j.LoggerFactory;
  */
 final class DataExtents implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(DataExtents.class);
-  // From linux/fs.h, asm-generic/fcntl.h and asm-generic/errno-base.h. The values are the same on
-  // all machines.
+  // From linux/fs.h and asm-generic/errno-base.h. The values are the same on all machines.
   private static final int SEEK_DATA = 3;
   private static final int SEEK_HOLE = 4;
-  private static final int CLOSE_ON_EXEC = 02000000;
   private static final int ENXIO = 6;
   private static final int UNKNOWN = -1;
 
@@ -50,7 +47,7 @@ final class DataExtents implements AutoCloseable {
       return new DataExtents(UNKNOWN);
     }
     try {
-      return new DataExtents(Libc.open(file.toString(), CLOSE_ON_EXEC));
+      return new DataExtents(Libc.open(file.toString(), Libc.CLOSE_ON_EXEC));
     } catch (LastErrorException | LinkageError e) {
       // Without this information, the whole file is read. This is slower, but correct.
       LOGGER.atDebug().addKeyValue("reason", e.toString()).log("holes are not known");
@@ -58,7 +55,8 @@ final class DataExtents implements AutoCloseable {
     }
   }
 
-  private static boolean isSmall(Path file) {
+  /** Whether the import of a file does not need the native library. */
+  static boolean isSmall(Path file) {
     return Files.isRegularFile(file) && file.toFile().length() <= SMALL_BYTES;
   }
 
@@ -104,23 +102,5 @@ final class DataExtents implements AutoCloseable {
     if (descriptor != UNKNOWN) {
       Libc.close(descriptor);
     }
-  }
-
-  /** The three system calls. Only for 64-bit systems, because offsets are shorter on others. */
-  private static final class Libc {
-    static {
-      if (Native.LONG_SIZE != Long.BYTES) {
-        throw new UnsatisfiedLinkError("offsets are not of 64 bits here");
-      }
-      Native.register(Libc.class, "c");
-    }
-
-    private Libc() {}
-
-    static native int open(String path, int flags) throws LastErrorException;
-
-    static native long lseek(int descriptor, long offset, int whence) throws LastErrorException;
-
-    static native int close(int descriptor) throws LastErrorException;
   }
 }

@@ -32,4 +32,11 @@ public sealed class LocalFileException extends IOException {
       super(message);
     }
   }
+
+  /** A running VM has locked the file. */
+  public static final class InUse extends LocalFileException {
+    InUse(String message) {
+      super(message);
+    }
+  }
 }

@@ -1,0 +1,129 @@
+package io.sealift.cli.disk;
+
+import com.sun.jna.LastErrorException;
+import io.sealift.disk.image.DiskSource;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Finds out whether a running QEMU uses a file or block device. QEMU locks byte 100 + n of a disk
+ * for each permission n that it has, and byte 200 + n for each permission that it denies to others.
+ * This class only asks for these locks. It takes none, and needs only the right to read. It finds
+ * no locks on other systems than Linux. Thread-safe.
+ */
+public final class VmLock {
+  private static final Range ANY_USE = new Range(100, 299);
+
+  /** The permissions "write", "write unchanged" and "resize". */
+  private static final Range WRITING = new Range(101, 103);
+
+  // From asm-generic/fcntl.h: a command, two types of locks, and the layout of struct flock.
+  private static final int F_OFD_GETLK = 36;
+  private static final short F_WRLCK = 1;
+  private static final short F_UNLCK = 2;
+  private static final int FLOCK_BYTES = 32;
+  private static final int FLOCK_START = 8;
+  private static final int FLOCK_LENGTH = 16;
+
+  private static final Path LOCKS = Path.of("/proc/locks");
+
+  /** {@link #LOCKS} has all locks of these file systems. It lacks those of other NFS clients. */
+  private static final Set<String> LOCAL = Set.of("ext4", "xfs", "btrfs", "zfs", "tmpfs");
+
+  private record Range(long first, long last) {}
+
+  private VmLock() {}
+
+  /**
+   * Checks a file or device that will be replaced or written. No VM may have it open, not even as a
+   * backing file. A missing file passes.
+   *
+   * @throws LocalFileException.InUse if a VM uses it
+   * @throws AccessDeniedException if the user cannot read it, so that its locks are unknown
+   */
+  public static void requireUnused(Path disk) throws IOException {
+    if (isLocked(disk, ANY_USE)) {
+      throw new LocalFileException.InUse(
+          "%s is in use by a VM; stop the VM, or choose another output".formatted(disk));
+    }
+  }
+
+  /**
+   * Checks a file or device that will be read. VMs may read it too, as they read a backing file. A
+   * missing file passes.
+   *
+   * @throws LocalFileException.InUse if a VM can write it
+   * @throws AccessDeniedException if the user cannot read it
+   */
+  public static void requireUnwritten(Path disk) throws IOException {
+    if (isLocked(disk, WRITING)) {
+      throw new LocalFileException.InUse(
+          "%s is in use by a VM; stop the VM, or import a snapshot of the disk".formatted(disk));
+    }
+  }
+
+  private static boolean isLocked(Path disk, Range range) throws IOException {
+    if (!System.getProperty("os.name", "").equals("Linux")
+        || !Files.exists(disk)
+        || !(Files.isRegularFile(disk) || DiskSource.isBlockDevice(disk))) {
+      return false;
+    }
+    if (!Files.isReadable(disk)) {
+      throw new AccessDeniedException(disk.toString());
+    }
+    // The list saves the time to load the native library.
+    if (DataExtents.isSmall(disk) && isLocal(disk) && !isListed(disk, range)) {
+      return false;
+    }
+    try {
+      return ask(disk, range);
+    } catch (LastErrorException | LinkageError e) {
+      return Files.isReadable(LOCKS) && isListed(disk, range);
+    }
+  }
+
+  private static boolean isLocal(Path file) {
+    try {
+      return Files.isReadable(LOCKS) && LOCAL.contains(Files.getFileStore(file).type());
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /** Ignores the device's number, because btrfs shows another one there than for its files. */
+  private static boolean isListed(Path disk, Range range) throws IOException {
+    Matcher lock =
+        Pattern.compile(":" + Files.getAttribute(disk, "unix:ino") + " (\\d+) (\\d+)")
+            .matcher(Files.readString(LOCKS));
+    while (lock.find()) {
+      if (Long.parseLong(lock.group(1)) <= range.last()
+          && Long.parseLong(lock.group(2)) >= range.first()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Java could only try to take the lock, and would have to open the disk for writing. */
+  private static boolean ask(Path disk, Range range) {
+    byte[] bytes = new byte[FLOCK_BYTES];
+    ByteBuffer lock = ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder());
+    lock.putShort(0, F_WRLCK)
+        .putLong(FLOCK_START, range.first())
+        .putLong(FLOCK_LENGTH, range.last() - range.first() + 1);
+    int descriptor = Libc.open(disk.toString(), Libc.CLOSE_ON_EXEC);
+    try {
+      Libc.fcntl(descriptor, F_OFD_GETLK, bytes);
+      return lock.getShort(0) != F_UNLCK;
+    } finally {
+      Libc.close(descriptor);
+    }
+  }
+}
