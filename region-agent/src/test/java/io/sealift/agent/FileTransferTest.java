@@ -321,4 +321,16 @@ class FileTransferTest {
 
     assertThat(inspect(wanted, " ").statusCode()).isEqualTo(401);
   }
+
+  @Test
+  void anInvalidNameIsNotReportedAsMissing() throws Exception {
+    Files.write(north.bucket("My_Disks").resolve("disk.raw"), disk);
+    BucketFile wanted =
+        new BucketFile(TestCluster.ACCOUNT, "My_Disks", "disk.raw", "raw", Optional.empty());
+
+    assertThat(inspect(wanted).problem().orElseThrow().reason())
+        .startsWith("the bucket name is invalid");
+    assertThat(inspect(file(".disk.raw", "raw")).problem().orElseThrow().reason())
+        .startsWith("the file name is invalid");
+  }
 }

@@ -30,7 +30,7 @@ record BucketPath(List<Path> folders, Path name) {
       throws FileRefusedException {
     List<Path> parts = new ArrayList<>(bucket(account, bucket));
     if (object.getBytes(UTF_8).length > MAX_OBJECT_BYTES) {
-      throw noObject();
+      throw invalidObject();
     }
     for (String part : object.split("/", -1)) {
       boolean plain =
@@ -40,7 +40,7 @@ record BucketPath(List<Path> folders, Path name) {
               && part.indexOf('\\') < 0
               && ForeignText.isPrintable(part);
       if (!plain) {
-        throw noObject();
+        throw invalidObject();
       }
       parts.add(path(part));
     }
@@ -55,7 +55,10 @@ record BucketPath(List<Path> folders, Path name) {
 
   static List<Path> bucket(AccountId account, String bucket) throws FileRefusedException {
     if (!BUCKET.matcher(bucket).matches()) {
-      throw noBucket();
+      throw new FileRefusedException(
+          FileInspection.Kind.NO_BUCKET,
+          "the bucket name is invalid; use 3 to 63 lower-case letters, digits and hyphens,"
+              + " with no hyphen at either end");
     }
     return List.of(Path.of(account.value()), Path.of(bucket));
   }
@@ -64,8 +67,16 @@ record BucketPath(List<Path> folders, Path name) {
     try {
       return Path.of(part);
     } catch (InvalidPathException e) {
-      throw noObject(); // The file system does not support these characters.
+      throw invalidObject(); // The file system does not support these characters.
     }
+  }
+
+  private static FileRefusedException invalidObject() {
+    return new FileRefusedException(
+        FileInspection.Kind.NO_OBJECT,
+        "the file name is invalid; use at most %d bytes, in parts of 1 to %d bytes"
+                .formatted(MAX_OBJECT_BYTES, MAX_NAME_BYTES)
+            + " with no leading dot, backslash or control character");
   }
 
   static FileRefusedException noBucket() {

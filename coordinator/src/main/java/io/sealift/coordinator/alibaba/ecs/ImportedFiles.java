@@ -175,10 +175,14 @@ final class ImportedFiles {
               "The specified region has no directory to import from and export to.");
       case NO_BUCKET ->
           new RpcException(
-              400, "InvalidOSSBucket.NotFound", "The specified OSSBucket does not exist.");
+              400,
+              "InvalidOSSBucket.NotFound",
+              "The specified OSSBucket does not exist: %s.".formatted(problem.reason()));
       case NO_OBJECT ->
           new RpcException(
-              400, "InvalidOSSObject.NotFound", "The specified OSSObject does not exist.");
+              400,
+              "InvalidOSSObject.NotFound",
+              "The specified OSSObject does not exist: %s.".formatted(problem.reason()));
       case FORMAT ->
           new RpcException(
               400,
@@ -188,7 +192,8 @@ final class ImportedFiles {
           new RpcException(
               400,
               "InvalidImageFormat.RegionNotSupported",
-              "The specified image format is not supported in the region.");
+              "The specified image format is not supported in the region: %s."
+                  .formatted(problem.reason()));
       case SIZE ->
           size(problem.index(), "The specified size is not valid: %s.".formatted(problem.reason()));
     };
