@@ -60,8 +60,8 @@ public final class RegionAgentConfig {
           ConfigType.BOOLEAN,
           "false",
           "Allows other formats than raw in the exchange directory. The agent converts them with"
-              + " qemu-img, which runs as the agent's user and could read the key ring. Install"
-              + " bubblewrap (bwrap) to limit qemu-img to its input and output file.");
+              + " qemu-img in a sandbox, and refuses them if the sandbox does not work. Needs the"
+              + " packages qemu-utils and bubblewrap, and user namespaces.");
   private static final ConfigKey<ByteSize> CONVERSION_MEMORY =
       ConfigKey.withDefault(
           "exchange.conversion-memory",
@@ -233,7 +233,7 @@ public final class RegionAgentConfig {
                         directory,
                         values.get(CONVERSION)
                             ? Optional.of(
-                                new QemuImg(
+                                QemuImg.onlyInSandbox(
                                     values.get(CONVERSION_MEMORY).bytes(),
                                     values.get(CONVERSION_TIME)))
                             : Optional.empty())),

@@ -1,6 +1,7 @@
 package io.sealift.disk.image;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.protocol.ForeignText;
 import io.sealift.protocol.StrictJson;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -11,16 +12,26 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Converts disk images with {@code qemu-img}. The program reads only the file that {@link
  * ImageInspector} accepted, in the inspected format, and no files that the image names. It runs
  * without a shell, confined, and with limits on time, memory and output. The conversion fails
- * unless the new disk is as large as the inspected one.
+ * unless the new disk is as large as the inspected one. Safe for use by many threads.
  */
 public final class QemuImg {
+  private static final Logger LOGGER = LoggerFactory.getLogger(QemuImg.class);
   private static final String PROGRAM = "qemu-img";
+  private static final String NOT_INSTALLED =
+      "qemu-img is not installed; install the package qemu-utils (Debian, Ubuntu) or qemu-img";
+  private static final String NO_SANDBOX = "qemu-img must run in a sandbox, but ";
+
   public static final long DEFAULT_MEMORY_BYTES = 4L << 30;
 
   private static final Duration DEFAULT_TIME = Duration.ofHours(12);
@@ -35,25 +46,55 @@ public final class QemuImg {
 
   private final long memoryBytes;
   private final Duration longest;
+  private final AtomicBoolean warned = new AtomicBoolean();
 
+  /** Receives a warning if there is no sandbox. If empty, the sandbox is required. */
+  private final Optional<Consumer<String>> warnings;
+
+  /** Creates a converter that logs a warning if it runs without the sandbox. */
   public QemuImg() {
-    this(DEFAULT_MEMORY_BYTES, DEFAULT_TIME);
+    this(line -> LOGGER.atWarn().addKeyValue("detail", line).log("conversion without a sandbox"));
   }
 
   /**
-   * Creates a converter with these limits.
+   * Creates a converter for a user's own files.
+   *
+   * @param warnings receives one line for the user, before the first conversion without the sandbox
+   */
+  public QemuImg(Consumer<String> warnings) {
+    this(DEFAULT_MEMORY_BYTES, DEFAULT_TIME, Optional.of(warnings));
+  }
+
+  private QemuImg(long memoryBytes, Duration longest, Optional<Consumer<String>> warnings) {
+    this.memoryBytes = memoryBytes;
+    this.longest = longest;
+    this.warnings = warnings;
+  }
+
+  /**
+   * Creates a converter that fails if the sandbox does not work.
    *
    * @param memoryBytes address space of one conversion
    * @param longest maximum time of one conversion
    */
-  public QemuImg(long memoryBytes, Duration longest) {
-    this.memoryBytes = memoryBytes;
-    this.longest = longest;
+  public static QemuImg onlyInSandbox(long memoryBytes, Duration longest) {
+    return new QemuImg(memoryBytes, longest, Optional.empty());
   }
 
-  /** Whether {@code qemu-img} can run on this machine. */
-  public static boolean available() throws InterruptedException {
-    return Confinement.runs(List.of(PROGRAM, "--version"));
+  /** Whether {@code qemu-img} is installed on this machine. */
+  public static boolean available() {
+    return Confinement.find(PROGRAM).isPresent();
+  }
+
+  /** Why this converter would now refuse every image, as a line for users. */
+  public Optional<String> problem() throws InterruptedException {
+    Optional<Path> program = Confinement.find(PROGRAM);
+    if (program.isEmpty()) {
+      return Optional.of(NOT_INSTALLED);
+    }
+    return warnings.isPresent()
+        ? Optional.empty()
+        : Confinement.sandboxProblem(program.get()).map(NO_SANDBOX::concat);
   }
 
   /** Called while a conversion runs. It ends the conversion by throwing an exception. */
@@ -77,14 +118,17 @@ public final class QemuImg {
   public <E extends Exception> void convert(
       InspectedImage image, ImageFormat format, Path target, Pulse<E> pulse)
       throws IOException, InterruptedException, E {
+    Path program = Confinement.find(PROGRAM).orElseThrow(() -> new IOException(NOT_INSTALLED));
     boolean ownTarget = !Files.exists(target);
     if (ownTarget) {
       Files.createFile(target);
     }
     boolean converted = false;
-    try {
+    try (Confinement confinement = confine(program, image.source().path())) {
       requireSpace(target);
-      run(command(image, format, target), target, pulse);
+      List<String> command = command(program, description(image, input(confinement)), format);
+      long outputBytes = image.sizeBytes() + METADATA_ALLOWANCE;
+      run(confinement.start(command, target, memoryBytes, outputBytes), target, pulse);
       requireSize(target, format, image.sizeBytes());
       converted = true;
     } finally {
@@ -94,28 +138,44 @@ public final class QemuImg {
     }
   }
 
-  private ProcessBuilder command(InspectedImage image, ImageFormat format, Path target)
-      throws InterruptedException {
-    List<String> command = new ArrayList<>(List.of(PROGRAM, "convert", "-O", format.driver()));
+  private Confinement confine(Path program, Path input) throws IOException, InterruptedException {
+    Optional<String> problem = Confinement.sandboxProblem(program);
+    if (problem.isEmpty()) {
+      return Confinement.inSandbox(input);
+    }
+    Consumer<String> user = warnings.orElseThrow(() -> new IOException(NO_SANDBOX + problem.get()));
+    if (!warned.getAndSet(true)) {
+      user.accept(
+          "warning: qemu-img runs without a sandbox, so use only files that you trust: "
+              + problem.get());
+    }
+    return Confinement.withoutSandbox(input);
+  }
+
+  private static List<String> command(Path program, ObjectNode source, ImageFormat format) {
+    List<String> command =
+        new ArrayList<>(List.of(program.toString(), "convert", "-O", format.driver()));
     if (format == ImageFormat.VHD) {
       // Otherwise the disk grows to the next size that cylinders, heads and sectors can express.
       command.addAll(List.of("-o", "force_size=on"));
     }
-    command.addAll(List.of("--", "json:" + description(image), Confinement.OUTPUT));
-    return Confinement.of(
-        command,
-        image.source().path(),
-        target,
-        memoryBytes,
-        image.sizeBytes() + METADATA_ALLOWANCE);
+    command.addAll(List.of("--", "json:" + source, Confinement.OUTPUT));
+    return command;
+  }
+
+  private static ObjectNode input(Confinement confinement) {
+    ObjectNode node = StrictJson.mapper().createObjectNode();
+    if (!confinement.inputIsSocket()) {
+      return node.put("driver", "file").put("filename", confinement.input());
+    }
+    node.putObject("server").put("type", "unix").put("path", confinement.input());
+    return node.put("driver", "nbd");
   }
 
   /**
    * Describes the image so that {@code qemu-img} detects nothing by itself and opens no other file.
    */
-  private static ObjectNode description(InspectedImage image) {
-    ObjectNode file = StrictJson.mapper().createObjectNode().put("driver", "file");
-    file.put("filename", Confinement.INPUT);
+  private static ObjectNode description(InspectedImage image, ObjectNode file) {
     ObjectNode content = StrictJson.mapper().createObjectNode();
     if (image.isVerbatim()) {
       return part(content, image.source().offset(), image.sizeBytes()).set("file", file);
@@ -165,16 +225,8 @@ public final class QemuImg {
     }
   }
 
-  private <E extends Exception> void run(ProcessBuilder command, Path output, Pulse<E> pulse)
+  private <E extends Exception> void run(Process process, Path output, Pulse<E> pulse)
       throws IOException, InterruptedException, E {
-    command.environment().put("LC_ALL", "C"); // Its messages are parsed below.
-    Process process;
-    try {
-      process = command.start();
-    } catch (IOException e) {
-      throw new IOException(
-          "qemu-img is not installed: install the package qemu-utils or qemu-img", e);
-    }
     ByteArrayOutputStream said = new ByteArrayOutputStream();
     long deadline = System.nanoTime() + longest.toNanos();
     try {
@@ -188,9 +240,7 @@ public final class QemuImg {
       }
       drain(process.getErrorStream(), said);
     } finally {
-      // If a sandbox is killed while it starts, its child process would stay and wait for it.
-      process.descendants().forEach(ProcessHandle::destroyForcibly);
-      process.destroyForcibly();
+      Confinement.kill(process);
     }
     if (process.exitValue() == ENDED_BY_CTRL_C) {
       // Ctrl-C interrupts qemu-img and this process. Give this process time to notice it, too.
@@ -212,7 +262,8 @@ public final class QemuImg {
   /** A write error may be temporary. An error in the image is permanent. */
   private static IOException failure(String said) {
     String reason = said.lines().findFirst().orElse("no reason given");
-    String message = "qemu-img failed: " + reason;
+    String message =
+        "qemu-img failed: " + ForeignText.of(reason.replaceFirst("'json:.*}'", "the image"));
     return reason.contains("error while writing") || reason.contains("error while converting")
         ? new IOException(message)
         : new ConversionException(message);

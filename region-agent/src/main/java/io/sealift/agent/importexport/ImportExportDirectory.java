@@ -14,6 +14,8 @@ import io.sealift.protocol.FoundFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Access to the region's exchange directory and to this agent's scratch folder.
@@ -23,6 +25,8 @@ import java.util.Optional;
  */
 public record ImportExportDirectory(
     BucketFiles files, Scratch scratch, Optional<QemuImg> converter, Leftovers leftovers) {
+  private static final Logger LOGGER = LoggerFactory.getLogger(ImportExportDirectory.class);
+
   /**
    * Opens the directory, which must exist.
    *
@@ -31,6 +35,7 @@ public record ImportExportDirectory(
   public static ImportExportDirectory open(
       Path directory, Path store, AgentId agent, Optional<QemuImg> converter)
       throws StoreException {
+    converter.ifPresent(ImportExportDirectory::check);
     try {
       BucketFiles files = new BucketFiles(directory.toRealPath());
       Leftovers leftovers = new Leftovers(store, files);
@@ -64,12 +69,35 @@ public record ImportExportDirectory(
     }
   }
 
-  /** Returns the converter for formats other than raw. Fails if this agent has none. */
+  /** Returns the converter for formats other than raw. Fails if this agent has none that works. */
   public QemuImg requireConverter() throws FileRefusedException {
-    return converter.orElseThrow(
-        () ->
-            new FileRefusedException(
-                FileInspection.Kind.NO_CONVERSION, "the region's agents accept only raw files"));
+    String refusal = "the region's agents accept only raw files";
+    if (converter.isEmpty()) {
+      throw new FileRefusedException(FileInspection.Kind.NO_CONVERSION, refusal);
+    }
+    Optional<String> problem = check(converter.get());
+    if (problem.isPresent()) {
+      throw new FileRefusedException(
+          FileInspection.Kind.NO_CONVERSION, refusal + ": " + problem.get());
+    }
+    return converter.get();
+  }
+
+  /** Logs and returns the reason why a converter does not work. */
+  private static Optional<String> check(QemuImg converter) {
+    try {
+      Optional<String> problem = converter.problem();
+      problem.ifPresent(
+          reason ->
+              LOGGER
+                  .atWarn()
+                  .addKeyValue("reason", reason)
+                  .log("exchange.conversion is on, but this agent cannot convert"));
+      return problem;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return Optional.empty(); // The agent stops. A conversion checks the sandbox again.
+    }
   }
 
   /** Inspects a file, if this agent can read its format. */
