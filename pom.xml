@@ -37,6 +37,7 @@
     <aliyun-tea-util.version>0.2.23</aliyun-tea-util.version>
     <aliyun-tea.version>1.3.0</aliyun-tea.version>
     <commons-compress.version>1.28.0</commons-compress.version>
+    <jazzer.version>0.30.0</jazzer.version>
     <xz.version>1.12</xz.version>
     <commons-io.version>2.22.0</commons-io.version>
     <archunit.version>1.5.1</archunit.version>
@@ -540,6 +541,11 @@
         <groupId>org.tukaani</groupId>
         <artifactId>xz</artifactId>
         <version>${xz.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.code-intelligence</groupId>
+        <artifactId>jazzer</artifactId>
+        <version>${jazzer.version}</version>
       </dependency>
       <!-- Kafka's broker and its libraries ask for different ones. -->
       <dependency>

@@ -13,6 +13,9 @@ import java.util.Optional;
  * freed however the process ends. On other systems, {@link #close} deletes it.
  */
 public final class TemporaryFile implements AutoCloseable {
+  /** Space that must stay free, because a foreign file may hold more than fits. */
+  private static final long FREE_BYTES = 64L << 20;
+
   private final FileChannel channel;
   private final Path name;
   private final Optional<Path> descriptor;
@@ -54,6 +57,19 @@ public final class TemporaryFile implements AutoCloseable {
       }
     }
     return Optional.empty();
+  }
+
+  /**
+   * Fails if the disk of a growing file is almost full. The file needs no name, and so no
+   * directory.
+   */
+  public static void requireSpace(Path file) throws IOException {
+    long free = file.toFile().getUsableSpace();
+    if (free < FREE_BYTES) {
+      throw new IOException(
+          "No space left: %d MiB are free, and %d MiB must stay free"
+              .formatted(free >> 20, FREE_BYTES >> 20));
+    }
   }
 
   /** The path to open the file, in this process and its children, until {@link #close}. */

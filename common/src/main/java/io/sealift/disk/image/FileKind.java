@@ -58,7 +58,8 @@ public enum FileKind {
   RAR("rar", "unrar x %s", "", at(0, "Rar!\u001a\u0007")),
   GZIP("gzip", "gzip -dc %s > %s", "", at(0, "\u001f\u008b\u0008")),
   XZ("xz", "xz -dc %s > %s", "", at(0, "\u00fd7zXZ\0")),
-  ZSTD("zstd", "zstd -dc %s > %s", "", at(0, "(\u00b5/\u00fd")),
+  /** A file of pzstd starts with a frame that readers skip. */
+  ZSTD("zstd", "zstd -dc %s > %s", "", at(0, "(\u00b5/\u00fd"), at(0, "P*M\u0018")),
   BZIP2("bzip2", "bzip2 -dc %s > %s", "", at(4, "1AY&SY")),
   LZ4("lz4", "lz4 -dc %s > %s", "", at(0, "\u0004\"M\u0018"));
 
@@ -105,6 +106,11 @@ public enum FileKind {
     return kinds;
   }
 
+  /** Whether this is the name of a compressed tar archive. */
+  public static boolean isPackedArchive(String name) {
+    return PACKED_ARCHIVE.matcher(name).matches();
+  }
+
   public String label() {
     return label;
   }
@@ -120,7 +126,7 @@ public enum FileKind {
    */
   public String unpacking(Path file) {
     String name = file.toString();
-    FileKind kind = PACKED_ARCHIVE.matcher(name).matches() ? TAR : this;
+    FileKind kind = isPackedArchive(name) ? TAR : this;
     return kind.command.formatted(quoted(name), quoted(kind.output(name)));
   }
 

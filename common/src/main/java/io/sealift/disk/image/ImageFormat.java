@@ -41,4 +41,11 @@ public enum ImageFormat {
   public static Optional<ImageFormat> named(String label) {
     return Arrays.stream(values()).filter(format -> format.label().equals(label)).findFirst();
   }
+
+  /** The format that the extension of a file's name stands for. */
+  public static Optional<ImageFormat> ofFileName(String name) {
+    return Arrays.stream(values())
+        .filter(format -> name.toLowerCase(Locale.ROOT).endsWith("." + format.label()))
+        .findFirst();
+  }
 }

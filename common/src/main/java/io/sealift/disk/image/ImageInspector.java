@@ -14,6 +14,24 @@ import java.util.Optional;
  * is declared by the caller, never guessed.
  */
 public final class ImageInspector {
+  private final boolean allowsTruncated;
+
+  /**
+   * Creates an inspector that refuses a raw disk which is shorter than its partition table says.
+   */
+  public ImageInspector() {
+    this(false);
+  }
+
+  private ImageInspector(boolean allowsTruncated) {
+    this.allowsTruncated = allowsTruncated;
+  }
+
+  /** Returns an inspector that does not look at partition tables. */
+  public static ImageInspector allowingTruncated() {
+    return new ImageInspector(true);
+  }
+
   /**
    * Inspects a file of the declared format.
    *
@@ -53,13 +71,21 @@ public final class ImageInspector {
     }
   }
 
-  private static long sizeBytes(ImageBytes file, ImageFormat declared)
+  private long sizeBytes(ImageBytes file, ImageFormat declared)
       throws IOException, ImageRefusedException {
     if (file.size() == 0) {
       throw new ImageRefusedException("the file is empty");
     }
     if (declared != ImageFormat.RAW) {
       requireMark(declared, FileKind.of(file));
+    } else if (!allowsTruncated) {
+      long needed = PartitionTable.diskBytes(file);
+      ImageRefusedException.refuseIf(
+          needed > file.size(),
+          "the disk has %d bytes, but its partition table needs %d; get the whole file, or use"
+              + " image import --allow-truncated",
+          file.size(),
+          needed);
     }
     long sizeBytes =
         switch (declared) {

@@ -24,7 +24,7 @@ public final class InspectedImage {
     return new InspectedImage(new DiskSource(disk, 0, sizeBytes), ImageFormat.RAW, sizeBytes, true);
   }
 
-  DiskSource source() {
+  public DiskSource source() {
     return source;
   }
 
@@ -38,12 +38,7 @@ public final class InspectedImage {
   }
 
   /** Whether the source starts with the disk's bytes, not encoded in any way. */
-  boolean isVerbatim() {
+  public boolean isVerbatim() {
     return verbatim;
-  }
-
-  /** Whether the file starts with the disk's bytes, so that it can be read without conversion. */
-  public boolean isPlainFile() {
-    return verbatim && source.offset() == 0;
   }
 }

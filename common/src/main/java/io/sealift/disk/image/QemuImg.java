@@ -1,6 +1,7 @@
 package io.sealift.disk.image;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.file.TemporaryFile;
 import io.sealift.protocol.ForeignText;
 import io.sealift.protocol.StrictJson;
 import java.io.ByteArrayOutputStream;
@@ -40,9 +41,6 @@ public final class QemuImg {
   private static final long PULSE_MILLIS = 100;
   private static final long METADATA_ALLOWANCE = 1L << 30;
   private static final int SECTOR_BYTES = 512;
-
-  /** Space that a conversion must leave free, because a file may claim to hold more than fits. */
-  private static final long FREE_BYTES = 64L << 20;
 
   private final long memoryBytes;
   private final Duration longest;
@@ -125,7 +123,7 @@ public final class QemuImg {
     }
     boolean converted = false;
     try (Confinement confinement = confine(program, image.source().path())) {
-      requireSpace(target);
+      TemporaryFile.requireSpace(target);
       List<String> command = command(program, description(image, input(confinement)), format);
       long outputBytes = image.sizeBytes() + METADATA_ALLOWANCE;
       run(confinement.start(command, target, memoryBytes, outputBytes), target, pulse);
@@ -205,23 +203,13 @@ public final class QemuImg {
       throws IOException {
     long written;
     try {
-      written = new ImageInspector().inspect(target, format).sizeBytes();
+      written = ImageInspector.allowingTruncated().inspect(target, format).sizeBytes();
     } catch (ImageRefusedException e) {
       throw new ConversionException("qemu-img wrote an invalid image: " + e.getMessage());
     }
     if (written != wholeSectors(sizeBytes)) {
       throw new ConversionException(
           "qemu-img made a disk of %d bytes from one of %d".formatted(written, sizeBytes));
-    }
-  }
-
-  /** Checks the disk of the file itself: a temporary file may have no name, and so no directory. */
-  private static void requireSpace(Path output) throws IOException {
-    long free = output.toFile().getUsableSpace();
-    if (free < FREE_BYTES) {
-      throw new IOException(
-          "No space left for qemu-img: %d MiB are free, and %d MiB must stay free"
-              .formatted(free >> 20, FREE_BYTES >> 20));
     }
   }
 
@@ -233,7 +221,7 @@ public final class QemuImg {
       while (!process.waitFor(PULSE_MILLIS, TimeUnit.MILLISECONDS)) {
         drain(process.getErrorStream(), said);
         pulse.beat();
-        requireSpace(output);
+        TemporaryFile.requireSpace(output);
         if (System.nanoTime() > deadline) {
           throw new IOException("qemu-img did not end within %d s".formatted(longest.toSeconds()));
         }

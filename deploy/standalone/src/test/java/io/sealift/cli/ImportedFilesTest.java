@@ -4,12 +4,14 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.sealift.disk.image.QemuImg;
+import io.sealift.cli.disk.RunningVm;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.io.Writer;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -106,33 +108,43 @@ class ImportedFilesTest {
   }
 
   @Test
-  void theOnlyDiskOfAnOvaNeedsNoName() throws Exception {
-    convert("vmdk", "one.vmdk");
-    Path ova = pack("vm.ova", "one.vmdk");
-
-    assertImported(importing(ova.toString()));
-    assertImported(importing(ova + "/one.vmdk", "--format", "vmdk"));
+  @SuppressWarnings("try") // A VM only has to run.
+  void theDiskOfARunningVmIsRefused() throws Exception {
+    try (RunningVm vm = RunningVm.writing(raw, "raw")) {
+      assertRefused(
+          importing(raw.toString()),
+          raw + " is in use by a VM; stop the VM, or import a snapshot of the disk");
+    }
+    assertThat(coordinator.imports).isEmpty();
   }
 
   @Test
-  void ofSeveralDisksInAnOvaEachIsNamed() throws Exception {
-    convert("vmdk", "one.vmdk");
-    convert("qcow2", "two.qcow2");
-    Path ova = pack("vm.ova", "one.vmdk", "two.qcow2", "disk.raw");
+  void aCompressedFileIsUnpackedWithinTheLimit() throws Exception {
+    run("gzip", "-1", raw.toString());
 
     assertRefused(
-        importing(ova.toString()),
-        ("%1$s has 2 disks: one.vmdk, two.qcow2; name the system disk as %1$s/one.vmdk,"
-                + " and others with --data-disk")
-            .formatted(ova));
-    CliRun unknown = importing(ova + "/three.vmdk");
-    assertThat(unknown.exitCode()).isEqualTo(3);
-    assertThat(unknown.err()).contains("has no file three.vmdk; its disks: one.vmdk, two.qcow2");
-    CliRun both = importing(ova + "/two.qcow2", "--data-disk", ova + "/one.vmdk");
-    assertImported(both);
-    assertThat(agent.disk(FakeCoordinator.snapshotId(both.json().path("jobId").asText(), 1)))
-        .isEqualTo(bytes);
-    assertImported(importing(ova + "/disk.raw", "--format", "raw"));
+        importing(raw + ".gz", "--max-unpacked", "2M"),
+        raw + ".gz: it unpacks to more than 2.0 MiB; --max-unpacked raises the limit");
+    assertImported(importing(raw + ".gz", "--format", "raw"));
+  }
+
+  @Test
+  void aDiskThatEndsBeforeItsPartitionNeedsAnOption() throws Exception {
+    Arrays.fill(bytes, 446, 510, (byte) 0);
+    ByteBuffer.wrap(bytes)
+        .order(ByteOrder.LITTLE_ENDIAN)
+        .put(450, (byte) 0x83)
+        .putInt(454, 2048)
+        .putInt(458, 6144)
+        .putShort(510, (short) 0xaa55);
+    Files.write(raw, bytes);
+
+    assertRefused(
+        importing(raw.toString()),
+        raw
+            + ": the disk has 3145728 bytes, but its partition table needs 4194304; get the whole"
+            + " file, or use image import --allow-truncated");
+    assertImported(importing(raw.toString(), "--allow-truncated"));
   }
 
   @Test
@@ -150,7 +162,7 @@ class ImportedFilesTest {
             .formatted(tar));
     assertRefused(
         importing(ova.toString()),
-        "%1$s has no disk that can be imported; unpack it: tar xf %1$s".formatted(ova));
+        ova + ": it has no OVF file; unpack the archive with tar, and import the disk's file");
   }
 
   /** As on a full disk, or after {@code | head}. */
@@ -196,11 +208,6 @@ class ImportedFilesTest {
   private static void assertRefused(CliRun run, String message) {
     assertThat(run.err()).isEqualTo("sealift: %s%n".formatted(message));
     assertThat(run.exitCode()).isEqualTo(4);
-  }
-
-  private void convert(String format, String name) throws Exception {
-    assumeTrue(QemuImg.available(), "qemu-img is not installed");
-    run("qemu-img", "convert", "-O", format, raw.toString(), directory.resolve(name).toString());
   }
 
   private Path pack(String archive, String... files) throws Exception {

@@ -9,15 +9,31 @@ import { openVmdk } from './vmdk.js';
 const OTHERS = [
   [0, 'COWD'], [0, '\xbe\xba\xfe\xca\0\0\0\0'], // snapshots of ESXi
   [0, 'vhdxfile'], [64, '\x7f\x10\xda\xbe'], [0, 'QED\0'], [0, 'WithoutFreeSpace'], [0, 'WithouFreSpacExt'],
-  [0, 'VMA\0'], [0, ':\xff&\xed\x01\0'], [0, 'LUKS\xba\xbe'], [0, '<?xml '], [257, 'ustar'], [0, 'PK\x03\x04'],
+  [0, 'P*M\x18'], [0, 'VMA\0'], [0, ':\xff&\xed\x01\0'], [0, 'LUKS\xba\xbe'], [0, '<?xml '], [257, 'ustar'], [0, 'PK\x03\x04'],
   [0, '7z\xbc\xaf\'\x1c'], [0, 'Rar!\x1a\x07'], [0, '\x1f\x8b\x08'], [0, '\xfd7zXZ\0'], [0, '(\xb5/\xfd'], [4, '1AY&SY'], [0, '\x04"M\x18'],
 ];
 
+/** The least size of a raw disk, by its MBR or GPT. The rules are those of PartitionTable.java. */
+async function partitionedBytes(file) {
+  const head = new Uint8Array(8192);
+  head.set(await bytesOf(file, 0, head.length));
+  const view = new DataView(head.buffer);
+  const entries = [446, 462, 478, 494];
+  if (view.getUint16(510) !== 0x55aa || entries.some((at) => head[at] & 0x7f)) return 0;
+  const sector = [512, 4096].find((at) => String.fromCharCode(...head.subarray(at, at + 8)) === 'EFI PART');
+  return Math.max(...entries.map((at) => {
+    if (head[at + 4] === 0xee) return sector ? (Number(view.getBigUint64(sector + 32, true)) + 1) * sector : 0;
+    const sectors = view.getUint32(at + 12, true);
+    return head[at + 4] && sectors && (view.getUint32(at + 8, true) + sectors) * 512;
+  }));
+}
+
 async function openRaw(file) {
   const head = String.fromCharCode(...(await bytesOf(file, 0, 512)));
-  // Without its end, a fixed VHD looks like a raw disk.
-  refuseIf(/\.vhd$/i.test(file.name));
   refuseIf(OTHERS.some(([place, bytes]) => head.startsWith(bytes, place)), 'import.unsupported');
+  // Without its start or its end, a file of another format looks like a raw disk.
+  refuseIf(/\.(qcow2|vmdk|vhdx?|vdi|ova|gz|xz|zst|bz2)$/i.test(file.name));
+  refuseIf((await partitionedBytes(file)) > file.size);
   return { format: 'raw', sizeBytes: file.size, locate: async (offset) => ({ at: offset, length: file.size - offset }) };
 }
 

@@ -2,12 +2,16 @@ package io.sealift.cli.role;
 
 import io.sealift.cli.client.ClientSettings;
 import io.sealift.cli.command.ByteCount;
-import io.sealift.cli.command.image.DiskArgument;
+import io.sealift.cli.input.FileRules;
+import io.sealift.cli.input.InspectedFiles;
+import io.sealift.cli.input.RawDisk;
+import io.sealift.cli.input.Workspace;
 import io.sealift.cli.terminal.Amounts;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.GracefulStop;
 import io.sealift.cli.terminal.Printout;
+import io.sealift.cli.terminal.ProgressDisplay;
 import io.sealift.copy.RegionId;
 import io.sealift.disk.image.ImageFormat;
 import io.sealift.file.Directories;
@@ -86,14 +90,15 @@ public final class DemoCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException, CommandFailure {
-    if (image != null) {
-      // First, because it may refuse the file, and a cluster takes long to start.
-      DiskArgument unused = DiskArgument.inspect(image, image.toString(), stated());
-    }
     PrintWriter story =
         printout.asJson() ? spec.commandLine().getErr() : spec.commandLine().getOut();
-    Path root = directory == null ? Files.createTempDirectory("sealift-demo") : directory;
-    Optional<StandaloneCluster> kept = demonstrate(root, story);
+    Path root;
+    Optional<StandaloneCluster> kept;
+    // First, because it may refuse the file, and a cluster takes long to start.
+    try (InspectedFiles own = ownImage()) {
+      root = directory == null ? Files.createTempDirectory("sealift-demo") : directory;
+      kept = demonstrate(root, own.files(), story);
+    }
     String program = spec.root().name();
     if (kept.isPresent()) {
       story.println();
@@ -108,8 +113,19 @@ public final class DemoCommand implements Callable<Integer> {
     return ExitCode.DONE.value();
   }
 
+  /** Has no disks without {@code --image}. */
+  private InspectedFiles ownImage() throws IOException, InterruptedException, CommandFailure {
+    Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
+    return InspectedFiles.open(
+        Optional.ofNullable(image).stream().toList(),
+        new FileRules(stated(), false),
+        new Workspace(
+            temporary, Workspace.DEFAULT_UNPACKED_BYTES, ProgressDisplay.SILENT, note -> {}),
+        Optional.empty());
+  }
+
   /** Returns the cluster if it keeps running; otherwise it deletes a temporary directory. */
-  private Optional<StandaloneCluster> demonstrate(Path root, PrintWriter story)
+  private Optional<StandaloneCluster> demonstrate(Path root, List<RawDisk> own, PrintWriter story)
       throws IOException, InterruptedException, CommandFailure {
     boolean left = false;
     try (GracefulStop stop = GracefulStop.ofThisThread()) {
@@ -128,7 +144,7 @@ public final class DemoCommand implements Callable<Integer> {
                     ClusterSettings.DEFAULT_RESERVE),
                 spec.commandLine().getErr());
         try {
-          DemoStory.Outcome outcome = play(cluster, root, story);
+          DemoStory.Outcome outcome = play(cluster, root, own, story);
           printout.result(StrictJson.mapper().valueToTree(outcome));
           left = keep;
           return left ? Optional.of(cluster) : Optional.empty();
@@ -146,7 +162,8 @@ public final class DemoCommand implements Callable<Integer> {
     }
   }
 
-  private DemoStory.Outcome play(StandaloneCluster cluster, Path root, PrintWriter story)
+  private DemoStory.Outcome play(
+      StandaloneCluster cluster, Path root, List<RawDisk> own, PrintWriter story)
       throws IOException, InterruptedException, CommandFailure {
     Path work = Files.createDirectories(root.resolve("demo"));
     Path file = image;
@@ -160,7 +177,8 @@ public final class DemoCommand implements Callable<Integer> {
     }
     ClientLine line =
         new ClientLine(commands, clientEnvironment(cluster), story, spec.commandLine().getErr());
-    return new DemoStory(line, work, story).play(file, stated());
+    List<RawDisk> disks = image == null ? List.of(new RawDisk(file, Files.size(file))) : own;
+    return new DemoStory(line, work, story, disks).play(file, stated());
   }
 
   private Optional<ImageFormat> stated() {

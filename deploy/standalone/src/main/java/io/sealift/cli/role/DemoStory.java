@@ -1,12 +1,11 @@
 package io.sealift.cli.role;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.cli.command.image.DiskArgument;
+import io.sealift.cli.input.RawDisk;
 import io.sealift.cli.terminal.Amounts;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.disk.image.ImageFormat;
-import io.sealift.disk.image.QemuImg;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -31,9 +30,12 @@ final class DemoStory {
   private final ClientLine line;
   private final Path work;
   private final PrintWriter story;
+  private final List<RawDisk> disks;
   private final List<Export> exports = new ArrayList<>();
 
-  DemoStory(ClientLine line, Path work, PrintWriter story) {
+  /** {@code disks} are those of version 1. The story follows the first one. */
+  DemoStory(ClientLine line, Path work, PrintWriter story, List<RawDisk> disks) {
+    this.disks = List.copyOf(disks);
     this.line = line;
     this.work = work;
     this.story = story;
@@ -56,7 +58,7 @@ final class DemoStory {
   /** Tells the story with a disk, which it never changes. The user may have stated its format. */
   Outcome play(Path file, Optional<ImageFormat> format)
       throws IOException, InterruptedException, CommandFailure {
-    Path first = reference(file, format);
+    RawDisk first = disks.get(0);
     Path second = work.resolve("week-2.raw");
     Path exported = work.resolve("exported.raw");
 
@@ -77,7 +79,7 @@ final class DemoStory {
     importDisk(second, format.map(stated -> ImageFormat.RAW), "--wait");
     JsonNode newest = line.ask("image", "list", "--name", NAME).at("/families/0/versions/0");
     line.show("image", "list");
-    export(WEST, exported, 2, second);
+    export(WEST, exported, 2, new RawDisk(second, first.sizeBytes()));
 
     heading("Version 2 has a bug. A rollback moves no byte");
     line.show("image", "rollback", NAME + ":" + newest.path("version").asInt());
@@ -88,20 +90,7 @@ final class DemoStory {
 
     say("");
     say("Every export was identical to its source.");
-    return new Outcome(Files.size(first), copies(newest), exports);
-  }
-
-  /** Returns a raw disk with the bytes that every copy of version 1 must have. */
-  private Path reference(Path file, Optional<ImageFormat> format)
-      throws IOException, InterruptedException, CommandFailure {
-    DiskArgument disk = DiskArgument.inspect(file, file.toString(), format);
-    if (disk.image().isPlainFile() && disk.image().sizeBytes() == Files.size(disk.file())) {
-      return disk.file();
-    }
-    Path raw = work.resolve("reference.raw");
-    Files.deleteIfExists(raw);
-    new QemuImg().convert(disk.image(), ImageFormat.RAW, raw);
-    return raw;
+    return new Outcome(first.sizeBytes(), copies(newest), exports);
   }
 
   private void importDisk(Path file, Optional<ImageFormat> format, String... more)
@@ -128,13 +117,22 @@ final class DemoStory {
   }
 
   /** Exports the latest version, and fails unless it equals this source. */
-  private void export(String region, Path output, int version, Path source)
+  private void export(String region, Path output, int version, RawDisk source)
       throws IOException, CommandFailure {
     Files.deleteIfExists(output);
-    line.show("image", "export", NAME, "--region", region, "--output", output.toString());
-    if (Files.mismatch(source, output) >= 0) {
+    List<String> command =
+        new ArrayList<>(
+            List.of("image", "export", NAME, "--region", region, "--output", output.toString()));
+    if (disks.size() > 1) {
+      command.addAll(List.of("--disk", "0"));
+    }
+    line.show(command.toArray(String[]::new));
+    // A fixed VHD has a footer after the disk.
+    long differs = Files.mismatch(source.file(), output);
+    if (Files.size(output) != source.sizeBytes()
+        || (differs >= 0 && differs < source.sizeBytes())) {
       throw new CommandFailure(
-          ExitCode.FAILED, "the export from region %s differs from %s".formatted(region, source));
+          ExitCode.FAILED, "the export from region %s differs from its source".formatted(region));
     }
     exports.add(new Export(region, version));
     say("The export is identical to the source of version %d.".formatted(version));

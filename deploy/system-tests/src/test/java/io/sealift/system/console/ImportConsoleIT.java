@@ -3,7 +3,9 @@ package io.sealift.system.console;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static io.sealift.system.cluster.TestCluster.NORTH;
 import static io.sealift.system.cluster.TestCluster.SOUTH;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -15,6 +17,8 @@ import io.sealift.system.cluster.TestCluster;
 import io.sealift.system.cluster.TestDisk;
 import io.sealift.system.process.InstalledProgram;
 import io.sealift.system.process.Shell;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -265,6 +269,19 @@ class ImportConsoleIT {
     convert(raw, format, file);
 
     assertThatThrownBy(() -> read(file)).hasMessageContaining("import.unsupported");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0x83, 0xee})
+  void aRawDiskMustBeAsLongAsItsPartitionTableSays(int type) throws Exception {
+    ByteBuffer disk = ByteBuffer.allocate(8192).order(ByteOrder.LITTLE_ENDIAN);
+    disk.put(450, (byte) type).putInt(454, 1).putInt(458, 15).putShort(510, (short) 0xaa55);
+    disk.put(512, "EFI PART".getBytes(UTF_8)).putLong(544, 15);
+    Path whole = Files.write(work.resolve("whole.raw"), disk.array());
+    Path cut = Files.write(work.resolve("cut.raw"), Arrays.copyOf(disk.array(), 8191));
+
+    assertThatCode(() -> read(whole)).doesNotThrowAnyException();
+    assertThatThrownBy(() -> read(cut)).hasMessageContaining("import.damaged");
   }
 
   private void begin(ConsoleUser user, Path file) {

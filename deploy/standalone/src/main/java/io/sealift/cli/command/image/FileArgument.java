@@ -1,6 +1,7 @@
 package io.sealift.cli.command.image;
 
 import io.sealift.cli.download.Address;
+import io.sealift.cli.input.PipedDisk;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import java.nio.file.Files;

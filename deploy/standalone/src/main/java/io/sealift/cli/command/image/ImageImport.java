@@ -6,28 +6,24 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.client.JobWatcher;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.client.RestFailure;
-import io.sealift.cli.command.ByteCount;
 import io.sealift.cli.command.FollowingCommand;
 import io.sealift.cli.disk.DiskFile;
 import io.sealift.cli.disk.ImageUpload;
 import io.sealift.cli.disk.LocalFileException;
 import io.sealift.cli.disk.TransferRefusedException;
-import io.sealift.cli.download.DownloadDirectory;
+import io.sealift.cli.input.InspectedFiles;
 import io.sealift.cli.terminal.Amounts;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.ProgressDisplay;
 import io.sealift.cli.terminal.Wording;
-import io.sealift.disk.image.ImageFormat;
 import io.sealift.protocol.Transfer;
 import io.sealift.protocol.VersionNumbers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -53,9 +49,9 @@ public final class ImageImport extends FollowingCommand {
   @Parameters(
       paramLabel = "FILE",
       description = {
-        "The system disk: a URL, a raw, qcow2, vmdk, vhd, vhdx, vdi or OVA file, a block device, or"
-            + " - for standard input, as in: zcat web.raw.gz | sealift image import - --name web",
-        "One of several disks in an OVA: vm.ova/disk.vmdk"
+        "A URL, a file, a block device, or - for standard input. The formats are raw, qcow2, vmdk,"
+            + " vhd, vhdx, vdi and OVA, also compressed as gz, xz, zst or bz2.",
+        "It is the system disk. An OVA gives all its disks."
       })
   private String argument = "";
 
@@ -63,11 +59,7 @@ public final class ImageImport extends FollowingCommand {
 
   @Mixin private SourceOptions sourceOptions = new SourceOptions();
 
-  @Option(
-      names = "--data-disk",
-      paramLabel = "FILE",
-      description = "Data disk; repeat the option for more.")
-  private List<Path> dataDisks = new ArrayList<>();
+  @Mixin private FileOptions files = new FileOptions();
 
   @Mixin private ImportOptions options = new ImportOptions();
 
@@ -77,31 +69,12 @@ public final class ImageImport extends FollowingCommand {
   private boolean wait;
 
   @Option(
-      names = "--format",
-      paramLabel = "raw|qcow2|vmdk|vhd|vhdx|vdi",
-      description = "Format of the files; needed if names and contents do not agree.")
-  private @Nullable ImageFormat format;
-
-  @Option(
       names = "--request-token",
       paramLabel = "TOKEN",
       description = "Continue the import with this token.")
   private @Nullable String requestToken;
 
-  @Option(
-      names = "--size",
-      paramLabel = "BYTES",
-      converter = ByteCount.class,
-      description = "Expected size of standard input; another size is refused.")
-  private @Nullable Long sizeBytes;
-
   @Mixin private Connections connections = new Connections();
-
-  @Option(
-      names = "--temp-dir",
-      paramLabel = "DIR",
-      description = "Directory for downloads, converted disks and standard input.")
-  private Path temporaryDirectory = Path.of(System.getProperty("java.io.tmpdir"));
 
   private final InputStream input;
 
@@ -123,17 +96,12 @@ public final class ImageImport extends FollowingCommand {
   protected ExitCode run(RestClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     FileArgument given = FileArgument.parse(argument, "FILE");
-    FileArgument.requireLocal(dataDisks);
+    FileArgument.requireLocal(files.dataDisks());
     try (ImportInput origin =
-        sourceOptions.resolve(given, environment(), this::downloads, this::note)) {
+        sourceOptions.resolve(
+            given, environment(), () -> files.downloads(environment()), this::note)) {
       return run(client, printout, given, origin);
     }
-  }
-
-  private DownloadDirectory downloads() throws CommandFailure {
-    return spec().commandLine().getParseResult().hasMatchedOption("--temp-dir")
-        ? DownloadDirectory.in(temporaryDirectory)
-        : DownloadDirectory.inCache(environment(), temporaryDirectory);
   }
 
   private ExitCode run(RestClient client, Printout printout, FileArgument given, ImportInput origin)
@@ -141,9 +109,9 @@ public final class ImageImport extends FollowingCommand {
     file = origin.path();
     ObjectNode typed = options.typed(client, given);
     origin
-        .describe(Optional.ofNullable(format), dataDisks)
+        .describe(files.format(), files.dataDisks())
         .ifPresent(described -> typed.set("importedFrom", described));
-    if (origin.address().isPresent() && dataDisks.isEmpty() && requestToken == null) {
+    if (origin.address().isPresent() && files.dataDisks().isEmpty() && requestToken == null) {
       ObjectNode request = options.resolved(client, typed, false, this::note);
       Optional<NewestVersion.IsSame> same = NewestVersion.withSameFile(client, request);
       if (same.isPresent()) {
@@ -161,11 +129,11 @@ public final class ImageImport extends FollowingCommand {
       }
       throw e;
     }
-    List<Path> files = new ArrayList<>(List.of(file));
-    files.addAll(dataDisks);
-    PipedDisk piped = new PipedDisk(input, Optional.ofNullable(sizeBytes), origin.pipedChecksum());
-    try (InspectedFiles source =
-        InspectedFiles.open(files, Optional.ofNullable(format), temporaryDirectory, piped)) {
+    InspectedFiles source;
+    try (ProgressDisplay display = progress()) {
+      source = files.open(origin, input, display, this::note);
+    }
+    try (source) {
       origin.requireUnchanged();
       ObjectNode result = importDisks(client, printout, source, typed);
       origin.imported();
@@ -198,6 +166,7 @@ public final class ImageImport extends FollowingCommand {
           client, printout, source, start(client, earlier.get(), state, Optional.empty()), state);
     }
     ObjectNode request = options.resolved(client, typed, requestToken != null, this::note);
+    source.bootMode().ifPresent(mode -> MachineOptions.addBootMode(request, mode, this::note));
     ArrayNode disks = request.putArray("disks");
     source.disks().forEach(disk -> disks.addObject().put("sizeBytes", disk.sizeBytes()));
     yieldsJob = requestToken == null;

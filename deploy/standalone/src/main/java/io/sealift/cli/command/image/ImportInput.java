@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.disk.DiskFile;
 import io.sealift.cli.download.Checksum;
 import io.sealift.cli.download.Download;
+import io.sealift.cli.input.PipedDisk;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.ProgressDisplay;
@@ -57,18 +58,10 @@ final class ImportInput implements AutoCloseable {
   private List<String> readAs(Optional<ImageFormat> format, List<Path> dataDisks) {
     List<String> choices = new ArrayList<>();
     format.ifPresent(stated -> choices.add(stated.label()));
-    if (archive().isPresent()) {
-      choices.add("one disk of an archive");
-    }
     if (!dataDisks.isEmpty()) {
       choices.add("with data disks");
     }
     return choices;
-  }
-
-  /** The OVA, if the path names a disk inside one. */
-  private Optional<Path> archive() {
-    return Optional.ofNullable(path().getParent()).filter(Files::isRegularFile);
   }
 
   /** Where the file is, or will be after {@link #fetch}. */
@@ -86,8 +79,7 @@ final class ImportInput implements AutoCloseable {
     if (download.isPresent()) {
       download.get().fetch(display);
     } else if (expected.isPresent() && pipedChecksum().isEmpty()) {
-      // The checksum of a disk inside an OVA is that of the OVA.
-      Path whole = archive().orElse(path());
+      Path whole = path();
       if (Files.exists(whole) && !Files.isRegularFile(whole) && !DiskSource.isBlockDevice(whole)) {
         throw new CommandFailure(
             ExitCode.REFUSED, "%s is no file or block device; use - for a pipe".formatted(whole));

@@ -8,6 +8,7 @@ import io.sealift.cli.command.LabelOptions;
 import io.sealift.cli.command.ObjectFinder;
 import io.sealift.cli.command.Regions;
 import io.sealift.cli.command.TransferOption;
+import io.sealift.cli.input.Compression;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.protocol.StrictJson;
@@ -124,9 +125,10 @@ final class ImportOptions {
     return request;
   }
 
-  /** The name for the image of a file: {@code web} for {@code web.qcow2}. */
+  /** The name for the image of a file: {@code web} for {@code web.qcow2} and {@code web.raw.xz}. */
   static String nameOf(String fileName) {
-    String stem = fileName.replaceFirst("(?<=.)\\.[A-Za-z][A-Za-z0-9]*$", "");
+    String stem =
+        Compression.unpackedName(fileName).replaceFirst("(?<=.)\\.[A-Za-z][A-Za-z0-9]*$", "");
     String allowed = stem.replaceAll("[^\\p{L}\\p{N}.:_-]+", "-");
     return allowed.matches("\\p{L}.+") ? allowed : "image-" + allowed;
   }

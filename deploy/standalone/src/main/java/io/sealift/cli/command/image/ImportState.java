@@ -54,7 +54,7 @@ final class ImportState {
     return fileOf(image, typed).filter(Files::isRegularFile).isPresent();
   }
 
-  /** A block device, standard input or a disk inside an OVA has no place for a file beside it. */
+  /** A block device or standard input has no place for a file beside it. */
   private static Optional<Path> fileOf(Path image, ObjectNode typed) {
     return Files.isRegularFile(image)
         ? Optional.of(

@@ -6,6 +6,7 @@ import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -57,6 +58,15 @@ final class MachineOptions {
     }
     if (platform != null) {
       request.put("platform", platform);
+    }
+  }
+
+  /** Adds the boot mode that an OVA states, unless the user has chosen one. */
+  static void addBootMode(ObjectNode request, String stated, Consumer<String> notes) {
+    String chosen = request.path("bootMode").asText(stated);
+    request.put("bootMode", chosen);
+    if (!chosen.equals(stated)) {
+      notes.accept("warning: the OVA states %s, but --boot-mode sets %s".formatted(stated, chosen));
     }
   }
 

@@ -1,17 +1,19 @@
-package io.sealift.disk.image;
+package io.sealift.cli.input;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.sealift.disk.image.DiskSource;
+import io.sealift.disk.image.ImageRefusedException;
 import java.io.ByteArrayOutputStream;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class OvaArchiveTest {
+class TarIndexTest {
   private static final byte[] DISK = "KDMV".getBytes(ISO_8859_1);
   private static final long LARGE = 9L << 30;
 
@@ -29,10 +31,7 @@ class OvaArchiveTest {
   @ParameterizedTest
   @ValueSource(strings = {"ustar", "gnu", "pax"})
   void aDiskIsReadWhereTarStoredIt(String format) throws Exception {
-    assumeTrue(QemuImg.available(), "qemu-img is not installed");
-    TestImages images = new TestImages(directory);
-    Path raw = images.rawDisk();
-    images.converted(raw, ImageFormat.VMDK, "subformat=streamOptimized");
+    Files.write(directory.resolve("image.vmdk"), DISK);
     Files.writeString(directory.resolve("vm.ovf"), "<Envelope/>");
     Path ova = directory.resolve("vm.ova");
     List<String> command =
@@ -40,12 +39,8 @@ class OvaArchiveTest {
     Process packing = new ProcessBuilder(command).directory(directory.toFile()).start();
     assertThat(packing.waitFor()).isZero();
 
-    DiskSource disk = Objects.requireNonNull(OvaArchive.read(ova).disks().get("image.vmdk"));
-    Path back = directory.resolve("back.raw");
-    new QemuImg()
-        .convert(new ImageInspector().inspect(disk, ImageFormat.VMDK), ImageFormat.RAW, back);
-
-    assertThat(Files.mismatch(raw, back)).isEqualTo(-1);
+    assertThat(JoinedParts.bytesOf(Objects.requireNonNull(read(ova).get("image.vmdk"))))
+        .isEqualTo(DISK);
   }
 
   /** Beyond 8 GiB the size does not fit into its field: programs write it in two other ways. */
@@ -65,8 +60,7 @@ class OvaArchiveTest {
       file.setLength(tar.size() + LARGE + 1024);
     }
 
-    assertThat(OvaArchive.read(ova).disks().get("large.vmdk"))
-        .isEqualTo(new DiskSource(ova, tar.size(), LARGE));
+    assertThat(read(ova).get("large.vmdk")).isEqualTo(new DiskSource(ova, tar.size(), LARGE));
   }
 
   @Test
@@ -81,25 +75,25 @@ class OvaArchiveTest {
     add("second.vmdk", '0', "", DISK);
     add("vm.ovf", '0', "", "<Envelope/>".getBytes(ISO_8859_1));
 
-    OvaArchive archive = OvaArchive.read(write());
-
-    assertThat(archive.disks().keySet()).containsExactly(name, "second.vmdk");
-    assertThat(archive.file("vm.ovf")).isPresent();
+    assertThat(read(write()).keySet()).containsExactly(name, "second.vmdk", "vm.ovf");
   }
 
   @ParameterizedTest
   @CsvSource({
-    "../disk.vmdk, 0, '', holds folders",
-    "/etc/passwd, 0, '', holds folders",
-    "a\\b.vmdk, 0, '', holds folders",
+    "../disk.vmdk, 0, '', unsafe name",
+    "/etc/passwd, 0, '', unsafe name",
+    "a\\b.vmdk, 0, '', unsafe name",
     "disk.vmdk, 0, 00000010000, cut off",
     "disk.vmdk, 0, 77777777777, cut off",
     "disk.vmdk, 0, -0000000001, damaged",
     "disk.vmdk, 0, \u00ff\u00ff\u00ff\u00ff\u00ff\u00ff\u00ff\u00ff\u00ff\u00ff\u00ff\u00ff,"
         + " damaged",
-    "disk.vmdk, 2, '', more than plain files",
-    "disk.vmdk, 1, '', more than plain files",
-    "disk.vmdk, S, '', more than plain files",
+    "folder, 5, '', has a size",
+    "folder/, 0, '', has a size",
+    "global, g, '', no plain file",
+    "disk.vmdk, 2, '', no plain file",
+    "disk.vmdk, 1, '', no plain file",
+    "disk.vmdk, S, '', no plain file",
     "././@LongLink, L, 00100000000, too long",
   })
   void aHostileArchiveIsRefused(String name, char type, String size, String reason)
@@ -113,12 +107,13 @@ class OvaArchiveTest {
   @CsvSource({
     "'22 GNU.sparse.major=1\n', sparse",
     "'99 size=1\n', damaged",
+    "'4 a=', damaged",
     "'3 a\n', damaged",
     "'x size=1\n', damaged",
     "'10 size=-\n', damaged",
     "'23 size=99999999999999\n', cut off",
     "'15 path=../../x\n', damaged",
-    "'16 path=../../x\n', holds folders",
+    "'16 path=../../x\n', unsafe name",
   })
   void aHostileExtensionIsRefused(String records, String reason) throws Exception {
     add("x", 'x', "", records.getBytes(ISO_8859_1));
@@ -132,7 +127,7 @@ class OvaArchiveTest {
     add("disk.vmdk", '0', "", DISK);
     byte[] one = tar.toByteArray();
     add("./disk.vmdk", '0', "", DISK);
-    assertRefused("two files of one name");
+    assertRefused("two files named");
 
     tar.reset();
     one[3]++;
@@ -140,9 +135,31 @@ class OvaArchiveTest {
     assertRefused("damaged");
   }
 
+  @Test
+  void stackedHeadersAreRefusedBeforeTheyFillTheMemory() throws Exception {
+    add("x", 'x', "", "6 a=b\n".getBytes(ISO_8859_1));
+    add("x", 'x', "", "6 c=d\n".getBytes(ISO_8859_1));
+    add("disk.vmdk", '0', "", DISK);
+
+    assertRefused("no plain file");
+  }
+
+  @Test
+  void zerosInPlaceOfAHeaderHideNoFile() throws Exception {
+    add("disk.vmdk", '0', "", DISK);
+    tar.writeBytes(new byte[4096]);
+    add("vm.mf", '0', "", DISK);
+
+    assertRefused("damaged");
+  }
+
+  private static Map<String, DiskSource> read(Path archive) throws Exception {
+    return TarIndex.read(DiskSource.whole(archive));
+  }
+
   private void assertRefused(String reason) throws Exception {
     Path ova = write();
-    assertThatThrownBy(() -> OvaArchive.read(ova))
+    assertThatThrownBy(() -> read(ova))
         .isInstanceOf(ImageRefusedException.class)
         .hasMessageContaining(reason);
   }
