@@ -36,6 +36,8 @@ java_options() {
       options+=(-XX:Tier4InvocationThreshold=60000 -XX:Tier4CompileThreshold=60000)
       # They print their errors themselves, and to start the log takes as long as a short command.
       options+=(-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider -Dslf4j.internal.verbosity=WARN)
+      # Standard output may carry a disk, so Java's own messages must not go there.
+      options+=(-Xlog:disable -Xlog:all=warning:stderr -XX:+DisplayVMOutputToStderr)
       # Otherwise JNA runs ldconfig, to search libraries that nothing needs.
       options+=(-Djna.platform.library.path=) ;;
     *)

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
@@ -114,5 +115,27 @@ public final class Directories {
     for (Path parent : changed) {
       sync(parent);
     }
+  }
+
+  /**
+   * Whether a file belongs to the user of this process, and is no link. Java knows that user only
+   * by a name, which a container may lack. And some file systems give all new files to another
+   * user. So this compares with a new file.
+   *
+   * @param directory a writable directory in the same file system
+   */
+  public static boolean isOwn(Path file, Path directory) throws IOException {
+    Path own = Files.createTempFile(directory, ".sealift", "");
+    try {
+      return !Files.isSymbolicLink(file)
+          && Files.getOwner(file, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(own));
+    } finally {
+      Files.delete(own);
+    }
+  }
+
+  /** Returns the directory that contains a file. */
+  public static Path of(Path file) {
+    return file.toAbsolutePath().resolveSibling("");
   }
 }

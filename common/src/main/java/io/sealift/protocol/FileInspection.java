@@ -53,7 +53,7 @@ public record FileInspection(
     NO_OBJECT,
     /** The file does not have the declared format, or is not known to be harmless. */
     FORMAT,
-    /** The region's agents read and write only raw files. */
+    /** The region's agents do not convert files with {@code qemu-img}. */
     NO_CONVERSION,
     /** The disk is too large, or larger than the requested size. */
     SIZE

@@ -59,7 +59,8 @@ public final class RegionAgentConfig {
           "exchange.conversion",
           ConfigType.BOOLEAN,
           "false",
-          "Allows other formats than raw in the exchange directory. The agent converts them with"
+          "Allows imports of other formats than raw in the exchange directory, and exports to"
+              + " vmdk and vhd. The agent converts them with"
               + " qemu-img in a sandbox, and refuses them if the sandbox does not work. Needs the"
               + " packages qemu-utils and bubblewrap, and user namespaces.");
   private static final ConfigKey<ByteSize> CONVERSION_MEMORY =

@@ -84,8 +84,10 @@ class MissingSandboxTest {
             converter);
     InspectedImage disk = InspectedImage.raw(Files.write(Path.of("disk"), new byte[512]));
 
-    exchange.requireFormat("raw");
-    assertThatThrownBy(() -> exchange.requireFormat("vhd")).hasMessageContaining(arguments[0]);
+    exchange.requireExportFormat("raw");
+    exchange.requireExportFormat("qcow2");
+    assertThatThrownBy(() -> exchange.requireExportFormat("vhd"))
+        .hasMessageContaining(arguments[0]);
     assertThatThrownBy(() -> converter.orElseThrow().convert(disk, ImageFormat.VHD, Path.of("out")))
         .hasMessageContaining(arguments[0]);
   }

@@ -24,6 +24,9 @@ final class Requirements {
   /** Time of an import or export of 1 MB, divided by the time of {@code sealift status}. */
   static final double TINY_TO_STATUS = 3;
 
+  /** Time of an export to qcow2, divided by the time of one to raw. */
+  static final double QCOW2_TO_RAW = 1.2;
+
   /** The share by which the bytes that an import or export sends may differ from a copy's. */
   static final double SENT_DIFFERENCE = 0.1;
 

@@ -45,9 +45,12 @@ record UserRun(Rounds rounds, BenchCluster cluster, Path work, List<Outcome> lim
           List.of(
               commands.status(),
               commands.importOf(NewProcesses.nameOf(Floor.IMPORT, true), tiny, tinySource, tiny),
-              commands.exportOf(NewProcesses.nameOf(Floor.EXPORT, true), tinySource, tinySource),
+              commands.exportOf(
+                  NewProcesses.nameOf(Floor.EXPORT, true), "raw", tinySource, tinySource),
               commands.importOf(NewProcesses.nameOf(Floor.IMPORT, false), image, source, small),
-              commands.exportOf(NewProcesses.nameOf(Floor.EXPORT, false), source, smallSource));
+              commands.exportOf(
+                  NewProcesses.nameOf(Floor.EXPORT, false), "raw", source, smallSource),
+              commands.exportOf(NewProcesses.QCOW2_EXPORT, "qcow2", source, smallSource));
       Ratios ratios = new Ratios(rounds.measure(cases, source.dataBytes(), memory), limits);
       for (Floor way : List.of(Floor.IMPORT, Floor.EXPORT)) {
         String fixed = NewProcesses.nameOf(way, true);
@@ -58,6 +61,10 @@ record UserRun(Rounds rounds, BenchCluster cluster, Path work, List<Outcome> lim
             way,
             memory.map(any -> Requirements.USER_TO_FLOOR));
       }
+      ratios.toTime(
+          NewProcesses.QCOW2_EXPORT,
+          NewProcesses.nameOf(Floor.EXPORT, false),
+          memory.map(any -> Requirements.QCOW2_TO_RAW));
       return ratios;
     } finally {
       Files.deleteIfExists(tiny.file());

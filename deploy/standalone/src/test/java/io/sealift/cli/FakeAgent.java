@@ -10,6 +10,7 @@ import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.StopSignal;
+import io.sealift.delta.BlockMapPage;
 import io.sealift.delta.ChannelSource;
 import io.sealift.delta.LinkSpeed;
 import io.sealift.delta.OlderVersion;
@@ -158,14 +159,14 @@ final class FakeAgent implements AutoCloseable {
     void write(HttpExchange exchange, String snapshotId, int segment) throws IOException;
   }
 
-  /** Accepts an announcement, or tells a digest. */
+  /** Accepts an announcement, or tells a digest or a block map. */
   private void control(HttpExchange exchange) throws IOException {
     String[] steps = exchange.getRequestURI().getPath().split("/", -1);
     String ticket = exchange.getRequestHeaders().getFirst("Authorization");
     boolean permitted = ("Sealift-Ticket ticket-of-" + steps[3]).equals(ticket);
     if (!exchange.getRequestMethod().equals("POST") || !permitted) {
       Answer refuse = (refused, snapshotId, segment) -> refuse(refused, 401);
-      answer(exchange, permitted ? this::tellDigest : refuse);
+      answer(exchange, permitted ? this::describe : refuse);
       return;
     }
     try (exchange) {
@@ -309,9 +310,15 @@ final class FakeAgent implements AutoCloseable {
     exchange.getResponseBody().write(text.getBytes(StandardCharsets.US_ASCII));
   }
 
-  private void tellDigest(HttpExchange exchange, String snapshotId, int segment)
-      throws IOException {
+  private void describe(HttpExchange exchange, String snapshotId, int segment) throws IOException {
     try (Disk disk = open(snapshotId)) {
+      if (exchange.getRequestURI().getPath().endsWith("/map")) {
+        json(
+            exchange,
+            StrictJson.mapper()
+                .writeValueAsString(BlockMapPage.of(disk, segment, StopSignal.NONE)));
+        return;
+      }
       String digest = disk.digest(disk.dataBlocks(segment), StopSignal.NONE);
       json(exchange, "{\"sha256\":\"%s\"}".formatted(digest));
     } catch (FailureException e) {

@@ -273,7 +273,7 @@ class ImportAndExportTest extends WithTransfers {
     assertThat(noDisk.exitCode()).isEqualTo(3);
     assertThat(noDisk.err()).contains("--disk: image m-t1 has no disk 3, only 0 to 0");
     assertThat(noFile.exitCode()).isEqualTo(2);
-    assertThat(noFile.err()).contains("--output: must be a file");
+    assertThat(noFile.err()).contains("--json: not with --output -");
     assertThat(noDirectory.exitCode()).isEqualTo(3);
     assertThat(noDirectory.err())
         .contains("--output: no such directory: " + directory.resolve("no"))

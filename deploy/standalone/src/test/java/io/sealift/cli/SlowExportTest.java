@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.cli.disk.DiskDownload;
 import io.sealift.cli.disk.PartialDisk;
 import io.sealift.cli.disk.TransferOffer;
+import io.sealift.disk.layout.DiskLayout;
 import io.sealift.protocol.StrictJson;
 import io.sealift.protocol.Transfer;
 import java.io.IOException;
@@ -12,8 +13,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.Optional;
+import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -95,14 +97,20 @@ class SlowExportTest extends WithTransfers {
     TransferOffer offer =
         TransferOffer.read(StrictJson.mapper().readTree(coordinator.offer("j-t1", "dataSegments")));
     Path file = directory.resolve("out.raw.part");
-    try (PartialDisk part = PartialDisk.open(file, offer.disks().get(0))) {
+    try (PartialDisk part =
+        PartialDisk.open(file, offer.disks().get(0), new DiskLayout.Raw(8L * BLOCK))) {
       DiskDownload download =
-          new DiskDownload(part, Optional.empty(), 1, Duration.ZERO, Transfer.PLAIN);
-      assertThat(download.isChecking()).isTrue();
-
-      download.run(0, offer, () -> offer, (done, total) -> {});
-
-      assertThat(download.isChecking()).isFalse();
+          new DiskDownload(
+              new DiskDownload.Route(offer, () -> offer, 1, Duration.ZERO, Transfer.PLAIN), 0);
+      List<String> states = new CopyOnWriteArrayList<>();
+      agent.fault =
+          n -> {
+            states.add(download.state());
+            return 0;
+          };
+      download.toFile(part, output(), (done, total) -> {});
+      assertThat(states).startsWith("checking");
+      assertThat(download.state()).isEqualTo("receiving");
     }
   }
 

@@ -8,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -94,20 +93,12 @@ class StoppedCommandTest extends WithTransfers {
     assertThat(command.waitFor()).isEqualTo(1);
     assertThat(said.strip())
         .startsWith("sealift: cannot write %s.part: File too large; needs up to".formatted(output))
-        .endsWith("free");
+        .contains("16.0 MiB more")
+        .endsWith("free; a .qcow2 file needs about 64.0 KiB");
   }
 
-  /** Starts a command under these words of {@code env}, which may end in another program. */
   private Process start(String environment, String... arguments) throws IOException {
-    List<String> line = new ArrayList<>(List.of("env", "--default-signal=INT,HUP"));
-    line.addAll(List.of(environment.split(" ")));
-    line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    line.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-XX:+UseSerialGC", "-cp"));
-    line.addAll(List.of(System.getProperty("java.class.path"), Sealift.class.getName()));
-    line.addAll(List.of(arguments));
-    ProcessBuilder command = new ProcessBuilder(line);
-    command.environment().putAll(coordinator.environment());
-    return command.redirectErrorStream(true).start();
+    return process(environment, arguments).redirectErrorStream(true).start();
   }
 
   private static void signal(Process process, String name) throws Exception {

@@ -1,9 +1,14 @@
 package io.sealift.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -94,5 +99,47 @@ abstract class WithTransfers {
       }
     }
     return file;
+  }
+
+  /** Prepares a command under these words of {@code env}, which may end in another program. */
+  ProcessBuilder process(String environment, String... arguments) {
+    List<String> line = new ArrayList<>(List.of("env", "--default-signal=INT,HUP"));
+    line.addAll(List.of(environment.split(" ")));
+    line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    line.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-XX:+UseSerialGC", "-cp"));
+    line.addAll(List.of(System.getProperty("java.class.path"), Sealift.class.getName()));
+    line.addAll(List.of(arguments));
+    ProcessBuilder command = new ProcessBuilder(line);
+    command.environment().putAll(coordinator.environment());
+    return command;
+  }
+
+  /**
+   * Runs a shell line in the directory, and returns its output. Skips the test if a program is
+   * missing.
+   */
+  String shell(String line) throws IOException, InterruptedException {
+    Process process =
+        new ProcessBuilder("sh", "-c", line)
+            .directory(directory.toFile())
+            .redirectErrorStream(true)
+            .start();
+    String said =
+        new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+    assumeTrue(process.waitFor() != 127, said);
+    assertThat(process.exitValue()).as(said).isZero();
+    return said;
+  }
+
+  /** Exports an image, which must succeed. Returns the number of received bytes. */
+  int exported(String imageId, Path output, String... more) {
+    CliRun run = exporting(imageId, output, more);
+    assertThat(run.exitCode()).as(run.err()).isZero();
+    return run.json().path("receivedBytes").asInt();
+  }
+
+  static void assertEnded(CliRun run, int exitCode, String message) {
+    assertThat(run.err()).contains(message);
+    assertThat(run.exitCode()).isEqualTo(exitCode);
   }
 }

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Access to the region's exchange directory and to this agent's scratch folder.
  *
- * @param converter without it, only raw files are read and written
+ * @param converter without it, only raw files are read, and raw and qcow2 files are written
  * @param leftovers deletes files of agents that died
  */
 public record ImportExportDirectory(
@@ -62,8 +62,14 @@ public record ImportExportDirectory(
     }
   }
 
-  /** Refuses a format that this agent cannot convert. */
-  public void requireFormat(String format) throws FileRefusedException {
+  /** Refuses a format that this agent cannot write. */
+  public void requireExportFormat(String format) throws FileRefusedException {
+    if (!format.equals(ImageFormat.QCOW2.label())) {
+      requireFormat(format);
+    }
+  }
+
+  private void requireFormat(String format) throws FileRefusedException {
     if (!format.equals(ImageFormat.RAW.label())) {
       QemuImg unused = requireConverter();
     }
@@ -71,7 +77,7 @@ public record ImportExportDirectory(
 
   /** Returns the converter for formats other than raw. Fails if this agent has none that works. */
   public QemuImg requireConverter() throws FileRefusedException {
-    String refusal = "the region's agents accept only raw files";
+    String refusal = "the region's agents import only raw files, and export only raw and qcow2";
     if (converter.isEmpty()) {
       throw new FileRefusedException(FileInspection.Kind.NO_CONVERSION, refusal);
     }

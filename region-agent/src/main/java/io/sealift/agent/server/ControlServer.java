@@ -102,7 +102,7 @@ public final class ControlServer extends HttpPort {
       answerShort(request, answers, body -> json(handlers.inspections.handle(request, body)));
     } else if (AnnouncementHandler.handles(request)) {
       receiveShort(request, answers, body -> transfers.announce(request, body, answers, blockPort));
-    } else if (!transfers.digest(request, answers)) {
+    } else if (!transfers.describe(request, answers)) {
       answers.refuse(new HttpRefusalException(404, "no such resource"));
     }
   }

@@ -8,6 +8,7 @@ import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.StopSignal;
 import io.sealift.copy.TraceParent;
+import io.sealift.delta.BlockMapPage;
 import io.sealift.delta.Pages;
 import io.sealift.delta.SealedChannel;
 import io.sealift.delta.SegmentSender;
@@ -33,6 +34,13 @@ public record DownloadHandler(CommittedSnapshots snapshots, AttemptMetrics metri
       throws HttpRefusalException, FailureException {
     try (Disk disk = open(ticket, trace)) {
       return disk.digest(dataBlocks(disk, segment), stop);
+    }
+  }
+
+  BlockMapPage blockMap(TransferTicket.OfUser ticket, int first, TraceParent trace, StopSignal stop)
+      throws FailureException {
+    try (Disk disk = open(ticket, trace)) {
+      return BlockMapPage.of(disk, first, stop);
     }
   }
 

@@ -37,7 +37,7 @@ record FileInspectionHandler(TicketGate gate, Optional<ImportExportDirectory> ex
         exchange.files().requireBucket(wanted.account(), wanted.bucket().get());
       }
       if (wanted.format().isPresent()) {
-        exchange.requireFormat(wanted.format().get());
+        exchange.requireExportFormat(wanted.format().get());
       }
       for (BucketFile file : wanted.files()) {
         found.add(exchange.inspect(file));

@@ -32,8 +32,8 @@ import java.util.regex.Pattern;
 public final class UserTransfers implements AutoCloseable {
   private static final Pattern UPLOADED =
       Pattern.compile("/v1/uploads/(s-[a-z0-9]{1,32})/(\\d{1,9})/(a-[a-z0-9]{1,32})");
-  private static final Pattern DOWNLOAD_DIGEST =
-      Pattern.compile("/v1/downloads/(s-[a-z0-9]{1,32})/(\\d{1,9})/digest");
+  private static final Pattern DOWNLOAD_FACTS =
+      Pattern.compile("/v1/downloads/(s-[a-z0-9]{1,32})/(\\d{1,9})/(digest|map)");
 
   private final Vertx vertx;
   private final TicketGate gate;
@@ -122,13 +122,13 @@ public final class UserTransfers implements AutoCloseable {
   }
 
   /**
-   * Answers a request at the control port for the digest of a segment. Returns false if the request
+   * Answers a request at the control port for a digest or a block map. Returns false if the request
    * is for something else.
    */
-  boolean digest(HttpServerRequest request, Answers answers) {
+  boolean describe(HttpServerRequest request, Answers answers) {
     String path = String.valueOf(request.path());
     Matcher upload = UPLOADED.matcher(path);
-    Matcher download = DOWNLOAD_DIGEST.matcher(path);
+    Matcher download = DOWNLOAD_FACTS.matcher(path);
     if (!request.method().equals(HttpMethod.GET) || !(upload.matches() || download.matches())) {
       return false;
     }
@@ -144,17 +144,21 @@ public final class UserTransfers implements AutoCloseable {
                     answers,
                     () ->
                         answers.json(
-                            ControlServer.json(digest(request, ticket, named, answers.trace()))),
+                            ControlServer.json(
+                                description(request, ticket, named, answers.trace()))),
                     () -> {}))
         .onFailure(answers::fail);
     return true;
   }
 
-  private Content digest(
+  private Record description(
       HttpServerRequest request, TransferTicket.OfUser ticket, Matcher path, TraceParent trace)
       throws HttpRefusalException, FailureException {
     int segment = Integer.parseInt(path.group(2));
     StopSignal stop = gate.standing(request, ticket);
+    if (path.group(3).equals("map")) {
+      return downloads.blockMap(ticket, segment, trace, stop);
+    }
     return new Content(
         ticket instanceof TransferTicket.Upload upload
             ? uploads.digest(

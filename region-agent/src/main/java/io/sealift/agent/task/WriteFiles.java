@@ -14,6 +14,8 @@ import io.sealift.disk.Disk;
 import io.sealift.disk.image.ImageFormat;
 import io.sealift.disk.image.InspectedImage;
 import io.sealift.disk.image.QemuImg;
+import io.sealift.disk.layout.DiskLayout;
+import io.sealift.disk.layout.Qcow2Layout;
 import io.sealift.protocol.ExportPlan;
 import io.sealift.protocol.ReportMessage.FilesWritten;
 import io.sealift.protocol.TaskMessage;
@@ -29,10 +31,6 @@ import java.util.concurrent.atomic.AtomicLong;
 public record WriteFiles(CommittedSnapshots snapshots, Optional<ImportExportDirectory> directory)
     implements Task<TaskMessage.WriteFiles> {
   private static final int PIECE_BYTES = 1 << 20;
-
-  private interface Sink {
-    void write(ByteBuffer bytes, long position) throws IOException;
-  }
 
   @Override
   public FilesWritten run(AttemptContext context, TaskMessage.WriteFiles task)
@@ -51,9 +49,17 @@ public record WriteFiles(CommittedSnapshots snapshots, Optional<ImportExportDire
       try (Disk opened = snapshots.disk(plan.snapshots().get(disk));
           ExportedFile file = exchange.create(plan.account(), plan.bucket(), name, mark)) {
         plainBytes =
-            format == ImageFormat.RAW
-                ? raw(context, opened, file, plainBytes)
-                : converted(context, exchange, opened, format, file, plainBytes);
+            switch (format) {
+              case RAW ->
+                  direct(
+                      context,
+                      opened,
+                      new DiskLayout.Raw(opened.geometry().sizeBytes()),
+                      file,
+                      plainBytes);
+              case QCOW2 -> direct(context, opened, qcow2(context, opened), file, plainBytes);
+              default -> converted(context, exchange, opened, format, file, plainBytes);
+            };
         names.add(name);
       } catch (FileRefusedException e) {
         throw new FailureException(FailureCode.FILE_REFUSED, String.valueOf(e.getMessage()), e);
@@ -65,10 +71,22 @@ public record WriteFiles(CommittedSnapshots snapshots, Optional<ImportExportDire
         context.head(), context.attempt(), context.agentId(), names, plainBytes);
   }
 
-  private long raw(AttemptContext context, Disk opened, ExportedFile file, long before)
+  private static DiskLayout qcow2(AttemptContext context, Disk disk) throws FailureException {
+    List<Blocks> map = new ArrayList<>();
+    for (int segment = 0; segment < disk.geometry().segmentCount(); segment++) {
+      context.check();
+      map.add(disk.dataBlocks(segment));
+    }
+    return new Qcow2Layout(disk.geometry().sizeBytes(), map);
+  }
+
+  private static long direct(
+      AttemptContext context, Disk disk, DiskLayout layout, ExportedFile file, long before)
       throws FailureException, IOException {
-    long done = write(context, opened, file::write, before);
-    file.complete(opened.geometry().sizeBytes());
+    layout.writeHead(file::write);
+    long done =
+        write(context, disk, (bytes, at) -> file.write(bytes, layout.filePosition(at)), before);
+    file.complete(layout.sizeBytes());
     return done;
   }
 
@@ -86,7 +104,7 @@ public record WriteFiles(CommittedSnapshots snapshots, Optional<ImportExportDire
         ScratchFile converted = exchange.scratch().file(context.attempt() + ".converted")) {
       long done = before;
       try (FileChannel channel = raw.open()) {
-        Sink sink =
+        DiskLayout.Sink<IOException> sink =
             (bytes, position) -> {
               long at = position;
               while (bytes.hasRemaining()) {
@@ -123,7 +141,8 @@ public record WriteFiles(CommittedSnapshots snapshots, Optional<ImportExportDire
   }
 
   /** Returns how many bytes of data the task has written so far. */
-  private static long write(AttemptContext context, Disk disk, Sink sink, long before)
+  private static long write(
+      AttemptContext context, Disk disk, DiskLayout.Sink<IOException> sink, long before)
       throws FailureException {
     AtomicLong done = new AtomicLong(before);
     for (int segment = 0; segment < disk.geometry().segmentCount(); segment++) {

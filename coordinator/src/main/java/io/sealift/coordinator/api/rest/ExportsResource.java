@@ -31,7 +31,7 @@ public record ExportsResource(
    * @param bucket a folder of the account in the region's exchange directory
    * @param prefix the beginning of the file names
    * @param format {@code raw}, {@code qcow2}, {@code vmdk} or {@code vhd}; by default, raw. The
-   *     others are available if the region converts files
+   *     last two are available if the region converts files
    */
   private record ImageExport(String bucket, Optional<String> prefix, Optional<String> format) {}
 

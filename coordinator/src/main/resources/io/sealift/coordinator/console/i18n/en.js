@@ -415,7 +415,7 @@ export default {
   'image.verified': 'Verified: all blocks are intact.',
   'image.repair': 'Repair',
   'image.export': 'Export',
-  'image.export.how': 'Download the decrypted disk with the command line:',
+  'image.export.how': 'Download all disks, decrypted, with the command line:',
   'image.export.into': 'Or write it to a bucket, a folder of {account} in the exchange directory of the region:',
   'image.export.bucket': 'Bucket',
   'image.export.format': 'Format',

@@ -415,7 +415,7 @@ export default {
   'image.verified': '検証済み: すべてのブロックに問題はありません。',
   'image.repair': '修復',
   'image.export': 'エクスポート',
-  'image.export.how': 'コマンドラインで、復号したディスクをダウンロードします:',
+  'image.export.how': 'コマンドラインで、復号したすべてのディスクをダウンロードします:',
   'image.export.into': 'または、バケットに書き出します。バケットは、リージョンの交換ディレクトリにある {account} のフォルダーです:',
   'image.export.bucket': 'バケット',
   'image.export.format': '形式',

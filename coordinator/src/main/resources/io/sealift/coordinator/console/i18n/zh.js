@@ -415,7 +415,7 @@ export default {
   'image.verified': '校验通过：所有数据块完好。',
   'image.repair': '修复',
   'image.export': '导出',
-  'image.export.how': '用命令行下载解密后的磁盘：',
+  'image.export.how': '用命令行下载解密后的所有磁盘：',
   'image.export.into': '或写入存储桶，即该地域交换目录中 {account} 的文件夹：',
   'image.export.bucket': '存储桶',
   'image.export.format': '格式',

@@ -5,10 +5,6 @@ import { Commands, Field } from '../parts/basics.js';
 
 const FORMATS = ['raw', 'qcow2', 'vmdk', 'vhd'];
 
-const command = ({ imageId, disks }, n) => disks.length === 1
-  ? `sealift image export ${imageId} --output disk.raw`
-  : `sealift image export ${imageId} --disk ${n} --output disk${n}.raw`;
-
 /** The command line writes the files where it runs. The agents of the region write them to a bucket. */
 export function Export({ image, mayChange, onExport }) {
   const submit = (event) => {
@@ -16,7 +12,7 @@ export function Export({ image, mayChange, onExport }) {
     onExport(Object.fromEntries(new FormData(event.target)));
   };
   return html`<details class="card export"><summary>${t('image.export')}</summary><p>${t('image.export.how')}</p>
-    <${Commands} lines=${image.disks.map((disk, n) => command(image, n))} />
+    <${Commands} lines=${[`sealift image export ${image.imageId} --output disk.qcow2`]} />
     ${mayChange && image.keyName === 'default' && html`<p>${t('image.export.into', { account: image.owner })}</p>
       <form class="row form" onSubmit=${submit}>
         <${Field} id="export-bucket" label=${t('image.export.bucket')}><input id="export-bucket" name="bucket" required minlength="3" maxlength="63" autocomplete="off" /><//>

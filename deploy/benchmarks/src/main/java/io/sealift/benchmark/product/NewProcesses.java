@@ -25,6 +25,9 @@ public record NewProcesses(BenchCluster cluster, Path directory) {
   /** The name in the table. */
   public static final String STATUS = "sealift status";
 
+  /** The name in the table. */
+  public static final String QCOW2_EXPORT = "sealift image export, qcow2";
+
   /** The system property with the path of {@code ./sealift}, which sets it. */
   private static final String LAUNCHER = "sealift.launcher";
 
@@ -75,8 +78,8 @@ public record NewProcesses(BenchCluster cluster, Path directory) {
    *
    * @param warmUp the image for warm-ups
    */
-  public Case exportOf(String name, SourceImage image, SourceImage warmUp) {
-    Path file = directory.resolve("exported.raw");
+  public Case exportOf(String name, String format, SourceImage image, SourceImage warmUp) {
+    Path file = directory.resolve("exported." + format);
     Work measured =
         () -> {
           Sample sample = run("image", "export", image.imageId(), "-o", file.toString());

@@ -9,6 +9,7 @@ import io.sealift.cipher.TransferCipher;
 import io.sealift.cli.client.HttpCall;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
+import io.sealift.delta.BlockMapPage;
 import io.sealift.delta.Pages;
 import io.sealift.delta.RefusedByPeerException;
 import io.sealift.delta.SealedChannel;
@@ -17,6 +18,7 @@ import io.sealift.disk.Blocks;
 import io.sealift.disk.Disk;
 import io.sealift.http.BlockConnection;
 import io.sealift.protocol.Endpoint;
+import io.sealift.protocol.MessageFormatException;
 import io.sealift.protocol.SegmentTransfer;
 import io.sealift.protocol.StrictJson;
 import io.sealift.protocol.Transfer;
@@ -25,7 +27,9 @@ import java.io.IOException;
 import java.net.URI;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.SSLSocketFactory;
@@ -42,7 +46,7 @@ final class AgentClient {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
   private static final int MAX_REASON_BYTES = 1000;
-  private static final int MAX_ANSWER_BYTES = 64 << 10;
+  private static final int MAX_ANSWER_BYTES = 256 << 10;
   private static final int OK = 200;
   private static final int UNAUTHORIZED = 401;
   private static final int REQUEST_TIMEOUT = 408;
@@ -149,6 +153,21 @@ final class AgentClient {
   String digest(TransferOffer.OfferedDisk disk, int segment)
       throws IOException, InterruptedException {
     return digest(disk, path("downloads", disk, segment + "/digest"));
+  }
+
+  /** Returns the segments with data in the {@link BlockMapPage} that starts at this segment. */
+  List<Blocks> blockMap(TransferOffer.OfferedDisk disk, int first)
+      throws IOException, InterruptedException {
+    List<String> bitmaps = new ArrayList<>();
+    for (JsonNode bitmap :
+        call("GET", path("downloads", disk, first + "/map"), disk, new byte[0]).path("bitmaps")) {
+      bitmaps.add(bitmap.asText());
+    }
+    try {
+      return new BlockMapPage(bitmaps).blocks(disk.geometry(), first);
+    } catch (MessageFormatException e) {
+      throw new IOException("the agent's answer is malformed", e);
+    }
   }
 
   private String digest(TransferOffer.OfferedDisk disk, String path)

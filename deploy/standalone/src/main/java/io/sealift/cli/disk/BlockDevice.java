@@ -29,9 +29,7 @@ final class BlockDevice {
       channel.force(false);
     }
     long number = (long) Files.getAttribute(device, "unix:rdev");
-    long major = ((number >> 8) & 0xfff) | ((number >> 32) & ~0xfffL);
-    long minor = (number & 0xff) | ((number >> 12) & ~0xffL);
-    Path statistics = STATISTICS.resolve("%d:%d/stat".formatted(major, minor));
+    Path statistics = STATISTICS.resolve(majorAndMinor(number) + "/stat");
     try {
       String[] counts = Files.readString(statistics).strip().split("\\s+", -1);
       String discarded = counts.length > DISCARDED ? counts[DISCARDED] : "0";
@@ -39,5 +37,12 @@ final class BlockDevice {
     } catch (NoSuchFileException e) {
       return "unknown";
     }
+  }
+
+  /** Writes the number of a device as Linux shows it, such as {@code 8:1}. */
+  static String majorAndMinor(long number) {
+    long major = ((number >> 8) & 0xfff) | ((number >> 32) & ~0xfffL);
+    long minor = (number & 0xff) | ((number >> 12) & ~0xffL);
+    return major + ":" + minor;
   }
 }

@@ -28,4 +28,15 @@ final class Libc {
   static native int fcntl(int descriptor, int command, byte[] argument) throws LastErrorException;
 
   static native int close(int descriptor) throws LastErrorException;
+
+  static native int fallocate(int descriptor, int mode, long offset, long length)
+      throws LastErrorException;
+
+  static native long lgetxattr(String path, String name, byte[] value, long size)
+      throws LastErrorException;
+
+  static native int lsetxattr(String path, String name, byte[] value, long size, int flags)
+      throws LastErrorException;
+
+  static native int lremovexattr(String path, String name) throws LastErrorException;
 }

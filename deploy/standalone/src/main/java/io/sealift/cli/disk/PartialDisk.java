@@ -3,53 +3,65 @@ package io.sealift.cli.disk;
 import io.sealift.cli.terminal.Amounts;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
+import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotGeometry;
+import io.sealift.disk.FileDisk;
+import io.sealift.disk.layout.DiskLayout;
 import io.sealift.file.Directories;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.CopyOption;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The file of an unfinished export, with a text file next to it. The first line of the text file
- * names the snapshot. Each other line names a segment that is on disk, and the number of bytes that
- * it holds. Both files may be damaged, so these lines only say which segments to check. The text
- * file is locked, so that two exports cannot write to the same file. Thread-safe.
+ * names the format and the snapshot. Each other line names a segment that is on disk, and the
+ * number of bytes that it holds. Both files may be damaged, so these lines only say which segments
+ * to check. The text file is locked, so that two exports cannot write to the same file.
+ * Thread-safe.
  */
 public final class PartialDisk implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(PartialDisk.class);
+  private static final FileAttribute<?> OWNER_ONLY =
+      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
   private final Path file;
   private final Path stateFile;
   private final TransferOffer.OfferedDisk disk;
+  private final DiskLayout layout;
   private final FileChannel state;
   private final FileChannel data;
   private final Map<Integer, Long> done;
   private final Optional<Object> identity;
   private boolean published;
 
-  private PartialDisk(Path file, TransferOffer.OfferedDisk disk, FileChannel state)
+  private PartialDisk(
+      Path file, TransferOffer.OfferedDisk disk, DiskLayout layout, FileChannel state)
       throws IOException, CommandFailure {
     this.file = file;
     this.stateFile = stateFile(file);
     this.disk = disk;
+    this.layout = layout;
     this.state = state;
     this.done = readState();
-    long sizeBytes = disk.geometry().sizeBytes();
+    long sizeBytes = layout.sizeBytes();
     if (done.isEmpty() || !Files.exists(file) || Files.size(file) != sizeBytes) {
       done.clear();
       Files.deleteIfExists(file);
@@ -63,7 +75,9 @@ public final class PartialDisk implements AutoCloseable {
   private FileChannel create(long sizeBytes) throws IOException, CommandFailure {
     FileChannel created;
     try {
-      created = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+      created =
+          FileChannel.open(
+              file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), OWNER_ONLY);
     } catch (FileAlreadyExistsException e) {
       // Another program has created the file since it was checked. The next export must not take
       // it for its own.
@@ -76,9 +90,13 @@ public final class PartialDisk implements AutoCloseable {
       return created;
     } catch (IOException e) {
       created.close();
-      LocalFileException failure = cannotWrite(e);
       Files.deleteIfExists(file);
-      throw failure;
+      // A file system without holes, such as exFAT, needs space for the zeros too.
+      boolean isThin = isRaw() && disk.dataBytes() < sizeBytes;
+      throw cannotWrite(
+          sizeBytes,
+          isThin ? "; a .qcow2 file needs about " + Amounts.bytes(disk.dataBytes()) : "",
+          e);
     }
   }
 
@@ -89,7 +107,7 @@ public final class PartialDisk implements AutoCloseable {
   }
 
   /** Continues an earlier export of the same snapshot, or starts a new one. */
-  public static PartialDisk open(Path file, TransferOffer.OfferedDisk disk)
+  public static PartialDisk open(Path file, TransferOffer.OfferedDisk disk, DiskLayout layout)
       throws IOException, CommandFailure {
     requireOwn(stateFile(file));
     requireOwn(file);
@@ -101,7 +119,7 @@ public final class PartialDisk implements AutoCloseable {
       if (!begun && Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
         throw taken(file);
       }
-      return new PartialDisk(file, disk, state);
+      return new PartialDisk(file, disk, layout, state);
     } catch (IOException | CommandFailure e) {
       if (!begun) {
         Files.deleteIfExists(stateFile(file));
@@ -120,17 +138,9 @@ public final class PartialDisk implements AutoCloseable {
 
   /** Refuses a link, and a file of another user, who could read the disk in it. */
   private static void requireOwn(Path file) throws IOException, CommandFailure {
-    if (!Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
-      return;
-    }
-    // Some file systems give all new files to another user, so the user's name says nothing.
-    Path own = Files.createTempFile(file.toAbsolutePath().resolveSibling(""), ".sealift", "");
-    try {
-      if (Files.isSymbolicLink(file) || !Files.getOwner(file).equals(Files.getOwner(own))) {
-        throw taken(file);
-      }
-    } finally {
-      Files.delete(own);
+    if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)
+        && !Directories.isOwn(file, Directories.of(file))) {
+      throw taken(file);
     }
   }
 
@@ -144,10 +154,12 @@ public final class PartialDisk implements AutoCloseable {
       FileChannel channel =
           FileChannel.open(
               stateFile,
-              StandardOpenOption.CREATE,
-              LinkOption.NOFOLLOW_LINKS,
-              StandardOpenOption.READ,
-              StandardOpenOption.WRITE);
+              Set.of(
+                  StandardOpenOption.CREATE,
+                  LinkOption.NOFOLLOW_LINKS,
+                  StandardOpenOption.READ,
+                  StandardOpenOption.WRITE),
+              OWNER_ONLY);
       Optional<Object> opened = identity(stateFile);
       if (!tryLock(channel)) {
         channel.close();
@@ -184,8 +196,9 @@ public final class PartialDisk implements AutoCloseable {
 
   private String head() {
     SnapshotGeometry geometry = disk.geometry();
-    return "sealift-export 1 %s %d %d %d"
+    return "sealift-export 1 %s %s %d %d %d"
         .formatted(
+            isRaw() ? "raw" : "qcow2",
             disk.snapshotId(),
             geometry.sizeBytes(),
             geometry.blockSizeBytes(),
@@ -223,8 +236,26 @@ public final class PartialDisk implements AutoCloseable {
     return file;
   }
 
-  TransferOffer.OfferedDisk disk() {
-    return disk;
+  private boolean isRaw() {
+    return layout instanceof DiskLayout.Raw;
+  }
+
+  /** Returns the disk in a file of this export's format. */
+  FileDisk.Bytes diskIn(DiskFile content) throws IOException {
+    try {
+      return isRaw() ? content : Qcow2Clusters.of(content);
+    } catch (FailureException e) {
+      throw LocalFileException.of(e);
+    }
+  }
+
+  /**
+   * Writes the bytes around the disk. No digest covers them, so a continued export does it again.
+   */
+  void writeFrame() throws LocalFileException {
+    layout.writeHead(this::writeAt);
+    long start = layout.paddingStart();
+    writeAt(ByteBuffer.allocate((int) (layout.sizeBytes() - start)), start);
   }
 
   synchronized boolean contains(int segment) {
@@ -236,7 +267,11 @@ public final class PartialDisk implements AutoCloseable {
     return done.isEmpty();
   }
 
-  void write(ByteBuffer bytes, long position) throws LocalFileException {
+  void write(ByteBuffer block, long diskPosition) throws LocalFileException {
+    writeAt(block, layout.filePosition(diskPosition));
+  }
+
+  private void writeAt(ByteBuffer bytes, long position) throws LocalFileException {
     try {
       long end = position + bytes.remaining();
       while (bytes.hasRemaining()) {
@@ -265,7 +300,7 @@ public final class PartialDisk implements AutoCloseable {
   private void requireIntact() throws LocalFileException {
     boolean isIntact;
     try {
-      isIntact = identity.equals(identity(file)) && data.size() == disk.geometry().sizeBytes();
+      isIntact = identity.equals(identity(file)) && data.size() == layout.sizeBytes();
     } catch (IOException e) {
       throw cannotWrite(e);
     }
@@ -278,39 +313,47 @@ public final class PartialDisk implements AutoCloseable {
 
   private synchronized LocalFileException cannotWrite(IOException problem) {
     long finished = done.values().stream().mapToLong(Long::longValue).sum();
-    return cannotWrite(file, disk.dataBytes() - finished, problem);
+    return cannotWrite(disk.dataBytes() - finished, "", problem);
   }
 
-  /**
-   * Creates the error for a converted file that cannot be written, with the space that it needs.
-   */
-  public LocalFileException cannotWrite(Path converted, IOException problem) {
-    return cannotWrite(converted, disk.dataBytes(), problem);
-  }
-
-  private LocalFileException cannotWrite(Path path, long bytes, IOException problem) {
-    long free = path.toAbsolutePath().toFile().getParentFile().getUsableSpace();
+  private LocalFileException cannotWrite(long neededBytes, String advice, IOException problem) {
+    long free = Directories.of(file).toFile().getUsableSpace();
     return new LocalFileException(
-        "cannot write %s: %s; needs up to %s more, %s free"
-            .formatted(path, problem.getMessage(), Amounts.bytes(bytes), Amounts.bytes(free)),
+        "cannot write %s: %s; needs up to %s more, %s free%s"
+            .formatted(
+                file,
+                problem.getMessage(),
+                Amounts.bytes(neededBytes),
+                Amounts.bytes(free),
+                advice),
         problem);
   }
 
-  /**
-   * Ends the export: gives the final name to the complete file, which is this file or a conversion
-   * of it.
-   */
-  public void publish(Path complete, Path output, CopyOption... options) throws IOException {
-    requireIntact();
-    try (FileChannel channel = FileChannel.open(complete, StandardOpenOption.WRITE)) {
-      channel.force(true);
+  /** Makes the complete file durable. */
+  void sync() throws LocalFileException {
+    try {
+      data.force(true);
     } catch (IOException e) {
       throw cannotWrite(e);
     }
-    Files.move(complete, output, options);
+  }
+
+  /**
+   * Ends the export: gives the final name to the complete file. It gets the rights of a replaced
+   * file.
+   *
+   * @throws FileAlreadyExistsException if the output exists and may not be replaced
+   */
+  public void publish(Path output, boolean mayReplace) throws IOException, CommandFailure {
+    requireIntact();
+    if (mayReplace && Files.isRegularFile(output, LinkOption.NOFOLLOW_LINKS)) {
+      ReplacedFile.passRights(output, file);
+      Files.move(file, output, StandardCopyOption.ATOMIC_MOVE);
+    } else {
+      Files.move(file, output);
+    }
     published = true;
-    Directories.sync(output.toAbsolutePath().resolveSibling(""));
-    Files.deleteIfExists(file);
+    Directories.sync(Directories.of(output));
     Files.deleteIfExists(stateFile);
   }
 

@@ -66,6 +66,7 @@ final class SegmentTransfers {
    */
   void run(List<Piece> pieces, Mover mover, Runnable show, Consumer<String> retrying)
       throws IOException, InterruptedException {
+    lastSuccess.set(System.nanoTime());
     ExecutorService workers = Executors.newFixedThreadPool(connections);
     CompletionService<Boolean> moved = new ExecutorCompletionService<>(workers);
     try {

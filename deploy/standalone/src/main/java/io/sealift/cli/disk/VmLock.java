@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
 /**
  * Finds out whether a running QEMU uses a file or block device. QEMU locks byte 100 + n of a disk
  * for each permission n that it has, and byte 200 + n for each permission that it denies to others.
- * This class only asks for these locks. It takes none, and needs only the right to read. It finds
- * no locks on other systems than Linux. Thread-safe.
+ * A check takes no lock, and needs only the right to read. It finds no locks on other systems than
+ * Linux. Thread-safe.
  */
 public final class VmLock {
   private static final Range ANY_USE = new Range(100, 299);
@@ -24,8 +24,9 @@ public final class VmLock {
   /** The permissions "write", "write unchanged" and "resize". */
   private static final Range WRITING = new Range(101, 103);
 
-  // From asm-generic/fcntl.h: a command, two types of locks, and the layout of struct flock.
+  // From asm-generic/fcntl.h: two commands, two types of locks, and the layout of struct flock.
   private static final int F_OFD_GETLK = 36;
+  private static final int F_OFD_SETLK = 37;
   private static final short F_WRLCK = 1;
   private static final short F_UNLCK = 2;
   private static final int FLOCK_BYTES = 32;
@@ -33,6 +34,7 @@ public final class VmLock {
   private static final int FLOCK_LENGTH = 16;
 
   private static final Path LOCKS = Path.of("/proc/locks");
+  private static final Path MOUNTS = Path.of("/proc/self/mountinfo");
 
   /** {@link #LOCKS} has all locks of these file systems. It lacks those of other NFS clients. */
   private static final Set<String> LOCAL = Set.of("ext4", "xfs", "btrfs", "zfs", "tmpfs");
@@ -89,9 +91,14 @@ public final class VmLock {
     }
   }
 
+  /** False if that is unknown, as in a chroot without a list of mounts. */
   private static boolean isLocal(Path file) {
     try {
-      return Files.isReadable(LOCKS) && LOCAL.contains(Files.getFileStore(file).type());
+      String device = BlockDevice.majorAndMinor((long) Files.getAttribute(file, "unix:dev"));
+      Matcher mount =
+          Pattern.compile("(?m)^\\d+ \\d+ " + device + " .* - (\\S+)")
+              .matcher(Files.readString(MOUNTS));
+      return Files.isReadable(LOCKS) && mount.find() && LOCAL.contains(mount.group(1));
     } catch (IOException e) {
       return false;
     }
@@ -113,17 +120,31 @@ public final class VmLock {
 
   /** Java could only try to take the lock, and would have to open the disk for writing. */
   private static boolean ask(Path disk, Range range) {
-    byte[] bytes = new byte[FLOCK_BYTES];
-    ByteBuffer lock = ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder());
-    lock.putShort(0, F_WRLCK)
-        .putLong(FLOCK_START, range.first())
-        .putLong(FLOCK_LENGTH, range.last() - range.first() + 1);
+    byte[] bytes = writeLock(range);
     int descriptor = Libc.open(disk.toString(), Libc.CLOSE_ON_EXEC);
     try {
       Libc.fcntl(descriptor, F_OFD_GETLK, bytes);
-      return lock.getShort(0) != F_UNLCK;
+      return ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder()).getShort(0) != F_UNLCK;
     } finally {
       Libc.close(descriptor);
     }
+  }
+
+  /**
+   * Keeps VMs from starting with a disk, until this writable descriptor of it is closed.
+   *
+   * @throws LastErrorException if a VM uses it
+   */
+  static void hold(int descriptor) {
+    Libc.fcntl(descriptor, F_OFD_SETLK, writeLock(ANY_USE));
+  }
+
+  private static byte[] writeLock(Range range) {
+    return ByteBuffer.allocate(FLOCK_BYTES)
+        .order(ByteOrder.nativeOrder())
+        .putShort(0, F_WRLCK)
+        .putLong(FLOCK_START, range.first())
+        .putLong(FLOCK_LENGTH, range.last() - range.first() + 1)
+        .array();
   }
 }

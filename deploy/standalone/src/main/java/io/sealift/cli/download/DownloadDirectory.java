@@ -2,6 +2,7 @@ package io.sealift.cli.download;
 
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
+import io.sealift.file.Directories;
 import io.sealift.signature.Hashes;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -84,17 +85,10 @@ public final class DownloadDirectory {
     }
     PosixFileAttributes found =
         Files.readAttributes(root, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
-    if (!found.isDirectory() || !found.permissions().equals(ownerOnly)) {
+    if (!found.isDirectory()
+        || !found.permissions().equals(ownerOnly)
+        || !Directories.isOwn(root, root)) {
       throw new AccessDeniedException(root.toString());
-    }
-    // Java knows the user of this process only by a name, which a container may lack.
-    Path own = Files.createTempFile(root, "owner", "");
-    try {
-      if (!Files.getOwner(own).equals(found.owner())) {
-        throw new AccessDeniedException(root.toString());
-      }
-    } finally {
-      Files.delete(own);
     }
     return new DownloadDirectory(root);
   }

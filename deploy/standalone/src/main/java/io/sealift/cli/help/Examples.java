@@ -35,7 +35,11 @@ final class Examples {
                   IMPORT + " --label build-42 --wait",
                   "image import - --region north --name web <disk")),
           Map.entry("image copy", List.of(COPY, "image copy web --to south=prod --max-rate 50M")),
-          Map.entry("image export", List.of("image export web --region south --output web.raw")),
+          Map.entry(
+              "image export",
+              List.of(
+                  "image export web --region south --output web.qcow2",
+                  "image export web --disk 0 --output /dev/vg0/web --force")),
           Map.entry("image list", List.of("image list --region south")),
           Map.entry("image repair", List.of("image repair web --region south --from north")),
           Map.entry("region set", List.of("region set north --scrub-every 7d --scrub-rate 200M")),

@@ -44,7 +44,8 @@ class ArchitectureTest {
     "io.sealift.copy..",
     "io.sealift.coordinator.job..",
     "io.sealift.coordinator.rules..",
-    "io.sealift.coordinator.state.."
+    "io.sealift.coordinator.state..",
+    "io.sealift.disk.layout.."
   };
 
   private static final String[] COMMON = {

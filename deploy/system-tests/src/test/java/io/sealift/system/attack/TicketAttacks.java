@@ -31,6 +31,7 @@ record TicketAttacks(Scene scene) {
       List.of(
           "POST /v1/downloads/%s/0",
           "GET /v1/downloads/%s/0/digest",
+          "GET /v1/downloads/%s/0/map",
           "GET /v1/uploads/%s/0/a-1",
           "POST /v1/uploads/%s/0",
           "POST /v1/grants",

@@ -179,6 +179,9 @@ class CommandLineIT {
         exported.toString());
 
     qemuImg("compare", qcow2.toString(), exported.toString());
+    Path fromSource = work.resolve("source.qcow2");
+    terminal.json("image", "export", "web", "--region", "a", "--output", fromSource.toString());
+    assertThat(Files.mismatch(fromSource, exported)).isEqualTo(-1);
   }
 
   private void assertRefused(int exitCode, String... arguments) {

@@ -1,6 +1,7 @@
 package io.sealift.cli.command.image;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.client.JobWatcher;
 import io.sealift.cli.client.RestClient;
@@ -10,7 +11,8 @@ import io.sealift.cli.command.ObjectArgument;
 import io.sealift.cli.command.ObjectFinder;
 import io.sealift.cli.command.TransferOption;
 import io.sealift.cli.disk.DiskDownload;
-import io.sealift.cli.disk.DiskFile;
+import io.sealift.cli.disk.LocalFileException;
+import io.sealift.cli.disk.OutputDevice;
 import io.sealift.cli.disk.PartialDisk;
 import io.sealift.cli.disk.TransferOffer;
 import io.sealift.cli.disk.TransferRefusedException;
@@ -20,31 +22,32 @@ import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.ProgressDisplay;
 import io.sealift.cli.terminal.Wording;
-import io.sealift.disk.image.ImageFormat;
-import io.sealift.disk.image.InspectedImage;
-import io.sealift.disk.image.QemuImg;
+import io.sealift.disk.layout.DiskLayout;
 import io.sealift.file.CompanionFile;
 import io.sealift.protocol.StrictJson;
-import io.sealift.protocol.Transfer;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.IOException;
-import java.nio.file.CopyOption;
+import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code image export}: writes a disk to a sparse file, which gets its name when complete. */
+/** {@code image export}: writes disks to files, or one disk to a block device or a stream. */
 @Command(
     name = "export",
     description = {
-      "Write a disk of an image to a file.",
+      "Write the disks of an image to files, a block device or a pipe.",
       "If the export stops, run the same command again to continue."
     })
 public final class ImageExport extends ClientCommand {
@@ -52,29 +55,13 @@ public final class ImageExport extends ClientCommand {
 
   @Option(
       names = "--disk",
-      defaultValue = "0",
       paramLabel = "N",
-      description = "Number of the disk; 0, the system disk, by default.")
-  private int disk;
+      description =
+          "Write only this disk; 0 is the system disk. By default all: NAME.qcow2,"
+              + " NAME-disk1.qcow2, and so on.")
+  private @Nullable Integer disk;
 
-  @Option(
-      names = {"--output", "-o"},
-      required = true,
-      paramLabel = "FILE",
-      description = "File to write.")
-  private Path output = Path.of("");
-
-  @Option(
-      names = "--format",
-      defaultValue = "raw",
-      paramLabel = "raw|qcow2",
-      description = "Format of the file; raw by default.")
-  private String format = "raw";
-
-  @Option(
-      names = "--force",
-      description = "Replace the file if it exists. Only its differences are received.")
-  private boolean force;
+  @Mixin private ExportOutput output = new ExportOutput();
 
   @Mixin private TransferOption transfer = new TransferOption();
 
@@ -88,14 +75,56 @@ public final class ImageExport extends ClientCommand {
   @Override
   protected ExitCode run(RestClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    check();
+    if (disk != null && disk < 0) {
+      throw new CommandFailure(ExitCode.USAGE, "--disk: must be 0 or more");
+    }
+    try {
+      export(client, printout, output.check());
+      return ExitCode.DONE;
+    } catch (LocalFileException.InUse e) {
+      throw new CommandFailure(ExitCode.REFUSED, "--output: " + e.getMessage(), e);
+    }
+  }
+
+  private void export(RestClient client, Printout printout, ExportOutput.Kind kind)
+      throws IOException, InterruptedException, CommandFailure {
+    boolean isStream = kind == ExportOutput.Kind.STREAM;
+    if (isStream && printout.asJson()) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "--json: not with --output -, which writes the disk to standard output");
+    }
     JsonNode found = image.find(client, ObjectFinder.Kind.IMAGE);
-    String id = found.path("imageId").asText();
     noteVersion(found);
-    requireDisk(id, found.path("disks").size());
+    DiskDownload.Route route = route(client, found, isStream ? 1 : connections.count);
+    List<DiskDownload> downloads = chooseDisks(route, found.path("imageId").asText(), kind);
+    long started = System.nanoTime();
+    switch (kind) {
+      case FILES -> toFiles(downloads, new ArrayList<>());
+      case DEVICE -> toDevice(downloads.get(0));
+      case STREAM -> toStream(downloads.get(0));
+    }
+    Duration elapsed = Duration.ofNanos(System.nanoTime() - started);
+    printout.result(result(found, downloads));
+    Consumer<String> lines = isStream ? this::note : printout::line;
+    for (int n = 0; n < downloads.size(); n++) {
+      long received = downloads.get(n).receivedBytes();
+      lines.accept(
+          "%s: size %s, received %s (%s)"
+              .formatted(
+                  isStream ? "standard output" : output.file(n),
+                  Amounts.bytes(downloads.get(n).disk().geometry().sizeBytes()),
+                  downloads.size() == 1
+                      ? Amounts.moved(received, elapsed)
+                      : Amounts.bytes(received),
+                  Wording.version(found)));
+    }
+  }
+
+  private DiskDownload.Route route(RestClient client, JsonNode found, int connectionCount)
+      throws IOException, InterruptedException, CommandFailure {
     RestClient patient = client.withPatience(JobWatcher.PATIENCE);
     ObjectNode empty = StrictJson.mapper().createObjectNode();
-    String path = "/v1/images/%s/download".formatted(id);
+    String path = "/v1/images/%s/download".formatted(found.path("imageId").asText());
     TransferOffer.Source offers = () -> TransferOffer.read(patient.postRepeatable(path, empty));
     JsonNode answer;
     try {
@@ -111,20 +140,64 @@ public final class ImageExport extends ClientCommand {
       }
       throw e;
     }
-    TransferOffer first = TransferOffer.read(answer);
-    long started = System.nanoTime();
-    long receivedBytes;
-    Path file = CompanionFile.of(output, ".part");
-    try (PartialDisk part = PartialDisk.open(file, first.disks().get(disk))) {
+    return new DiskDownload.Route(
+        TransferOffer.read(answer),
+        offers,
+        connectionCount,
+        JobWatcher.PATIENCE,
+        transfer.orThatOf(answer));
+  }
+
+  private List<DiskDownload> chooseDisks(
+      DiskDownload.Route route, String imageId, ExportOutput.Kind kind)
+      throws IOException, CommandFailure {
+    int count = route.first().disks().size();
+    if (disk != null) {
+      if (disk >= count) {
+        throw new CommandFailure(
+            ExitCode.NOT_FOUND,
+            "--disk: image %s has no disk %d, only 0 to %d".formatted(imageId, disk, count - 1));
+      }
+      return List.of(new DiskDownload(route, disk));
+    }
+    if (count > 1 && kind != ExportOutput.Kind.FILES) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "--disk: image %s has %d disks, and a stream or a device takes one; choose 0 to %d"
+              .formatted(imageId, count, count - 1));
+    }
+    for (int n = 1; n < count; n++) {
+      output.checkFile(output.file(n));
+    }
+    return IntStream.range(0, count).mapToObj(n -> new DiskDownload(route, n)).toList();
+  }
+
+  /**
+   * Receives the next disk, and keeps its file locked while the others follow. The files get their
+   * names only when all are complete, so that a failed transfer leaves no mix of two versions.
+   */
+  private void toFiles(List<DiskDownload> downloads, List<PartialDisk> complete)
+      throws IOException, InterruptedException, CommandFailure {
+    if (complete.size() == downloads.size()) {
+      publish(complete);
+      return;
+    }
+    DiskDownload download = downloads.get(complete.size());
+    Path target = output.file(complete.size());
+    Path file = CompanionFile.of(target, ".part");
+    DiskLayout layout = download.layout(output.format(), shown(ProgressDisplay.SILENT, download));
+    try (PartialDisk part = PartialDisk.open(file, download.disk(), layout)) {
       // The export that had the file until now may have finished it.
-      checkOutput();
+      output.checkFile(target);
       resumable();
-      DiskDownload download = receive(part, first, offers, transfer.orThatOf(answer));
+      try (ProgressDisplay display = progress()) {
+        download.toFile(part, target, shown(display, download));
+      }
       if (download.foundDamage()) {
         note("%s differed from the image: these parts were received again".formatted(file));
       }
-      receivedBytes = download.receivedBytes();
-      publish(part);
+      complete.add(part);
+      toFiles(downloads, complete);
     } catch (TransferRefusedException e) {
       notResumable();
       if (Files.exists(file)) {
@@ -134,132 +207,77 @@ public final class ImageExport extends ClientCommand {
       }
       throw e;
     }
-    Duration elapsed = Duration.ofNanos(System.nanoTime() - started);
-    ObjectNode result = StrictJson.mapper().createObjectNode();
-    result.put("imageId", id).put("region", found.path("region").asText()).put("disk", disk);
-    result
-        .put("output", output.toString())
-        .put("format", format)
-        .put("receivedBytes", receivedBytes);
-    result.setAll(found.<ObjectNode>deepCopy().retain("family", "version", "notice"));
-    printout.result(result);
-    printout.line(
-        "%s: size %s, received %s (%s)"
-            .formatted(
-                output,
-                Amounts.bytes(first.disks().get(disk).geometry().sizeBytes()),
-                Amounts.moved(receivedBytes, elapsed),
-                Wording.version(found)));
-    return ExitCode.DONE;
   }
 
-  private DiskDownload receive(
-      PartialDisk part, TransferOffer first, TransferOffer.Source offers, Transfer chosen)
-      throws IOException, InterruptedException {
-    Optional<DiskFile> older = older();
+  private void publish(List<PartialDisk> parts) throws IOException, CommandFailure {
+    // A VM may have started meanwhile.
+    for (int n = 0; n < parts.size(); n++) {
+      output.checkFile(output.file(n));
+    }
+    for (int n = 0; n < parts.size(); n++) {
+      try {
+        parts.get(n).publish(output.file(n), output.mayReplace());
+      } catch (FileAlreadyExistsException e) {
+        output.checkFile(output.file(n));
+        throw e;
+      }
+      onEarlyEnd(
+          "only %d of %d files have the new version; export again with --force"
+              .formatted(n + 1, parts.size()));
+    }
+  }
+
+  private void toDevice(DiskDownload download)
+      throws IOException, InterruptedException, CommandFailure {
+    long needed = download.disk().geometry().sizeBytes();
+    try (OutputDevice device = OutputDevice.open(output.path())) {
+      long size = device.sizeBytes();
+      if (size < needed) {
+        throw ExportOutput.refusal(
+            "%s has %d bytes, but the disk has %d; enlarge the device"
+                .formatted(output.path(), size, needed));
+      }
+      onEarlyEnd(
+          "%s is incomplete: start no VM from it; the same command continues"
+              .formatted(output.path()));
+      try (ProgressDisplay display = progress()) {
+        download.toDevice(device, shown(display, download));
+      }
+      if (size > needed) {
+        note(
+            "%s is larger than the disk: its last %s are unchanged"
+                .formatted(output.path(), Amounts.bytes(size - needed)));
+      }
+    }
+  }
+
+  private void toStream(DiskDownload download)
+      throws IOException, InterruptedException, CommandFailure {
+    onEarlyEnd("the disk on standard output is incomplete");
+    // Unlike System.out, a channel reports errors. Not closed: the process owns standard output.
+    FileChannel stream = new FileOutputStream(FileDescriptor.out).getChannel();
     try (ProgressDisplay display = progress()) {
-      DiskDownload download =
-          new DiskDownload(part, older, connections.count, JobWatcher.PATIENCE, chosen);
-      download.run(
-          disk,
-          first,
-          offers,
-          new ShownTransfer(
-              display,
-              "export",
-              () -> download.isChecking() ? "checking" : "receiving",
-              this::note));
-      return download;
-    } finally {
-      if (older.isPresent()) {
-        older.get().close();
-      }
+      download.toStream(stream, output.format(), shown(display, download));
     }
   }
 
-  /** Opens the file that will be replaced. If it is an older version, only changes are received. */
-  private Optional<DiskFile> older() {
-    try {
-      return Files.exists(output) && format.equals("raw")
-          ? Optional.of(DiskFile.open(output, Files.size(output)))
-          : Optional.empty();
-    } catch (IOException e) {
-      return Optional.empty();
-    }
+  private ShownTransfer shown(ProgressDisplay display, DiskDownload download) {
+    String work = download.number() == 0 ? "export" : "export of disk " + download.number();
+    return new ShownTransfer(display, work, download::state, this::note);
   }
 
-  private void check() throws CommandFailure {
-    if (!format.equals("raw") && !format.equals("qcow2")) {
-      throw new CommandFailure(ExitCode.USAGE, "--format: must be raw or qcow2");
+  private ObjectNode result(JsonNode found, List<DiskDownload> downloads) throws CommandFailure {
+    ObjectNode result =
+        found.<ObjectNode>deepCopy().retain("imageId", "region", "family", "version", "notice");
+    result.put("format", output.format().label());
+    result.put("receivedBytes", downloads.stream().mapToLong(DiskDownload::receivedBytes).sum());
+    ArrayNode disks = result.putArray("disks");
+    for (int n = 0; n < downloads.size(); n++) {
+      disks
+          .addObject()
+          .put("disk", downloads.get(n).number())
+          .put("output", output.file(n).toString());
     }
-    if (disk < 0) {
-      throw new CommandFailure(ExitCode.USAGE, "--disk: must be 0 or more");
-    }
-    checkDirectory();
-    checkOutput();
-  }
-
-  private void checkOutput() throws CommandFailure {
-    if (output.toString().equals("-")) {
-      throw new CommandFailure(
-          ExitCode.USAGE, "--output: must be a file; a disk is not written in order");
-    }
-    boolean exists = Files.exists(output, LinkOption.NOFOLLOW_LINKS);
-    if (exists && (!force || !Files.isRegularFile(output, LinkOption.NOFOLLOW_LINKS))) {
-      throw new CommandFailure(
-          ExitCode.REFUSED, "--output: %s exists; --force replaces a file".formatted(output));
-    }
-  }
-
-  private void checkDirectory() throws CommandFailure {
-    Path directory = output.toAbsolutePath().normalize().getParent();
-    if (directory == null || !Files.isDirectory(directory)) {
-      throw new CommandFailure(ExitCode.NOT_FOUND, "--output: no such directory: " + directory);
-    }
-    if (!Files.isWritable(directory)) {
-      throw new CommandFailure(
-          ExitCode.REFUSED, "--output: no permission to write in " + directory);
-    }
-  }
-
-  private void requireDisk(String imageId, int disks) throws CommandFailure {
-    if (disk >= disks) {
-      throw new CommandFailure(
-          ExitCode.NOT_FOUND,
-          "--disk: image %s has no disk %d, only 0 to %d".formatted(imageId, disk, disks - 1));
-    }
-  }
-
-  private void publish(PartialDisk part) throws IOException, InterruptedException, CommandFailure {
-    CopyOption[] options =
-        force
-            ? new CopyOption[] {StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING}
-            : new CopyOption[0];
-    Path converted = CompanionFile.of(output, ".part.qcow2");
-    try {
-      if (format.equals("qcow2")) {
-        Files.deleteIfExists(converted);
-        convert(part, converted);
-        part.publish(converted, output, options);
-      } else {
-        part.publish(part.file(), output, options);
-      }
-    } catch (FileAlreadyExistsException e) {
-      checkOutput();
-      throw e;
-    } finally {
-      Files.deleteIfExists(converted);
-    }
-  }
-
-  private static void convert(PartialDisk part, Path converted)
-      throws IOException, InterruptedException {
-    try {
-      // Otherwise qemu-img would write into a file that another user creates first.
-      Files.createFile(converted);
-      new QemuImg().convert(InspectedImage.raw(part.file()), ImageFormat.QCOW2, converted);
-    } catch (IOException e) {
-      throw part.cannotWrite(converted, e);
-    }
+    return result;
   }
 }
