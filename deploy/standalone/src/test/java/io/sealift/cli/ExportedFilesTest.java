@@ -215,4 +215,18 @@ class ExportedFilesTest extends WithTransfers {
     }
     assertThat(raw).hasSize(BLOCK);
   }
+
+  @Test
+  void theCoordinatorExplainsAnImageWithoutDisks() {
+    coordinator.replies.put(
+        "GET /v1/images/m-t1",
+        new FakeCoordinator.Reply(200, "{\"imageId\":\"m-t1\",\"region\":\"a\",\"disks\":[]}"));
+    coordinator.replies.put(
+        "POST /v1/images/m-t1/download", FakeCoordinator.error(409, "CONFLICT"));
+
+    CliRun run = exporting("m-t1", raw, "--disk=0");
+
+    assertThat(run.exitCode()).as(run.err()).isEqualTo(4);
+    assertThat(run.err()).doesNotContain("has no disk");
+  }
 }
