@@ -298,6 +298,15 @@ groups:
           summary: >-
             Region {{ $labels.region }} lacks a version that is {{ $value | humanizeDuration }} old
           runbook: docs/operations/alerts.md#sealiftregionlags
+      - alert: SealiftAccessKeyExpires
+        expr: min by (account) (sealift_access_key_remaining_seconds) < 7 * 86400
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            An access key of account {{ $labels.account }} expires within a week, or has expired
+          runbook: docs/operations/alerts.md#sealiftaccesskeyexpires
       - alert: SealiftCertificateExpires
         expr: >-
           min by (job, instance, certificate) (sealift_certificate_remaining_seconds) <

@@ -761,6 +761,29 @@ tests:
     alert_rule_test:
       - eval_time: 2h
         alertname: SealiftRegionLags
+  - name: SealiftAccessKeyExpires
+    interval: 1m
+    input_series:
+      - series: 'sealift_access_key_remaining_seconds{account="images",instance="c:1"}'
+        values: '86400-60x130'
+    alert_rule_test:
+      - eval_time: 2h
+        alertname: SealiftAccessKeyExpires
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              account: "images"
+            exp_annotations:
+              summary: "An access key of account images expires within a week, or has expired"
+              runbook: "docs/operations/alerts.md#sealiftaccesskeyexpires"
+  - name: SealiftAccessKeyExpires is quiet
+    interval: 1m
+    input_series:
+      - series: 'sealift_access_key_remaining_seconds{account="images",instance="c:1"}'
+        values: '864000-60x130'
+    alert_rule_test:
+      - eval_time: 2h
+        alertname: SealiftAccessKeyExpires
   - name: SealiftCertificateExpires
     interval: 1m
     input_series:

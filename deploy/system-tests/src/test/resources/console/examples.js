@@ -90,8 +90,11 @@
   const regions = [region(FRANKFURT, 3, 5120, 12288, 0, 0), region(DUBLIN, 2, 2100, 8192, 1, 118), region(OSAKA, 2, 3800, 8192, 1, 64), region(SINGAPORE, 1, 41.2, 4096, 1, 0), region(VIRGINIA, 2, 1900, 8192, 2, 238), region(ZURICH, 0, 0, 0, 0, 0)];
   const agents = regions.flatMap((each) => Array.from({ length: each.agents }, (agent, i) => ({ agentId: `${each.region}-${i + 1}`, region: each.region, softwareVersion: '1.2.0', slots: 8, freeSlots: 8 - 2 * each.running,
     sealEngine: 'AES-GCM', sealBytesPerSecond: 4200 * MIB, at: ago(2 + 500 * i), alive: i === 0 })));
-  const account = (accountId, role, age, enabled) => ({ accountId, role, createdAt: ago(age), accessKeys: enabled.map((each) => ({ accessKeyId: id('a').slice(2).toUpperCase(), enabled: each })) });
-  const accounts = [account('platform', 'ADMINISTRATOR', 400 * DAY, [true, false]), account('ci-pipeline', 'OPERATOR', 90 * DAY, [true]), account('auditors-of-the-parent-company', 'VIEWER', 8 * DAY, [true])];
+  const account = (accountId, role, age, enabled) => ({ accountId, role, createdAt: ago(age), accessKeys: enabled.map((each) => ({ accessKeyId: id('a').slice(2).toUpperCase(), enabled: true, ...each })) });
+  const host = (description, more) => ({ description, scope: { allow: 'PULL', regions: [FRANKFURT], images: ['web'] }, ...more });
+  const accounts = [account('platform', 'ADMINISTRATOR', 400 * DAY, [{ lastUsedAt: ago(60) }, { enabled: false }]), account('ci-pipeline', 'OPERATOR', 90 * DAY, [
+    { description: 'GitLab', scope: { allow: 'PUSH', regions: [], images: [] }, expiresAt: ago(-80 * DAY), lastUsedAt: ago(2 * DAY) }, host('pve1', { lastUsedAt: ago(60) }), host('pve2', { expiresAt: ago(DAY), lastUsedAt: ago(3 * DAY) }),
+  ]), account('auditors-of-the-parent-company', 'VIEWER', 8 * DAY, [{}])];
   const record = (age, action, outcome, more) => ({ id: id('r'), time: ago(age), recordedBy: 'coordinator-1', who: { account: 'platform', address: '10.4.0.17' }, what: { action, regions: [FRANKFURT], resources: [web.imageId] }, outcome, ...more });
   const records = [record(240, 'POST /v1/jobs', 'ACCEPTED'), record(540, 'POST /v1/sessions', 'DENIED', { code: 'UNAUTHENTICATED', count: 14, who: { address: '185.220.101.4' } }), record(9000, `DELETE /v1/images/${database.imageId}`, 'FAILED', { code: 'CONFLICT' })];
 

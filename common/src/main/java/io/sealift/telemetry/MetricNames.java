@@ -153,6 +153,14 @@ public final class MetricNames {
 
   @Metric(
       kind = GAUGE,
+      unit = "seconds",
+      tags = "account",
+      meaning =
+          "Time until the first enabled access key of the account expires; negative after that.")
+  public static final String ACCESS_KEY_REMAINING = "sealift.access.key.remaining";
+
+  @Metric(
+      kind = GAUGE,
       tags = "region, problem",
       meaning = "1 while the key ring of the region is `outdated` or `missing`, otherwise 0.")
   public static final String KEY_RING_PROBLEM = "sealift.key.ring.problem";

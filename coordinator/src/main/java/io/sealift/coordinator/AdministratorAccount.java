@@ -56,13 +56,14 @@ final class AdministratorAccount implements EffectMessages.Administrator {
   public Account account(Optional<Account> existing) {
     if (existing.isEmpty()) {
       return new Account(
-          accountId(), Account.Role.ADMINISTRATOR, List.of(sealed(true)), clock.instant());
+          accountId(), Account.Role.ADMINISTRATOR, List.of(sealed()), clock.instant());
     }
     Account account = existing.get();
     List<StoredAccessKey> keys = new ArrayList<>(account.accessKeys());
-    keys.replaceAll(stored -> needsSealing(stored) ? sealed(stored.enabled()) : stored);
+    keys.replaceAll(
+        stored -> needsSealing(stored) ? stored.resealed(sealed().sealedSecret()) : stored);
     if (isNew && keys.stream().noneMatch(this::isOwn)) {
-      keys.add(sealed(true));
+      keys.add(sealed());
     }
     return keys.equals(account.accessKeys()) ? account : account.withKeys(keys);
   }
@@ -75,7 +76,7 @@ final class AdministratorAccount implements EffectMessages.Administrator {
     return isOwn(stored) && !sealer.isUnderNewestKey(key.id(), stored.sealedSecret());
   }
 
-  private StoredAccessKey sealed(boolean enabled) {
-    return new StoredAccessKey(key.id(), sealer.seal(key.id(), key.secret()), enabled);
+  private StoredAccessKey sealed() {
+    return new StoredAccessKey(key.id(), sealer.seal(key.id(), key.secret()), true);
   }
 }

@@ -7,6 +7,7 @@ import io.sealift.coordinator.account.AccessKeyFile;
 import io.sealift.coordinator.account.AccessKeyMint;
 import io.sealift.coordinator.account.Authenticator;
 import io.sealift.coordinator.account.CoordinatorFiles;
+import io.sealift.coordinator.account.LastUses;
 import io.sealift.coordinator.account.NonceCache;
 import io.sealift.coordinator.account.NonceLog;
 import io.sealift.coordinator.account.RecordAuthenticator;
@@ -55,6 +56,7 @@ import io.sealift.kafka.TopicMonitor;
 import io.sealift.kafka.TopicProvisioner;
 import io.sealift.kafka.TopicReader;
 import io.sealift.kafka.Topics;
+import io.sealift.schedule.Schedule;
 import io.sealift.signature.AccessKey;
 import io.sealift.telemetry.CertificateGauges;
 import io.sealift.telemetry.MetricNames;
@@ -100,6 +102,7 @@ public final class Coordinator implements AutoCloseable {
   private final OperationWatch operations = new OperationWatch(view);
   private final LiveAgents agents = new LiveAgents();
   private final NonceCache nonces = new NonceCache();
+  private final LastUses lastUses = new LastUses();
   private final ProgressAggregator progress = new ProgressAggregator();
   private final CoordinatorSettings settings;
   private final String coordinatorId;
@@ -191,6 +194,8 @@ public final class Coordinator implements AutoCloseable {
                 .or(engine::standstill)
                 .or(health::problem);
     awaitAccounts(engine);
+    opened(new Schedule("last-uses"))
+        .repeat(LastUses.INTERVAL, LastUses.INTERVAL, () -> lastUses.record(view, sender));
     port = startApi(roomy(sender, kafka), archive, nonceLog, tickets, whyNotReady);
     LOGGER
         .atInfo()
@@ -321,7 +326,7 @@ public final class Coordinator implements AutoCloseable {
         kafka,
         new JobEngine.Member(coordinatorId, settings.sessionTimeout()),
         () -> new JobDecider(policy(), ids),
-        new RecordAuthenticator(sealer, Topics.COPY_REQUESTS),
+        new RecordAuthenticator(sealer, Topics.COPY_REQUESTS, lastUses),
         new EffectMessages(tickets, administrator),
         new JobEngine.EngineEnvironment(
             clock, telemetry.registry(), followed, mark, health, audits));
@@ -344,7 +349,7 @@ public final class Coordinator implements AutoCloseable {
             agents,
             progress,
             new Authenticator(
-                view, sealer, nonces, nonceLog, RefusalLimit.usual(telemetry.registry())),
+                view, sealer, nonces, nonceLog, RefusalLimit.usual(telemetry.registry()), lastUses),
             new AccessKeyMint(sealer, ids),
             tickets,
             new AdmissionDryRun(policy(), agents, clock),

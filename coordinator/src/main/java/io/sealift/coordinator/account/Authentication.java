@@ -12,9 +12,8 @@ public record Authentication(Identity identity, Optional<Signed> signed) {
   /** The access key, the nonce and the date of a signature. */
   public record Signed(String accessKeyId, String nonce, Instant date) {}
 
-  // The identity names no access key. Otherwise a token or session could create tokens that outlive
-  // it.
+  // A token or session must not create tokens that outlive it.
   static Authentication reusable(Identity owner) {
-    return new Authentication(new Identity(owner.account(), owner.role(), ""), Optional.empty());
+    return new Authentication(owner.unsigned(), Optional.empty());
   }
 }

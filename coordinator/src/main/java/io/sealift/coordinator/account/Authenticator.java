@@ -15,6 +15,7 @@ import io.sealift.signature.SignedRequest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -52,6 +53,7 @@ public final class Authenticator {
   private final NonceCache nonces;
   private final NonceLog log;
   private final RefusalLimit refusals;
+  private final LastUses lastUses;
 
   /** Whether repeating the request would change something. */
   public enum Effect {
@@ -69,7 +71,9 @@ public final class Authenticator {
       SecretSealer sealer,
       NonceCache nonces,
       NonceLog log,
-      RefusalLimit refusals) {
+      RefusalLimit refusals,
+      LastUses lastUses) {
+    this.lastUses = lastUses;
     this.refusals = refusals;
     this.view = view;
     this.credentials = new Credentials(sealer);
@@ -185,6 +189,23 @@ public final class Authenticator {
     } catch (IllegalArgumentException e) {
       return "";
     }
+  }
+
+  /** Refuses an authentic caller whose key has expired, or does not allow the action. */
+  public void authorize(Identity caller, String action, Instant now) {
+    lastUses.used(caller, now);
+    Permissions.requireAction(caller, action, now);
+  }
+
+  /** Refuses a caller whose scope does not have the objects that these path parameters name. */
+  public void authorize(Identity caller, Map<String, String> path) {
+    if (caller.scope().isPresent()) {
+      view.visit(state -> Permissions.requireObjects(state, caller, path));
+    }
+  }
+
+  public LastUses lastUses() {
+    return lastUses;
   }
 
   public boolean isEnabled(String accessKeyId) {

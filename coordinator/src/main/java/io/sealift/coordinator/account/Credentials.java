@@ -74,10 +74,7 @@ final class Credentials {
   private static Stored stored(Account account, StoredAccessKey key) {
     return key.enabled()
         ? new Stored(
-            Optional.of(new Identity(account.accountId(), account.role(), key.id())),
-            Standing.ENABLED,
-            key.id(),
-            key.sealedSecret())
+            Optional.of(Identity.of(account, key)), Standing.ENABLED, key.id(), key.sealedSecret())
         : new Stored(Optional.empty(), Standing.DISABLED, key.id(), key.sealedSecret());
   }
 

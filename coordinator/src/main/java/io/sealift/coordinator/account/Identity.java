@@ -1,18 +1,77 @@
 package io.sealift.coordinator.account;
 
+import io.sealift.coordinator.state.AccessScope;
+import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Account.Role;
+import io.sealift.coordinator.state.FamilyId;
+import io.sealift.coordinator.state.Image;
 import io.sealift.copy.AccountId;
+import io.sealift.copy.RegionId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
 
 /**
  * The authenticated caller.
  *
- * @param accessKeyId the key that signed the request; empty for a token or a session
+ * @param role that of the account. With a scope, a viewer's for pull and an operator's for push
+ * @param accessKeyId the key that signed the request, or that its token or session belongs to
+ * @param hasSigned false for a token or a session
  */
-public record Identity(AccountId account, Role role, String accessKeyId) {
+public record Identity(
+    AccountId account,
+    Role role,
+    String accessKeyId,
+    boolean hasSigned,
+    Optional<AccessScope> scope,
+    Optional<Instant> expiresAt) {
   /** The caller of endpoints that need no authentication. */
-  public static final Identity NOBODY = new Identity(new AccountId("nobody"), Role.VIEWER, "");
+  public static final Identity NOBODY =
+      new Identity(
+          new AccountId("nobody"), Role.VIEWER, "", false, Optional.empty(), Optional.empty());
+
+  static Identity of(Account account, Account.StoredAccessKey key) {
+    Role role =
+        key.scope()
+            .map(
+                scope ->
+                    scope.allow() == AccessScope.Allow.PUSH && account.role() != Role.VIEWER
+                        ? Role.OPERATOR
+                        : Role.VIEWER)
+            .orElse(account.role());
+    return new Identity(account.accountId(), role, key.id(), true, key.scope(), key.expiresAt());
+  }
+
+  Identity unsigned() {
+    return new Identity(account, role, accessKeyId, false, scope, expiresAt);
+  }
 
   public boolean mayChange() {
     return role != Role.VIEWER;
+  }
+
+  public boolean hasExpired(Instant now) {
+    return expiresAt.filter(end -> !now.isBefore(end)).isPresent();
+  }
+
+  /** Returns the wanted time, or less if the access key expires earlier. */
+  public Duration limit(Duration wanted, Instant now) {
+    return expiresAt
+        .map(end -> Duration.between(now, end))
+        .filter(left -> left.compareTo(wanted) < 0)
+        .orElse(wanted);
+  }
+
+  /** Whether the scope, if there is one, includes this image. */
+  public boolean covers(Image image) {
+    return scope.isEmpty() || scope.get().covers(account, image);
+  }
+
+  public boolean covers(FamilyId family) {
+    return scope.isEmpty() || scope.get().covers(account, family);
+  }
+
+  public boolean covers(RegionId region) {
+    return scope.isEmpty() || scope.get().covers(region);
   }
 }

@@ -2,6 +2,7 @@ package io.sealift.coordinator.account;
 
 import io.sealift.coordinator.account.Credentials.Credential;
 import io.sealift.coordinator.engine.RequestAuthenticator;
+import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.copy.AccountId;
 import io.sealift.protocol.MessageFormatException;
@@ -23,8 +24,10 @@ public final class RecordAuthenticator implements RequestAuthenticator {
 
   private final Credentials credentials;
   private final String topic;
+  private final LastUses lastUses;
 
-  public RecordAuthenticator(SecretSealer sealer, String topic) {
+  public RecordAuthenticator(SecretSealer sealer, String topic, LastUses lastUses) {
+    this.lastUses = lastUses;
     this.credentials = new Credentials(sealer);
     this.topic = topic;
   }
@@ -45,6 +48,12 @@ public final class RecordAuthenticator implements RequestAuthenticator {
               + ": the access key is unknown or disabled, or the signature is wrong");
     }
     Identity identity = credential.identity().get();
+    lastUses.used(identity, now);
+    try {
+      Permissions.requireAction(identity, "kafka:" + topic, now);
+    } catch (RefusedException e) {
+      throw new MessageFormatException(e.refusal().message());
+    }
     if (!identity.mayChange()) {
       throw new MessageFormatException(
           RecordSignature.ACCESS_KEY_ID + ": the account is read-only");

@@ -220,7 +220,13 @@ public final class ApiServer implements AutoCloseable {
         .addTo(routes);
     new SnapshotsResource(services.view(), catalog, commands).addTo(routes);
     new KeysResource(services.view(), catalog, commands).addTo(routes);
-    new AccountsResource(services.view(), commands, services.accessKeys()).addTo(routes);
+    new AccountsResource(
+            services.view(),
+            commands,
+            services.accessKeys(),
+            services.authenticator().lastUses(),
+            services.clock())
+        .addTo(routes);
     new ResourceGroupsResource(services.view(), commands, services.ids()).addTo(routes);
     new AuditResource(services.auditLog()).addTo(routes);
     new RegionsResource(services.view(), regions, services.maxTargets(), services.clock())

@@ -5,6 +5,7 @@ import io.sealift.audit.AuditEntry;
 import io.sealift.audit.AuditEntry.Outcome;
 import io.sealift.audit.AuditEntry.What;
 import io.sealift.audit.AuditEntry.Who;
+import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.copy.TraceParent;
 import io.sealift.protocol.StrictJson;
 import java.util.List;
@@ -46,6 +47,10 @@ public final class RequestAudit {
     this.requestId = requestId;
     this.address = address;
     this.things = things;
+  }
+
+  public String action() {
+    return action;
   }
 
   /** Marks the request as one that changes something or uses a key. */
@@ -99,6 +104,16 @@ public final class RequestAudit {
   /** Marks the caller as not authenticated or not permitted. */
   public void deny() {
     denied = true;
+  }
+
+  /** Runs a check of the caller's rights. If it refuses, the request counts as denied. */
+  public void denyIfRefused(Runnable check) {
+    try {
+      check.run();
+    } catch (RefusedException e) {
+      deny();
+      throw e;
+    }
   }
 
   /** Records that the request was accepted. Its job may still be running. */

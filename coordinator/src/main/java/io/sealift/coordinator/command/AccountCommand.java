@@ -1,7 +1,11 @@
 package io.sealift.coordinator.command;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
+import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account.Role;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * A change of accounts, access keys or resource groups. It contains secrets only in sealed form.
@@ -11,7 +15,21 @@ public sealed interface AccountCommand extends Command {
   record CreateAccount(String accountId, Role role, NewKey key) implements AccountCommand {}
 
   /** Adds a key to an account. Only for administrators. Outcome: the key's id. */
-  record AddAccessKey(String accountId, NewKey key) implements AccountCommand {}
+  record AddAccessKey(
+      String accountId,
+      NewKey key,
+      Optional<AccessScope> scope,
+      Optional<Instant> expiresAt,
+      Optional<String> description)
+      implements AccountCommand {
+    /** Adds a key with all rights of the account. */
+    public AddAccessKey(String accountId, NewKey key) {
+      this(accountId, key, Optional.empty(), Optional.empty(), Optional.empty());
+    }
+  }
+
+  /** Records when access keys were last used, by their ids. A coordinator sends it by itself. */
+  record RecordKeyUses(Map<String, Instant> lastUses) implements AccountCommand {}
 
   /** Enables, disables or deletes a key. Only for administrators. Outcome: the key's id. */
   record ChangeAccessKey(String accountId, String accessKeyId, KeyChange change)

@@ -85,7 +85,9 @@ record CatalogDecider(
     if (command instanceof AccountCommand.CreateAccount create) {
       return AccountRules.create(state(), caller, create, now);
     } else if (command instanceof AccountCommand.AddAccessKey add) {
-      return AccountRules.addKey(state(), caller, add);
+      return AccountRules.addKey(state(), policy, caller, add);
+    } else if (command instanceof AccountCommand.RecordKeyUses uses) {
+      return AccountRules.recordUses(state(), uses);
     } else if (command instanceof AccountCommand.ChangeAccessKey change) {
       return AccountRules.changeKey(state(), caller, change);
     } else if (command instanceof AccountCommand.CreateGroup create) {

@@ -26,10 +26,13 @@ public enum Reason {
   // Callers without a valid signature must not learn which access keys exist.
   UNKNOWN_ACCESS_KEY(Code.UNAUTHENTICATED, Reason.WRONG_KEY),
   DISABLED_ACCESS_KEY(Code.UNAUTHENTICATED, Reason.WRONG_KEY),
+  EXPIRED_ACCESS_KEY(
+      Code.UNAUTHENTICATED, "the access key expired on %s; ask an administrator for a new one"),
   WRONG_SIGNATURE(Code.UNAUTHENTICATED, Reason.WRONG_KEY),
   OUT_OF_TIME(Code.UNAUTHENTICATED, "more than 15 minutes from this server's clock"),
   NONCE_USED(Code.UNAUTHENTICATED, "used before"),
   READ_ONLY_ACCOUNT(Code.FORBIDDEN, "is read-only, ask an administrator"),
+  OUT_OF_SCOPE(Code.FORBIDDEN, "this access key may only %s; use another key"),
   NOT_ADMINISTRATOR(Code.FORBIDDEN, "only an administrator may do this"),
 
   MALFORMED_TOKEN(Code.INVALID, "%s"),

@@ -53,7 +53,7 @@ public record AccountResources(ClusterState state, AccountId account) {
         .orElseThrow(() -> noImage(id));
   }
 
-  static RefusedException noImage(String id) {
+  public static RefusedException noImage(String id) {
     return new RefusedException(Reason.NO_SUCH_IMAGE, "imageId", id);
   }
 

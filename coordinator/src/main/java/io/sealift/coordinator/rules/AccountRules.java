@@ -1,5 +1,8 @@
 package io.sealift.coordinator.rules;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.sealift.coordinator.command.AccountCommand;
 import io.sealift.coordinator.command.AccountCommand.AddAccessKey;
 import io.sealift.coordinator.command.AccountCommand.ChangeAccessKey;
 import io.sealift.coordinator.command.AccountCommand.CreateAccount;
@@ -8,10 +11,13 @@ import io.sealift.coordinator.command.AccountCommand.DeleteGroup;
 import io.sealift.coordinator.command.AccountCommand.KeyChange;
 import io.sealift.coordinator.command.AccountCommand.NewKey;
 import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.state.AccessKeyUse;
+import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Account.Role;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.ResourceGroup;
 import io.sealift.coordinator.state.Suspended;
 import io.sealift.copy.AccountId;
@@ -22,7 +28,11 @@ import java.util.regex.Pattern;
 
 /** The rules for accounts, access keys and resource groups. */
 public final class AccountRules {
-  private static final int MAX_KEYS = 4;
+  /** With the next limit, an account always fits into one record of the journal. */
+  private static final int MAX_KEYS = 250;
+
+  private static final int MAX_SCOPE_BYTES = 1_000;
+  private static final int MAX_DESCRIPTION = 64;
   private static final Pattern GROUP = Pattern.compile("rg-[a-z0-9]{1,32}");
 
   private AccountRules() {}
@@ -45,16 +55,74 @@ public final class AccountRules {
         id.value(), new Account(id, request.role(), List.of(stored(request.key())), now));
   }
 
-  public static CatalogChange addKey(ClusterState state, AccountId caller, AddAccessKey request) {
+  public static CatalogChange addKey(
+      ClusterState state, CatalogPolicy policy, AccountId caller, AddAccessKey request) {
     new AccountResources(state, caller).requireAdministrator();
     Account account = account(state, request.accountId());
     if (account.accessKeys().size() >= MAX_KEYS) {
-      throw RefusedException.conflict("accountId", "has 4 access keys already");
+      throw RefusedException.conflict(
+          "accountId", "has %d access keys already; delete one first".formatted(MAX_KEYS));
     }
     requireNewKey(state, request.key());
+    request.scope().ifPresent(scope -> requireValid(state, policy, account, scope));
+    request.description().ifPresent(text -> FieldRules.requirePrintable("description", text));
+    if (request.description().filter(text -> text.length() > MAX_DESCRIPTION).isPresent()) {
+      throw RefusedException.invalid(
+          "description", "must have at most %d characters".formatted(MAX_DESCRIPTION));
+    }
     List<StoredAccessKey> keys = new ArrayList<>(account.accessKeys());
-    keys.add(stored(request.key()));
+    keys.add(
+        new StoredAccessKey(
+            request.key().id(),
+            request.key().sealedSecret(),
+            true,
+            request.scope(),
+            request.expiresAt(),
+            request.description()));
     return CatalogChange.of(request.key().id(), account.withKeys(keys));
+  }
+
+  private static void requireValid(
+      ClusterState state, CatalogPolicy policy, Account account, AccessScope scope) {
+    if (scope.allow() == AccessScope.Allow.PUSH && account.role() == Role.VIEWER) {
+      throw RefusedException.invalid(
+          "allow",
+          "account %s is read-only, so its keys cannot push".formatted(account.accountId()));
+    }
+    if (scope.words().getBytes(UTF_8).length > MAX_SCOPE_BYTES) {
+      throw RefusedException.invalid(
+          "scope", "has more than %d bytes of names; use several keys".formatted(MAX_SCOPE_BYTES));
+    }
+    scope
+        .regions()
+        .forEach(region -> FieldRules.region("region", region.value(), policy.regions()));
+    for (String image : scope.images()) {
+      int slash = image.indexOf('/');
+      if (slash >= 0 && state.account(image.substring(0, slash)).isEmpty()) {
+        throw RefusedException.invalid(
+            "image", "there is no account with the name before the slash");
+      }
+      FieldRules.name("image", image.substring(slash + 1));
+      if (ImageReference.hasVersion(image)
+          || state
+              .image(image)
+              .filter(found -> !found.version().family().name().equals(image))
+              .isPresent()) {
+        throw RefusedException.invalid(
+            "image", "must be a name, because a scope covers all its versions");
+      }
+    }
+  }
+
+  /** Ignores deleted keys, and uses that another coordinator has just recorded. */
+  public static CatalogChange recordUses(ClusterState state, AccountCommand.RecordKeyUses request) {
+    return new CatalogChange(
+        "access keys",
+        request.lastUses().entrySet().stream()
+            .filter(use -> AccessKeyUse.isNews(state, use.getKey(), use.getValue()))
+            .<Entity>map(use -> new AccessKeyUse(use.getKey(), use.getValue()))
+            .toList(),
+        List.of());
   }
 
   /**
@@ -86,13 +154,18 @@ public final class AccountRules {
                 .filter(other -> !other.accountId().equals(changed.accountId()))
                 .anyMatch(AccountRules::canAdminister);
     if (!administered) {
-      throw RefusedException.conflict("accessKeyId", "is the last enabled key of an administrator");
+      throw RefusedException.conflict(
+          "accessKeyId",
+          "is the last enabled key of an administrator without a scope or an expiry");
     }
     // The confirmation of a restore must not undo this decision.
+    String suspension = Suspended.AccessKey.key(request.accessKeyId());
     return new CatalogChange(
         request.accessKeyId(),
         List.of(changed),
-        List.of(Suspended.AccessKey.key(request.accessKeyId())));
+        request.change() == KeyChange.DELETE
+            ? List.of(suspension, AccessKeyUse.KIND + request.accessKeyId())
+            : List.of(suspension));
   }
 
   public static CatalogChange createGroup(
@@ -123,7 +196,8 @@ public final class AccountRules {
 
   private static boolean canAdminister(Account account) {
     return account.role() == Role.ADMINISTRATOR
-        && account.accessKeys().stream().anyMatch(StoredAccessKey::enabled);
+        && account.accessKeys().stream()
+            .anyMatch(key -> key.enabled() && key.scope().isEmpty() && key.expiresAt().isEmpty());
   }
 
   private static StoredAccessKey stored(NewKey key) {

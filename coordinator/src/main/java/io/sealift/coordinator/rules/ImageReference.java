@@ -75,14 +75,18 @@ public record ImageReference(
     return found;
   }
 
+  static boolean hasVersion(String text) {
+    Matcher parts = FORM.matcher(text);
+    return parts.matches() && parts.group(3) != null;
+  }
+
   /** Refuses a new name that would read as a version of another one. */
   static void requireNoVersion(String field, String name) {
-    Matcher parts = FORM.matcher(name);
-    if (parts.matches() && parts.group(3) != null) {
+    if (hasVersion(name)) {
       throw RefusedException.invalid(
           field,
           "must not end in \":%s\", because Sealift numbers the versions; use a label"
-              .formatted(parts.group(3)));
+              .formatted(name.substring(name.lastIndexOf(':') + 1)));
     }
   }
 
@@ -143,6 +147,23 @@ public record ImageReference(
                                 .sorted()
                                 .distinct()
                                 .collect(Collectors.joining(", ")))));
+  }
+
+  /**
+   * Returns the newest image that these regions have for this reference, a usable one if possible.
+   */
+  public Image inAnyOf(List<RegionId> regions) {
+    return regions.stream()
+        .flatMap(
+            region ->
+                (number.isEmpty()
+                        ? family.latestIn(region)
+                        : image.or(() -> family.in(version().id(), region)))
+                    .stream())
+        .max(
+            Comparator.<Image>comparingInt(found -> found.version().number())
+                .thenComparing(family::isUsable))
+        .orElseGet(() -> in(regions.get(0)));
   }
 
   /** Returns the best image to read: usable, in a region with an agent, and the oldest. */

@@ -1,9 +1,11 @@
 package io.sealift.coordinator.state;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.Right;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -47,9 +49,25 @@ public record Account(
   /**
    * An access key. Its secret is encrypted under the coordinators' own key and stored in base64.
    */
-  public record StoredAccessKey(String id, String sealedSecret, boolean enabled) {
+  @JsonInclude(JsonInclude.Include.NON_ABSENT)
+  public record StoredAccessKey(
+      String id,
+      String sealedSecret,
+      boolean enabled,
+      Optional<AccessScope> scope,
+      Optional<Instant> expiresAt,
+      Optional<String> description) {
+    /** A key with all rights of its account, which does not expire. */
+    public StoredAccessKey(String id, String sealedSecret, boolean enabled) {
+      this(id, sealedSecret, enabled, Optional.empty(), Optional.empty(), Optional.empty());
+    }
+
     public StoredAccessKey enabled(boolean on) {
-      return new StoredAccessKey(id, sealedSecret, on);
+      return new StoredAccessKey(id, sealedSecret, on, scope, expiresAt, description);
+    }
+
+    public StoredAccessKey resealed(String secret) {
+      return new StoredAccessKey(id, secret, enabled, scope, expiresAt, description);
     }
   }
 }

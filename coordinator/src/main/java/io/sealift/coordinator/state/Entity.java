@@ -16,6 +16,7 @@ import java.util.Set;
 public sealed interface Entity
     permits EngineClaim,
         Account,
+        AccessKeyUse,
         Image,
         Snapshot,
         SealedSegment,

@@ -3,6 +3,7 @@ package io.sealift.coordinator.view;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.progress.TargetProgress;
+import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageIndex;
@@ -35,8 +36,13 @@ import java.util.Optional;
 public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
   /** Returns the matching images that the account owns or that are shared with it. */
   public ListPage.Part<ImageJson> images(
-      ClusterState state, AccountId account, ImageQuery query, Instant now) {
-    List<Image> wanted = query.select(state.images(), account);
+      ClusterState state,
+      AccountId account,
+      Optional<AccessScope> scope,
+      ImageQuery query,
+      Instant now) {
+    List<Image> all = query.select(state.images(), account);
+    List<Image> wanted = scope.map(limit -> limit.select(account, all)).orElse(all);
     return query.page().of(wanted, image -> json(state, account, image, now));
   }
 

@@ -3,7 +3,9 @@ package io.sealift.coordinator.view;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.KeptVersions;
 import io.sealift.coordinator.rules.RuleCopies;
+import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.HeldFamily;
 import io.sealift.coordinator.state.Image;
@@ -39,18 +41,32 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
   private record Ruled(RuleCopies copies, KeptVersions kept) {}
 
   public ListPage.Part<FamilyJson> families(
-      ClusterState state, AccountId account, FamilyQuery query, Instant now) {
+      ClusterState state,
+      AccountId account,
+      Optional<AccessScope> scope,
+      FamilyQuery query,
+      Instant now) {
+    Optional<ScopedFamilies> scoped = scope.map(ScopedFamilies::new);
+    List<FamilyId> all = query.select(state, account);
     return query
         .page()
         .of(
-            query.select(state, account),
+            scoped
+                .map(
+                    limit ->
+                        all.stream()
+                            .filter(id -> limit.shows(new FamilyVersions(state, id, account)))
+                            .toList())
+                .orElse(all),
             id -> {
               FamilyVersions family = new FamilyVersions(state, id, account);
-              return json(
-                  family,
-                  family.rule().filter(rule -> id.account().equals(account)),
-                  query.versions().orElse(Integer.MAX_VALUE),
-                  now);
+              FamilyJson whole =
+                  json(
+                      family,
+                      family.rule().filter(rule -> id.account().equals(account)),
+                      query.versions().orElse(Integer.MAX_VALUE),
+                      now);
+              return scoped.map(limit -> limit.part(whole)).orElse(whole);
             });
   }
 

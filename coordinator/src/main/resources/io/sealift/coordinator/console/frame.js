@@ -1,5 +1,6 @@
 // The header of every page: the product, its pages, and the account.
 import { html, useState } from './html.js';
+import { scopeText } from './accounts/scope.js';
 import { address } from './address.js';
 import { language, languages, speak, t } from './i18n.js';
 import { pagesOf } from './pages.js';
@@ -15,7 +16,7 @@ export function Frame({ view, session, onSignOut, children }) {
       document.getElementById('main').focus();
     }}>${t('skip')}</a>
     <header class="top">
-      ${session && html`<${Pages} view=${view} pages=${pagesOf(session.role)} />`}
+      ${session && html`<${Pages} view=${view} pages=${pagesOf(session)} />`}
       ${!session && html`<${Brand} />`}
       <span class="space"></span>
       ${session ? html`<${Account} session=${session} onSignOut=${onSignOut} />` : html`<${Language} />`}
@@ -40,7 +41,7 @@ function Pages({ view, pages }) {
 const Language = () => html`<${Choice} id="language" label=${t('language')} value=${language()} options=${languages.map((each) => [each.id, each.name])} onChoose=${speak} />`;
 
 const Account = ({ session, onSignOut }) => html`<${Popup} label=${t('account.of', { account: session.accountId })}
-    text=${html`<span class="avatar" aria-hidden="true">${session.accountId.slice(0, 1).toUpperCase()}</span><span class="who" title=${session.accountId}>${session.accountId}</span><${Icon} name="down" />`}>${(close) => html`<div class="who-card"><strong>${session.accountId}</strong> <div class="role soft small">${t('role.' + session.role)}</div></div>
+    text=${html`<span class="avatar" aria-hidden="true">${session.accountId.slice(0, 1).toUpperCase()}</span><span class="who" title=${session.accountId}>${session.accountId}</span><${Icon} name="down" />`}>${(close) => html`<div class="who-card"><strong>${session.accountId}</strong> <div class="role soft small">${session.scope ? scopeText(session.scope) : t('role.' + session.role)}</div></div>
     <div class="field"><${Language} /></div><hr />
     <button type="button" onClick=${() => {
       close();

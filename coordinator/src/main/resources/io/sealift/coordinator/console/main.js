@@ -76,9 +76,9 @@ function Design() {
 }
 
 function Page({ view, session }) {
-  const mayChange = session.role !== 'VIEWER';
+  const mayChange = session.role !== 'VIEWER' && !session.scope;
   if (view.page === 'design') return html`<${Design} />`;
-  const page = pagesOf(session.role).find((each) => each.id === view.page);
+  const page = pagesOf(session).find((each) => each.id === view.page);
   const shown = page && (view.id && page.one ? page.one : page.all);
   if (!shown) {
     return html`<main id="main"><${Empty} page title=${t('nowhere')}>

@@ -26,5 +26,8 @@ const pages = [
   { id: 'audit', all: Audit, roles: ['ADMINISTRATOR'] },
 ];
 
-/** The pages that a role can open. */
-export const pagesOf = (role) => pages.filter((page) => !page.roles || page.roles.includes(role));
+const images = pages.filter(({ id }) => ['images', 'versions', 'copies'].includes(id));
+const scoped = { PULL: images, PUSH: [...images, { id: 'jobs', one: Job, under: 'images' }] };
+
+/** The pages that a session can open. */
+export const pagesOf = ({ role, scope }) => (scope ? scoped[scope.allow] : pages.filter((page) => !page.roles || page.roles.includes(role)));

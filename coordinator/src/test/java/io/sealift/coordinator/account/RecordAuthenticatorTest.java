@@ -33,7 +33,7 @@ final class RecordAuthenticatorTest {
   @BeforeEach
   void accounts(@TempDir Path directory) throws Exception {
     sealer = SecretSealer.open(directory.resolve("a.key"));
-    authenticator = new RecordAuthenticator(sealer, Topics.COPY_REQUESTS);
+    authenticator = new RecordAuthenticator(sealer, Topics.COPY_REQUESTS, new LastUses());
     account("alice", Role.OPERATOR, "ak-alice", true);
     account("watcher", Role.VIEWER, "ak-watcher", true);
     account("gone", Role.OPERATOR, "ak-gone", false);
@@ -85,7 +85,8 @@ final class RecordAuthenticatorTest {
     Map<String, String> headers = signed("ak-alice", NOW);
     headers.put(RecordSignature.ACCESS_KEY_ID, "ak-watcher");
     assertRefused(headers, VALUE, refusal);
-    RecordAuthenticator elsewhere = new RecordAuthenticator(sealer, "another-topic");
+    RecordAuthenticator elsewhere =
+        new RecordAuthenticator(sealer, "another-topic", new LastUses());
     assertThatThrownBy(() -> elsewhere.authenticate(state, signed("ak-alice", NOW), VALUE, NOW))
         .hasMessage(refusal);
   }

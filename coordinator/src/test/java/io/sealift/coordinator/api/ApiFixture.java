@@ -8,6 +8,7 @@ import io.sealift.audit.AuditReader;
 import io.sealift.audit.AuditSettings;
 import io.sealift.coordinator.account.AccessKeyMint;
 import io.sealift.coordinator.account.Authenticator;
+import io.sealift.coordinator.account.LastUses;
 import io.sealift.coordinator.account.NonceCache;
 import io.sealift.coordinator.account.RefusalLimit;
 import io.sealift.coordinator.account.SecretSealer;
@@ -135,7 +136,7 @@ final class ApiFixture implements AutoCloseable {
                 archive,
                 agents,
                 progress,
-                new Authenticator(view, sealer, nonces, nonceLog, refusals),
+                new Authenticator(view, sealer, nonces, nonceLog, refusals, new LastUses()),
                 new AccessKeyMint(sealer, new RandomIdSource()),
                 tickets,
                 (state, account, request) -> dryRun.check(state, account, request),

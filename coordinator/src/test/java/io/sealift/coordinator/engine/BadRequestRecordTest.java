@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.sealift.coordinator.account.LastUses;
 import io.sealift.coordinator.account.RecordAuthenticator;
 import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.audit.RecordedAudits;
@@ -59,7 +60,7 @@ final class BadRequestRecordTest {
             new JobDecider(
                 Policy.defaults(Set.of(new RegionId("south"), new RegionId("north"))),
                 new RandomIdSource()),
-            new RecordAuthenticator(sealer, Topics.COPY_REQUESTS),
+            new RecordAuthenticator(sealer, Topics.COPY_REQUESTS, new LastUses()),
             audits.audits(),
             () -> NOW,
             new EngineMetrics(new SimpleMeterRegistry()));

@@ -1,5 +1,8 @@
 package io.sealift.coordinator.engine;
 
+import io.sealift.coordinator.state.AccessKeyUse;
+import io.sealift.coordinator.state.AccessScope;
+import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.FinishedRestore;
@@ -23,6 +26,7 @@ import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyRingId;
+import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.StoreId;
 import io.sealift.protocol.BackupCoverage;
@@ -96,6 +100,7 @@ final class TestRecovery {
     all.put(
         "repair",
         new Repair(new SnapshotId("s-1"), new CopyJobId("j-1"), List.of(new SnapshotId("s-2")), 1));
+    addAccessKeys(all, account);
     all.put("held-family", new HeldFamily(new FamilyId(account, "web"), TestEntities.AT));
     all.put("unknown-store", new UnknownStore(TestEntities.SOUTH));
     all.put(
@@ -104,5 +109,27 @@ final class TestRecovery {
     all.put(
         "finished-restore", new FinishedRestore(TestEntities.AT, List.of(TestEntities.SOUTH), 7));
     return all;
+  }
+
+  private static void addAccessKeys(Map<String, Entity> all, AccountId account) {
+    all.put("access-key-use", new AccessKeyUse("ak-host", TestEntities.AT));
+    all.put(
+        "account-with-scope",
+        new Account(
+            account,
+            Account.Role.OPERATOR,
+            List.of(
+                new Account.StoredAccessKey(
+                    "ak-host",
+                    "sealed",
+                    true,
+                    Optional.of(
+                        new AccessScope(
+                            AccessScope.Allow.PULL,
+                            List.of(new RegionId("south")),
+                            List.of("web"))),
+                    Optional.of(TestEntities.AT),
+                    Optional.of("pve1"))),
+            TestEntities.AT));
   }
 }

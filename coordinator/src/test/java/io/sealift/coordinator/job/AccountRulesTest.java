@@ -9,6 +9,7 @@ import static io.sealift.coordinator.job.TestCluster.copy;
 import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.coordinator.command.AccountCommand;
 import io.sealift.coordinator.command.AccountCommand.AddAccessKey;
 import io.sealift.coordinator.command.AccountCommand.ChangeAccessKey;
 import io.sealift.coordinator.command.AccountCommand.CreateGroup;
@@ -20,11 +21,14 @@ import io.sealift.coordinator.refusal.Refusal;
 import io.sealift.coordinator.refusal.Refusal.Code;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.CatalogPolicy.TagInheritance;
+import io.sealift.coordinator.state.AccessKeyUse;
+import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Account.Role;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
 import io.sealift.coordinator.state.Image;
 import io.sealift.copy.RegionId;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,14 +58,55 @@ class AccountRulesTest {
   }
 
   @Test
-  void anAccountHasAtMostFourKeys() {
-    for (int i = 2; i <= 4; i++) {
+  void anAccountHasAtMost250Keys() {
+    for (int i = 2; i <= 250; i++) {
       cluster.done(ACME, new AddAccessKey(ACME.value(), new NewKey("ak-" + i, "sealed")));
     }
     refused(
-        new AddAccessKey(ACME.value(), new NewKey("ak-5", "sealed")),
+        new AddAccessKey(ACME.value(), new NewKey("ak-251", "sealed")),
         Code.CONFLICT,
-        "accountId: has 4 access keys already");
+        "accountId: has 250 access keys already; delete one first");
+  }
+
+  private static AddAccessKey pulling(String image) {
+    return new AddAccessKey(
+        ACME.value(),
+        new NewKey("ak-host", "sealed"),
+        Optional.of(new AccessScope(AccessScope.Allow.PULL, List.of(), List.of(image))),
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  @Test
+  void aScopeNamesNoVersion() {
+    refused(
+        pulling("web:7"),
+        Code.INVALID,
+        "image: must be a name, because a scope covers all its versions");
+  }
+
+  @Test
+  void aKeyWithAScopeDoesNotReplaceTheLastKeyOfAnAdministrator() {
+    String own = cluster.state.account(ACME).orElseThrow().accessKeys().get(0).id();
+    cluster.done(ACME, pulling("web"));
+
+    refused(
+        new ChangeAccessKey(ACME.value(), own, KeyChange.DISABLE),
+        Code.CONFLICT,
+        "accessKeyId: is the last enabled key of an administrator without a scope or an expiry");
+  }
+
+  @Test
+  void aUseIsForgottenWithItsKey() {
+    cluster.done(ACME, pulling("web"));
+    Command use = new AccountCommand.RecordKeyUses(Map.of("ak-host", Instant.EPOCH));
+    cluster.done(ACME, use);
+    assertThat(AccessKeyUse.last(cluster.state, "ak-host")).contains(Instant.EPOCH);
+
+    cluster.done(ACME, new ChangeAccessKey(ACME.value(), "ak-host", KeyChange.DELETE));
+    cluster.done(ACME, use);
+
+    assertThat(AccessKeyUse.last(cluster.state, "ak-host")).isEmpty();
   }
 
   @Test

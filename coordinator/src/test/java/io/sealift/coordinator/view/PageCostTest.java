@@ -150,7 +150,7 @@ class PageCostTest {
         new ImageQuery(
             empty(), empty(), empty(), empty(), empty(), empty(), empty(), empty(), PAGE);
 
-    assertThat(cheap(() -> catalog.images(state, ALICE, query, NOON), MANY))
+    assertThat(cheap(() -> catalog.images(state, ALICE, Optional.empty(), query, NOON), MANY))
         .extracting(image -> image.imageId().value())
         .containsExactly("m-19996", "m-19997", "m-19994");
   }

@@ -14,6 +14,7 @@ import io.sealift.cli.command.account.AccessKeyAction;
 import io.sealift.cli.command.account.AccessKeyCreate;
 import io.sealift.cli.command.account.AccessKeyRotate;
 import io.sealift.cli.command.account.AccountCreate;
+import io.sealift.cli.command.account.AccountList;
 import io.sealift.cli.command.account.ResourceGroupCreate;
 import io.sealift.cli.command.account.ResourceGroupDelete;
 import io.sealift.cli.context.ContextAction;
@@ -187,7 +188,7 @@ final class CommandTree {
   private CommandGroup account() {
     CommandGroup account = new CommandGroup("account", "Manage accounts and their access keys.");
     account.add("create", () -> new AccountCreate(environment));
-    account.add("list", () -> objects.list(Listing.ACCOUNTS, "List accounts."));
+    account.add("list", () -> new AccountList(environment));
     account.add("key-create", () -> new AccessKeyCreate(environment));
     account.add("key-rotate", () -> new AccessKeyRotate(environment));
     account.add(

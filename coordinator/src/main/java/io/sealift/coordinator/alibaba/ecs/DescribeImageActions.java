@@ -78,7 +78,9 @@ record DescribeImageActions(EcsServices services) {
   }
 
   private Fields page(ClusterState state, RpcCall call, RegionId region, ImageFilter filter) {
-    List<Image> all = filter.images(state);
+    List<Image> found = filter.images(state);
+    List<Image> all =
+        call.identity().scope().map(scope -> scope.select(call.account(), found)).orElse(found);
     ImageFields fields = fields(state, call);
     if (Paging.isByToken(call.parameters())) {
       Paging.Page<Image> page =
@@ -116,6 +118,7 @@ record DescribeImageActions(EcsServices services) {
                     new FamilyVersions(state, new FamilyId(call.account(), name));
                 return family
                     .latestIn(region)
+                    .filter(call.identity()::covers)
                     .filter(image -> Stage.of(state, image) == Stage.AVAILABLE)
                     .map(image -> fields(state, call).of(image).put("ImageFamily", name));
               })

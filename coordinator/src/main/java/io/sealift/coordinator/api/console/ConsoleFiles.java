@@ -33,6 +33,7 @@ final class ConsoleFiles {
           "html.js",
           "i18n.js",
           "accounts/accounts.js",
+          "accounts/scope.js",
           "audit/audit.js",
           "copy/check.js",
           "copy/copy.js",

@@ -95,6 +95,7 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
     RequestAudit audit = request.audit();
     Caller sender =
         authenticator.authenticate(exchange, request.head(), request.rules().access(), audit);
+    authenticator.requireInScope(sender, path, audit);
     authenticator.renewedCookie(sender).ifPresent(cookie -> renew(exchange, cookie));
     return body(request)
         .thenComposeAsync(body -> admitted(request, sender, body), request.workers())
@@ -161,7 +162,7 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
     Caller caller = admitted.caller();
     return new Call(
         caller.identity(),
-        Right.accessKey(caller.accessKeyId()),
+        Right.accessKey(caller.identity().accessKeyId()),
         caller.session(),
         request.exchange(),
         path,

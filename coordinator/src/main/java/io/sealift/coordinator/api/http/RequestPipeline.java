@@ -182,8 +182,8 @@ public final class RequestPipeline {
   }
 
   /**
-   * Authenticates the caller and names it in the audit record. An address with many failures no
-   * longer gets the reason.
+   * Authenticates the caller, names it in the audit record, and checks that its access key allows
+   * the action. An address with many failures no longer gets the reason.
    *
    * @param check gets the current time; throws to refuse the caller
    */
@@ -191,6 +191,17 @@ public final class RequestPipeline {
       HttpExchange exchange, RequestAudit audit, Function<Instant, Authentication> check) {
     authenticator.requireCurrent();
     Instant now = clock.instant();
+    Authentication authentication = authentic(exchange, audit, check, now);
+    audit.denyIfRefused(
+        () -> authenticator.authorize(authentication.identity(), audit.action(), now));
+    return authentication;
+  }
+
+  private Authentication authentic(
+      HttpExchange exchange,
+      RequestAudit audit,
+      Function<Instant, Authentication> check,
+      Instant now) {
     try {
       Authentication authentication = check.apply(now);
       Identity identity = authentication.identity();

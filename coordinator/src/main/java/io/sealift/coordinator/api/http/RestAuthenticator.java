@@ -13,6 +13,7 @@ import io.sealift.signature.AccessKey;
 import io.sealift.signature.SessionToken;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -47,13 +48,6 @@ record RestAuthenticator(
       Optional<SessionToken> session,
       String authorization) {
     static final Caller UNKNOWN = new Caller(Optional.empty(), Optional.empty(), "");
-
-    /** The access key that signed the request, or that its token or session belongs to. */
-    String accessKeyId() {
-      return session
-          .map(SessionToken::accessKeyId)
-          .orElseGet(() -> Authenticator.claimedKey(authorization));
-    }
 
     Identity identity() {
       return authentication.map(Authentication::identity).orElse(Identity.NOBODY);
@@ -116,12 +110,12 @@ record RestAuthenticator(
   }
 
   private static void requireSamePage(RequestHead head, RequestAudit audit) {
-    try {
-      SamePage.require(head.signed());
-    } catch (RefusedException e) {
-      audit.deny();
-      throw e;
-    }
+    audit.denyIfRefused(() -> SamePage.require(head.signed()));
+  }
+
+  /** Refuses a path that names an object outside the caller's scope. */
+  void requireInScope(Caller caller, Map<String, String> path, RequestAudit audit) {
+    audit.denyIfRefused(() -> authenticator.authorize(caller.identity(), path));
   }
 
   Caller signIn(HttpExchange exchange, byte[] body, RequestAudit audit) {
@@ -180,8 +174,12 @@ record RestAuthenticator(
    */
   boolean isStillAccepted(Caller caller) {
     Instant now = clock.instant();
+    if (caller.identity().hasExpired(now)) {
+      return false;
+    }
     if (caller.session().isEmpty() && !TokenAuthenticator.isToken(caller.authorization())) {
-      return caller.authentication().isEmpty() || authenticator.isEnabled(caller.accessKeyId());
+      return caller.authentication().isEmpty()
+          || authenticator.isEnabled(caller.identity().accessKeyId());
     }
     try {
       Authentication unused =

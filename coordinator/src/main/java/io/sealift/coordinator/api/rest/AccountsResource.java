@@ -1,6 +1,9 @@
 package io.sealift.coordinator.api.rest;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.coordinator.account.AccessKeyMint;
+import io.sealift.coordinator.account.LastUses;
+import io.sealift.coordinator.account.Permissions;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.Response;
@@ -11,17 +14,29 @@ import io.sealift.coordinator.command.AccountCommand.ChangeAccessKey;
 import io.sealift.coordinator.command.AccountCommand.CreateAccount;
 import io.sealift.coordinator.command.AccountCommand.KeyChange;
 import io.sealift.coordinator.command.AccountCommand.NewKey;
+import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Account.Role;
+import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.copy.AccountId;
+import io.sealift.copy.RegionId;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** {@code /v1/accounts}, for administrators. A secret is returned only when it is created. */
-public record AccountsResource(ClusterView view, Commands commands, AccessKeyMint mint) {
+public record AccountsResource(
+    ClusterView view,
+    Commands commands,
+    AccessKeyMint mint,
+    LastUses lastUses,
+    InstantSource clock) {
   private static final String ACCOUNT = "accountId";
   private static final String KEY = "accessKeyId";
 
@@ -30,7 +45,32 @@ public record AccountsResource(ClusterView view, Commands commands, AccessKeyMin
   private record AccountJson(
       AccountId accountId, Role role, Instant createdAt, List<AccessKeyJson> accessKeys) {}
 
-  private record AccessKeyJson(String accessKeyId, boolean enabled) {}
+  /**
+   * @param scope absent if the key has all rights of its account
+   * @param lastUsedAt up to an hour before the last use; absent if it was never used
+   */
+  @JsonInclude(JsonInclude.Include.NON_ABSENT)
+  private record AccessKeyJson(
+      String accessKeyId,
+      boolean enabled,
+      Optional<AccessScope> scope,
+      Optional<Instant> expiresAt,
+      Optional<String> description,
+      Optional<Instant> lastUsedAt) {}
+
+  /**
+   * @param allow by default, the key has all rights of its account
+   * @param regions limits allow to these regions
+   * @param images limits allow to these names, as {@code web} or {@code ACCOUNT/web}
+   * @param expiresInSeconds by default, the key does not expire
+   * @param description up to 64 characters, such as the name of the key's host
+   */
+  private record AccessKeyRequest(
+      Optional<AccessScope.Allow> allow,
+      Optional<List<RegionId>> regions,
+      Optional<List<String>> images,
+      Optional<Integer> expiresInSeconds,
+      Optional<String> description) {}
 
   /**
    * @param accountId 1 to 40 lower-case letters, digits or inner hyphens
@@ -66,23 +106,32 @@ public record AccountsResource(ClusterView view, Commands commands, AccessKeyMin
             view.read(
                 state ->
                     state.all(Account.class, Account.KIND).stream()
-                        .map(AccountsResource::json)
+                        .map(account -> json(state, account))
                         .toList())));
   }
 
-  private static AccountJson json(Account account) {
+  private AccountJson json(ClusterState state, Account account) {
     return new AccountJson(
         account.accountId(),
         account.role(),
         account.createdAt(),
         account.accessKeys().stream()
-            .map(key -> new AccessKeyJson(key.id(), key.enabled()))
+            .map(
+                key ->
+                    new AccessKeyJson(
+                        key.id(),
+                        key.enabled(),
+                        key.scope(),
+                        key.expiresAt(),
+                        key.description(),
+                        lastUses.of(state, key.id())))
             .toList());
   }
 
   /** Creates an account with its first access key. */
   private CompletionStage<Response> createAccount(Call call) {
     call.requireAdministrator();
+    Permissions.requireNoLater(call.identity(), Optional.empty());
     NewAccount body = call.body(NewAccount.class);
     AccessKeyMint.Minted minted = mint.mint();
     return commands.send(
@@ -100,13 +149,42 @@ public record AccountsResource(ClusterView view, Commands commands, AccessKeyMin
 
   private CompletionStage<Response> createAccessKey(Call call) {
     call.requireAdministrator();
-    call.requireNoBody();
+    AccessKeyRequest body = call.body(AccessKeyRequest.class);
+    Optional<Instant> expiresAt =
+        body.expiresInSeconds().map(clock.instant().truncatedTo(ChronoUnit.SECONDS)::plusSeconds);
+    if (body.expiresInSeconds().filter(seconds -> seconds < 1).isPresent()) {
+      throw RefusedException.invalid("expiresInSeconds", "must be at least 1");
+    }
+    Permissions.requireNoLater(call.identity(), expiresAt);
     String account = call.id(ACCOUNT, text -> text);
     AccessKeyMint.Minted minted = mint.mint();
     return commands.send(
         call,
-        new AddAccessKey(account, new NewKey(minted.key().id(), minted.sealedSecret())),
+        new AddAccessKey(
+            account,
+            new NewKey(minted.key().id(), minted.sealedSecret()),
+            scope(body),
+            expiresAt,
+            body.description()),
         key -> Response.ok(shown(account, minted)));
+  }
+
+  private static Optional<AccessScope> scope(AccessKeyRequest body) {
+    if (body.allow().isEmpty() && (body.regions().isPresent() || body.images().isPresent())) {
+      throw RefusedException.invalid("allow", "is needed with regions or images");
+    }
+    // A script's list that is empty by mistake must not mean "all".
+    if (Stream.of(body.regions(), body.images())
+        .flatMap(Optional::stream)
+        .anyMatch(List::isEmpty)) {
+      throw RefusedException.invalid(
+          "body", "regions and images must not be empty; leave them out for all");
+    }
+    return body.allow()
+        .map(
+            allow ->
+                new AccessScope(
+                    allow, body.regions().orElse(List.of()), body.images().orElse(List.of())));
   }
 
   private RouteHandler changeAccessKey(KeyChange change) {

@@ -1,6 +1,8 @@
 package io.sealift.coordinator.api.rest;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.coordinator.account.Identity;
+import io.sealift.coordinator.account.Permissions;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.Response;
@@ -10,11 +12,13 @@ import io.sealift.coordinator.command.CatalogCommand.Retention;
 import io.sealift.coordinator.command.FamilyCommand;
 import io.sealift.coordinator.command.FamilyCommand.VersionAction;
 import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.rules.DueReleases;
 import io.sealift.coordinator.rules.FieldRules;
 import io.sealift.coordinator.rules.ImageReference;
 import io.sealift.coordinator.rules.KeptVersions;
 import io.sealift.coordinator.rules.ReplicationRules;
+import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Family;
 import io.sealift.coordinator.state.FamilyId;
@@ -142,7 +146,10 @@ public record FamiliesResource(
   private Response listFamilies(Call call) {
     FamilyQuery query = call.query(FamilyQuery.class);
     ListPage.Part<FamilyJson> found =
-        view.read(state -> families.families(state, call.account(), query, clock.instant()));
+        view.read(
+            state ->
+                families.families(
+                    state, call.account(), call.identity().scope(), query, clock.instant()));
     return Response.ok(new FamiliesJson(found.shown(), found.total()));
   }
 
@@ -325,12 +332,24 @@ public record FamiliesResource(
         query
             .region()
             .map(named -> FieldRules.region("region", named, families.policy().regions()));
-    ImageFound found =
-        view.read(state -> found(ImageReference.require(state, call.account(), text), region));
+    Identity caller = call.identity();
+    region.ifPresent(
+        named ->
+            call.audit().denyIfRefused(() -> Permissions.requireRegion(caller, named.value())));
+    ImageFound found = view.read(state -> found(reference(state, caller, text), caller, region));
     return Response.ok(found);
   }
 
-  private ImageFound found(ImageReference reference, Optional<RegionId> region) {
+  private static ImageReference reference(ClusterState state, Identity caller, String text) {
+    return ImageReference.find(state, caller.account(), text)
+        .filter(
+            found ->
+                caller.covers(found.family().id())
+                    && found.image().map(caller::covers).orElse(true))
+        .orElseThrow(() -> AccountResources.noImage(text));
+  }
+
+  private ImageFound found(ImageReference reference, Identity caller, Optional<RegionId> region) {
     Instant now = clock.instant();
     CatalogReader catalog = families.catalog();
     FamilyVersions family = reference.family();
@@ -339,10 +358,17 @@ public record FamiliesResource(
     Image image =
         region
             .map(reference::in)
+            .or(
+                () ->
+                    caller
+                        .scope()
+                        .map(AccessScope::regions)
+                        .filter(some -> !some.isEmpty())
+                        .map(reference::inAnyOf))
             .orElseGet(() -> reference.anywhere(each -> catalog.agents().isAlive(each, now)));
     return new ImageFound(
         shown.apply(image),
-        family.images(image.version()).map(shown).toList(),
+        family.images(image.version()).filter(caller::covers).map(shown).toList(),
         reference.notice(image));
   }
 }

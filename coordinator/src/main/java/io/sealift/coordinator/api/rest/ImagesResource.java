@@ -81,7 +81,7 @@ public record ImagesResource(
         .delete("/v1/images/:imageId", this::deleteImage, ImageDeletion.class)
         .post("/v1/images/:imageId/tags", this::tagImage)
         .post("/v1/images/:imageId/share", this::shareImage)
-        .post("/v1/images/:imageId/download", this::downloadImage)
+        .forViewersToo("/v1/images/:imageId/download", this::downloadImage)
         .post("/v1/images/:imageId/verify", this::verifyImage);
   }
 
@@ -89,7 +89,8 @@ public record ImagesResource(
     ImageQuery query = call.query(ImageQuery.class);
     Instant now = clock.instant();
     ListPage.Part<ImageJson> images =
-        view.read(state -> catalog.images(state, call.account(), query, now));
+        view.read(
+            state -> catalog.images(state, call.account(), call.identity().scope(), query, now));
     return Response.ok(new ImagesJson(images.shown(), images.total()));
   }
 
@@ -196,7 +197,7 @@ public record ImagesResource(
     return completedFuture(
         Response.ok(
             offers.download(
-                call.account(),
+                call.identity(),
                 found.image().region(),
                 found.disks(),
                 TransferOffers.rights(call, id, found.image().keyReference()),

@@ -3,6 +3,7 @@ package io.sealift.coordinator.api.rest;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.coordinator.account.Permissions;
 import io.sealift.coordinator.api.agent.AgentUploads;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Commands;
@@ -110,6 +111,9 @@ public record ImportsResource(
 
   private CompletionStage<Response> createImport(Call call) {
     ImportRequest request = call.body(ImportRequest.class);
+    call.audit()
+        .denyIfRefused(
+            () -> view.visit(state -> Permissions.requireImport(state, call.identity(), request)));
     return commands.send(
         call,
         new SubmitImport(request),
@@ -142,7 +146,7 @@ public record ImportsResource(
     return completedFuture(
         Response.ok(
             offers.upload(
-                call.account(),
+                call.identity(),
                 id,
                 found.target().region(),
                 found.disks(),

@@ -77,7 +77,10 @@ public record KeysResource(ClusterView view, CatalogReader catalog, Commands com
   private Response listKeys(Call call) {
     Optional<RegionId> region = call.query(KeyQuery.class).region();
     return Response.ok(
-        new KeysJson(view.read(state -> catalog.keys(state, call.account(), region))));
+        new KeysJson(
+            view.read(state -> catalog.keys(state, call.account(), region)).stream()
+                .filter(key -> call.identity().covers(key.region()))
+                .toList()));
   }
 
   private Response getKey(Call call) {

@@ -36,8 +36,11 @@ public record RegionsResource(
         new RegionsJson(view.read(state -> regions.regions(state, counted, now)), maxTargets));
   }
 
-  // Only administrators see how much other accounts copy.
+  // Only administrators see how much other accounts copy. Damaged images may be outside a scope.
   private static Predicate<AccountId> counted(Identity identity) {
+    if (identity.scope().isPresent()) {
+      return account -> false;
+    }
     return identity.role() == Role.ADMINISTRATOR ? account -> true : identity.account()::equals;
   }
 

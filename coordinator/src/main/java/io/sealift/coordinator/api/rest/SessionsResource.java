@@ -11,6 +11,7 @@ import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.api.http.SessionCookie;
 import io.sealift.coordinator.refusal.Reason;
 import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account.Role;
 import io.sealift.copy.AccountId;
 import io.sealift.signature.SessionToken;
@@ -32,7 +33,12 @@ public record SessionsResource(
    */
   @JsonInclude(JsonInclude.Include.NON_ABSENT)
   private record SessionJson(
-      AccountId accountId, Role role, Optional<Instant> endsAt, Optional<String> pageSecret) {}
+      AccountId accountId,
+      Role role,
+      Optional<AccessScope> scope,
+      Optional<Instant> keyExpiresAt,
+      Optional<Instant> endsAt,
+      Optional<String> pageSecret) {}
 
   public void addTo(Routes routes) {
     routes
@@ -61,6 +67,8 @@ public record SessionsResource(
     return new SessionJson(
         identity.account(),
         identity.role(),
+        identity.scope(),
+        identity.expiresAt(),
         call.session().map(token -> token.begun().plus(SessionAuthenticator.LONGEST)),
         pageSecret);
   }

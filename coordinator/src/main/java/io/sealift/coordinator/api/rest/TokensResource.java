@@ -9,6 +9,7 @@ import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.refusal.Reason;
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.signature.BearerToken;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
@@ -47,7 +48,8 @@ public record TokensResource(TokenAuthenticator tokens, InstantSource clock) {
       throw RefusedException.invalid(
           "validitySeconds", "must be %d to %d, not %d".formatted(LEAST_SECONDS, most, seconds));
     }
-    Instant expires = clock.instant().truncatedTo(ChronoUnit.SECONDS).plusSeconds(seconds);
+    Instant now = clock.instant().truncatedTo(ChronoUnit.SECONDS);
+    Instant expires = now.plus(call.identity().limit(Duration.ofSeconds(seconds), now));
     BearerToken token =
         tokens
             .make(call.identity(), expires)

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.api.rest;
 
+import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.refusal.RefusedException;
@@ -114,7 +115,7 @@ public record TransferOffers(
   }
 
   UploadJson upload(
-      AccountId account,
+      Identity caller,
       CopyJobId jobId,
       RegionId region,
       List<Upload> disks,
@@ -122,7 +123,8 @@ public record TransferOffers(
       Instant now) {
     AgentRegistered agent = agentOf(region, now);
     TaskHead head = new TaskHead(new TaskId(TaskId.PREFIX + ids.next()), 1, jobId, region);
-    Instant expires = tickets.now().plus(VALIDITY);
+    AccountId account = caller.account();
+    Instant expires = tickets.now().plus(caller.limit(VALIDITY, now));
     List<UploadDiskJson> offered =
         disks.stream()
             .map(
@@ -152,9 +154,10 @@ public record TransferOffers(
   }
 
   DownloadJson download(
-      AccountId account, RegionId region, List<Download> disks, Set<Right> rights, Instant now) {
+      Identity caller, RegionId region, List<Download> disks, Set<Right> rights, Instant now) {
     AgentRegistered agent = agentOf(region, now);
-    Instant expires = tickets.now().plus(VALIDITY);
+    AccountId account = caller.account();
+    Instant expires = tickets.now().plus(caller.limit(VALIDITY, now));
     List<DownloadDiskJson> offered =
         disks.stream()
             .map(

@@ -7,8 +7,11 @@ import { Asking, Dialog } from '../parts/dialog.js';
 import { Menu } from '../parts/menu.js';
 import { usePolled } from '../parts/polled.js';
 import { Table } from '../parts/table.js';
+import { NewKey, scopeText } from './scope.js';
 
 const PAUSE = 5000;
+/** The cluster records one use of a key in this time. */
+const HOUR = 3600 * 1000;
 const ROLES = ['OPERATOR', 'VIEWER', 'ADMINISTRATOR'];
 
 export function Accounts() {
@@ -18,40 +21,42 @@ export function Accounts() {
   const [busy, setBusy] = useState(false);
   const found = usePolled(() => api.get('/v1/accounts'), 'accounts', () => PAUSE);
   const close = () => setOpen(null);
-  /** Runs one action at a time. Shows the new access key if the action created one. */
+  /** Runs one action at a time. */
   const change = async (asked) => {
     if (busy) return;
     setBusy(true);
     setFailure(null);
     try {
-      const answer = await asked();
-      if (answer.accessKeySecret) setMade(answer);
+      await asked();
       found.again();
     } catch (e) {
       setFailure(e);
     }
     setBusy(false);
   };
-  const create = async (form) => {
-    setMade(await api.post('/v1/accounts', { accountId: form.get('accountId').trim(), role: form.get('role') }));
+  const create = async (path, request) => {
+    setMade(await api.post(path, request));
     close();
     found.again();
   };
   const columns = [
     { id: 'name', label: t('accounts.account'), cell: (account) => html`<span class="name">${account.accountId}</span>` },
     { id: 'role', label: t('accounts.role'), cell: (account) => t('role.' + account.role) },
-    { id: 'keys', label: t('accounts.keys'), isWide: true, cell: (account) => html`<ul class="plain">${account.accessKeys.map((key) => html`<${Key} key=${key.accessKeyId} account=${account} accessKey=${key} onChange=${change} onEnd=${setOpen} />`)}</ul>` },
     { id: 'created', label: t('images.created'), cell: (account) => html`<${When} at=${account.createdAt} />` },
-    { id: 'new', label: t('actions'), align: 'end', cell: (account) => html`<button type="button" aria-disabled=${busy} aria-label=${t('accounts.newkey.of', { account: account.accountId })}
-      onClick=${() => change(() => api.post(`/v1/accounts/${encodeURIComponent(account.accountId)}/keys`, {}))}>${t('accounts.newkey')}</button>` },
+    { id: 'new', label: t('actions'), align: 'end', cell: (account) => html`<button type="button" aria-label=${t('accounts.newkey.of', { account: account.accountId })}
+      onClick=${() => setOpen({ action: 'key', account })}>${t('accounts.newkey')}</button>` },
   ];
   const problem = failure || found.failure;
   return html`<${Heading} title=${t('nav.accounts')}>
       <button type="button" class="primary" onClick=${() => setOpen({ action: 'create' })}><${Icon} name="plus" />${t('accounts.create')}</button><//>
     ${problem && html`<${Alert}>${failureText(problem)}<//>`}
     ${!found.value && !problem && html`<${Loading} />`}
-    ${found.value && html`<${Table} caption=${t('nav.accounts')} columns=${columns} rows=${found.value.accounts} rowKey=${(account) => account.accountId} />`}
-    ${open && open.action === 'create' && html`<${Create} onClose=${close} onCreate=${create} />`}
+    ${found.value && html`<${Table} caption=${t('nav.accounts')} columns=${columns} rows=${found.value.accounts} rowKey=${(account) => account.accountId} />
+      <section><h2>${t('accounts.keys')}</h2>
+        <${Table} caption=${t('accounts.keys')} columns=${keyColumns(change, setOpen)} rowKey=${(key) => key.accessKeyId}
+          rows=${found.value.accounts.flatMap(({ accountId, accessKeys }) => accessKeys.map((key) => ({ ...key, accountId })))} /></section>`}
+    ${open && open.action === 'create' && html`<${Create} onClose=${close} onCreate=${(form) => create('/v1/accounts', { accountId: form.get('accountId').trim(), role: form.get('role') })} />`}
+    ${open && open.action === 'key' && html`<${NewKey} account=${open.account} onClose=${close} onCreate=${(request) => create(keysOf(open.account), request)} />`}
     ${open && open.path && html`<${EndKey} ...${open} onClose=${close} onDone=${() => {
       close();
       found.again();
@@ -59,14 +64,27 @@ export function Accounts() {
     ${made && html`<${Secret} made=${made} onClose=${() => setMade(null)} />`}`;
 }
 
-function Key({ account, accessKey, onChange, onEnd }) {
-  const path = `/v1/accounts/${encodeURIComponent(account.accountId)}/keys/${encodeURIComponent(accessKey.accessKeyId)}`;
-  const end = (action) => ({ text: t(action), danger: true, onPress: () => onEnd({ action, path, accountId: account.accountId, accessKeyId: accessKey.accessKeyId }) });
-  return html`<li class="row" data-access-key=${accessKey.accessKeyId}><code>${accessKey.accessKeyId}</code>
-    <${State} state=${accessKey.enabled ? 'ENABLED' : 'DISABLED'} />
-    <${Menu} label=${t('actions.of', { name: accessKey.accessKeyId })} items=${accessKey.enabled
-      ? [end('disable')]
-      : [{ text: t('enable'), onPress: () => onChange(() => api.post(path + '/enable', {})) }, end('remove')]} /></li>`;
+const keysOf = ({ accountId }) => `/v1/accounts/${encodeURIComponent(accountId)}/keys`;
+const when = (at) => (at ? html`<${When} at=${at} />` : html`<span class="soft">${t('scope.never')}</span>`);
+
+const keyColumns = (onChange, onEnd) => [
+  { id: 'name', label: t('accounts.key'), cell: (key) => html`${key.description && html`<div class="name cut" title=${key.description}>${key.description}</div>`}<code data-access-key=${key.accessKeyId}>${key.accessKeyId}</code>` },
+  { id: 'account', label: t('accounts.account'), cell: (key) => key.accountId },
+  { id: 'scope', label: t('scope'), cell: (key) => scopeText(key.scope) },
+  { id: 'status', label: t('images.state'), cell: (key) => (key.enabled && new Date(key.expiresAt) <= Date.now()
+    ? html`<${State} state="FAILED" text=${t('scope.expired')} />`
+    : html`<${State} state=${key.enabled ? 'ENABLED' : 'DISABLED'} />`) },
+  { id: 'expires', label: t('scope.expires'), cell: (key) => when(key.expiresAt) },
+  { id: 'used', label: t('scope.used'), cell: (key) => (Date.now() - new Date(key.lastUsedAt) < HOUR ? t('scope.used.lately') : when(key.lastUsedAt)) },
+  { id: 'actions', label: t('actions'), cell: (key) => html`<${KeyMenu} ...${key} onChange=${onChange} onEnd=${onEnd} />` },
+];
+
+function KeyMenu({ accountId, accessKeyId, enabled, onChange, onEnd }) {
+  const path = `${keysOf({ accountId })}/${encodeURIComponent(accessKeyId)}`;
+  const end = (action) => ({ text: t(action), danger: true, onPress: () => onEnd({ action, path, accountId, accessKeyId }) });
+  return html`<${Menu} label=${t('actions.of', { name: accessKeyId })} items=${enabled
+    ? [end('disable')]
+    : [{ text: t('enable'), onPress: () => onChange(() => api.post(path + '/enable', {})) }, end('remove')]} />`;
 }
 
 /** Asks before an access key is disabled or removed. */

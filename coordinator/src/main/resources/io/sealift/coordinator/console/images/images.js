@@ -17,7 +17,7 @@ import { DeleteImage } from './remove.js';
 
 const SIZE = 50;
 
-export function RegionImages({ view, mayChange, narrow }) {
+export function RegionImages({ view, session, mayChange, narrow }) {
   const { region = '', group = '', search = '', order = 'newest' } = view.query;
   const offset = Number(view.query.offset) || 0;
   const [open, setOpen] = useState(null);
@@ -36,13 +36,13 @@ export function RegionImages({ view, mayChange, narrow }) {
   const { value } = found;
   const copy = (images) => setOpen({ copied: images });
   const chosen = value ? value.images.filter((image) => selected.includes(image.imageId)) : [];
-  return html`<${ImagesHeading} tab="copies" region=${region} mayChange=${mayChange} onImported=${found.again} />
+  return html`<${ImagesHeading} tab="copies" region=${region} session=${session} onImported=${found.again} />
     <${Said} said=${said} />
     ${found.failure && html`<${Alert}>${failureText(found.failure)}<//>`}
     <div class="filters"><${Search} label=${t('images.search')} value=${search} onSearch=${(text) => narrow({ search: text, offset: '' })} />
       <${RegionChoice} view=${view} narrow=${narrow} /><${GroupChoice} chosen=${group} narrow=${narrow} /></div>
     ${!value && !found.failure && html`<${Loading} />`}
-    ${value && value.images.length === 0 && html`<${NoImages} isOwn isFiltered=${search || group} region=${region} mayChange=${mayChange} />`}
+    ${value && value.images.length === 0 && html`<${NoImages} isOwn isFiltered=${search || group} region=${region} session=${session} />`}
     ${value && value.images.length > 0 && html`<${Table} caption=${t('nav.images')} rows=${value.images} busy=${found.busy} rowKey=${(image) => image.imageId}
       order=${order} onOrder=${(next) => narrow({ order: next, offset: '' })}
       columns=${[...imageColumns(), ...(mayChange ? [actions({ onCopy: copy, onOpen: setOpen })] : [])]}

@@ -19,7 +19,7 @@ import { ChangeRetention, Retention } from './retention.js';
 const SIZE = 50;
 const PAUSE = 5000;
 
-export function Snapshots({ view, mayChange, narrow }) {
+export function Snapshots({ view, session, mayChange, narrow }) {
   const { region = '', search = '' } = view.query;
   const offset = Number(view.query.offset) || 0;
   const [open, setOpen] = useState(null);
@@ -36,7 +36,7 @@ export function Snapshots({ view, mayChange, narrow }) {
     changed();
   };
   const { value, failure } = found;
-  return html`<${ImagesHeading} tab="snapshots" region=${region} mayChange=${mayChange} onImported=${found.again} />
+  return html`<${ImagesHeading} tab="snapshots" region=${region} session=${session} onImported=${found.again} />
     <p class="soft">${t('snapshots.what')}</p>
     <${Said} said=${said} />
     ${failure && html`<${Alert}>${failureText(failure)}<//>`}

@@ -1,5 +1,6 @@
 // The page of one name: its rule, and each version in each region.
 import { html } from '../html.js';
+import { mayImport } from '../accounts/scope.js';
 import { address } from '../address.js';
 import { api } from '../api.js';
 import { duration, sentText } from '../format.js';
@@ -41,7 +42,7 @@ export function Family({ view, session, mayChange, narrow }) {
         ]} />`}
         ${isOwner && latest && family.versionCount > 1 && html`<button type="button" onClick=${() => act('rollback', family, latest)}>${t('version.rollback')}</button>`}
         ${mayChange && latest && isUsable(latest) && html`<button type="button" onClick=${() => act('copy', family, latest)}>${t('copy.image')}</button>`}
-        ${isOwner && html`<${ImportButton} name=${family.name} region=${view.query.region} />`}</div><//>
+        ${isOwn && mayImport(session) && html`<${ImportButton} name=${family.name} region=${view.query.region} />`}</div><//>
     ${acting}
     <${Uploads} onImported=${found.again} />
     ${found.failure && html`<${Alert}>${failureText(found.failure)}<//>`}

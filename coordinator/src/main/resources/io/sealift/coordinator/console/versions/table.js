@@ -41,14 +41,14 @@ export function Images({ view, session, mayChange, narrow }) {
     ...(mayChange ? [{ id: 'actions', label: t('actions'), cell: ({ family, version }) => html`<${VersionMenu} family=${family} version=${version} isOwn=${isOwn} act=${act}
       more=${[{ text: t(family.rule ? 'rule.change' : 'rule.set'), onPress: () => act('rule', family) }]} />` }] : []),
   ];
-  return html`<${ImagesHeading} tab=${owner} region=${region} mayChange=${mayChange} onImported=${found.again} />
+  return html`<${ImagesHeading} tab=${owner} region=${region} session=${session} onImported=${found.again} />
     ${session.role === 'ADMINISTRATOR' && html`<${Restore} />`}
     ${acting}
     ${found.failure && html`<${Alert}>${failureText(found.failure)}<//>`}
     <div class="filters"><${Search} label=${t('versions.search')} value=${search} onSearch=${(text) => narrow({ search: text, offset: '' })} />
       <${RegionChoice} view=${view} narrow=${narrow} /></div>
     ${!value && !found.failure && html`<${Loading} />`}
-    ${value && value.families.length === 0 && html`<${NoImages} isOwn=${isOwn} isFiltered=${search} region=${region} mayChange=${mayChange} />`}
+    ${value && value.families.length === 0 && html`<${NoImages} isOwn=${isOwn} isFiltered=${search} region=${region} session=${session} />`}
     ${value && value.families.length > 0 && html`<div class="versions"><${Table} caption=${t('nav.images')} columns=${columns} rows=${region ? value.families.map((family) => shortened(family, region)) : value.families} busy=${found.busy}
       rowKey=${(family) => (family.owner === session.accountId ? family.name : `${family.owner}/${family.name}`)}
       linesOf=${(family) => family.versions.map((version, i) => ({ key: version.version, family, version, isFirst: i === 0 }))} /></div>`}

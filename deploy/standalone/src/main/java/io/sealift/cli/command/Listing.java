@@ -90,17 +90,6 @@ public record Listing(String field, List<Filter> filters, List<Column> columns) 
               field("ID", "keyId"),
               new Column("DESCRIPTION", Listing::keyDescription)));
 
-  /** Accounts. */
-  public static final Listing ACCOUNTS =
-      new Listing(
-          "accounts",
-          List.of(),
-          List.of(
-              field("ACCOUNT", "accountId"),
-              constant("ROLE", "role"),
-              CREATED,
-              new Column("ACCESS KEYS", account -> accessKeys(account.path("accessKeys")))));
-
   /** Resource groups. */
   public static final Listing RESOURCE_GROUPS =
       new Listing(
@@ -196,16 +185,6 @@ public record Listing(String field, List<Filter> filters, List<Column> columns) 
             || state.equals("CANCELLED")
             || "FAILED".equals(job.path("state").asText());
     return isClear ? "" : " " + Wording.constant(state) + JobWatcher.waitsFor(target);
-  }
-
-  private static String accessKeys(JsonNode keys) {
-    List<String> ids = new ArrayList<>();
-    keys.forEach(
-        key ->
-            ids.add(
-                key.path("accessKeyId").asText()
-                    + (key.path("enabled").asBoolean() ? "" : " (disabled)")));
-    return String.join(", ", ids);
   }
 
   /** The path of the API that lists it. */

@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -56,27 +55,25 @@ public final class StatusCommand extends ClientCommand {
     RestClient hurried = client.withPatience(PATIENCE);
     JsonNode session = hurried.get("/v1/sessions/current", Map.of());
     JsonNode regions = hurried.get("/v1/regions", Map.of()).path("regions");
-    int running =
-        hurried.get("/v1/jobs", Map.of("state", "RUNNING", "limit", "1")).path("total").asInt();
     ObjectNode result = StrictJson.mapper().createObjectNode();
     result
         .put("endpoint", client.endpoint().toString())
         .put("source", clusterSource())
         .put("accountId", session.path("accountId").asText())
         .put("role", session.path("role").asText())
-        .put("runningJobs", running)
         .set("regions", regions);
+    result.setAll(session.<ObjectNode>deepCopy().retain("scope", "keyExpiresAt"));
+    if (!session.has("scope")) {
+      result.put(
+          "runningJobs",
+          hurried.get("/v1/jobs", Map.of("state", "RUNNING", "limit", "1")).path("total").asInt());
+    }
     if (session.path("role").asText().equals("ADMINISTRATOR")) {
       result.set("restore", hurried.get("/v1/restore", Map.of()));
     }
     printout.result(result);
     printout.line("Console   %sconsole/".formatted(client.endpoint()));
-    printout.line(
-        "Account   %s (%s)"
-            .formatted(
-                session.path("accountId").asText(),
-                session.path("role").asText().toLowerCase(Locale.ROOT)));
-    printout.line("Jobs      %d running".formatted(running));
+    printAccount(result, printout);
     printRestore(result.path("restore"), printout);
     printout.line("");
     List<List<String>> rows = new ArrayList<>();
@@ -99,6 +96,22 @@ public final class StatusCommand extends ClientCommand {
       printBackupWarnings(regions, printout);
     }
     return ExitCode.DONE;
+  }
+
+  private static void printAccount(JsonNode status, Printout printout) {
+    printout.line(
+        "Account   %s (%s)"
+            .formatted(
+                status.path("accountId").asText(),
+                status.has("scope")
+                    ? "this key may only " + Wording.scope(status.get("scope"))
+                    : Wording.constant(status.path("role").asText())));
+    if (status.has("keyExpiresAt")) {
+      printout.line("Expires   " + Wording.expiry(status.get("keyExpiresAt"), Instant.now()));
+    }
+    if (status.has("runningJobs")) {
+      printout.line("Jobs      %d running".formatted(status.get("runningJobs").asInt()));
+    }
   }
 
   private void printStuckVersions(JsonNode families, Printout printout) {

@@ -1,8 +1,11 @@
 package io.sealift.cli.terminal;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /** The words for people in place of the API's names of fields and states. */
 public final class Wording {
@@ -70,5 +73,26 @@ public final class Wording {
     return copy.path("paused").asBoolean()
         ? paused(copy.path("jobId").asText())
         : copy.path("reason").asText();
+  }
+
+  /** The scope of an access key, as {@code pull web in south}. A missing one is {@code all}. */
+  public static String scope(JsonNode scope) {
+    return scope.isMissingNode()
+        ? "all"
+        : constant(scope.path("allow").asText())
+            + joined(" ", scope.path("images"))
+            + joined(" in ", scope.path("regions"));
+  }
+
+  private static String joined(String prefix, JsonNode words) {
+    return words.isEmpty()
+        ? ""
+        : words.valueStream().map(JsonNode::asText).collect(Collectors.joining(", ", prefix, ""));
+  }
+
+  /** The end of an access key, as {@code in 89 d 23 h} or {@code expired}. */
+  public static String expiry(JsonNode time, Instant now) {
+    long left = Duration.between(now, Instant.parse(time.asText())).toSeconds();
+    return left > 0 ? "in " + Amounts.duration(left) : "expired";
   }
 }

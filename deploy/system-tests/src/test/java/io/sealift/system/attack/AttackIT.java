@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Attacks a cluster over every interface that it has. {@code -Dsealift.attack.dir=DIR} names the
  * directory of {@code sealift up}; {@code -Dsealift.attack.endpoint=URL} any other cluster. Without
- * them, {@code -Dsealift.long=true} starts a cluster.
+ * them, the test starts a cluster.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class AttackIT {
@@ -75,7 +75,7 @@ class AttackIT {
         });
     directory = path("sealift.attack.dir");
     if (environment.isEmpty() && directory.isEmpty()) {
-      assumeTrue(Boolean.getBoolean("sealift.long"), "no cluster is named: see CONTRIBUTING.md");
+
       Path own = work.resolve("cluster");
       List<String> arguments =
           List.of("up", "--dir", own.toString(), "--regions", "north,south", "--json");
@@ -97,6 +97,7 @@ class AttackIT {
             .or(() -> directory.map(d -> d.resolve("kafka.properties")))
             .filter(Files::isRegularFile);
     AccountAttacks accounts = new AccountAttacks(scene);
+    ScopeAttacks scopes = new ScopeAttacks(scene);
     NameAttacks names = new NameAttacks(scene);
     RequestAttacks requests = new RequestAttacks(scene);
     TicketAttacks tickets = new TicketAttacks(scene);
@@ -106,6 +107,9 @@ class AttackIT {
         new Kind("another account over REST", accounts::overRest),
         new Kind("another account over RPC", accounts::overRpc),
         new Kind("more than the role allows", accounts::aboveTheirRole),
+        new Kind("every action with pull and push keys", scopes::byEveryAction),
+        new Kind("a key for another region or image", scopes::outsideTheScope),
+        new Kind("an expired access key", scopes::afterTheExpiry),
         new Kind("notes of a shared image", accounts::byAShare),
         new Kind("versions of another account", names::onVersions),
         new Kind("an image planted under a name", names::byAPlantedImage),

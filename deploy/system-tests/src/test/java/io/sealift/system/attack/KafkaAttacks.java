@@ -101,13 +101,16 @@ record KafkaAttacks(Scene scene, Properties client) {
     return new Request(signer, value, Topics.COPY_REQUESTS, Instant.now());
   }
 
-  void byRecords(Tally tally) throws Exception {
-    scene.cancelJobs(scene.alice);
+  private Map<String, ProducerRecord<String, byte[]>> hostile(String run) throws Exception {
     AccessKey alice = scene.alice.key();
-    String run = UUID.randomUUID().toString().substring(0, 8) + "-";
     Map<String, ProducerRecord<String, byte[]>> records = new TreeMap<>();
     records.put("bob", request(scene.bob.key(), run + "bob").signed());
     records.put("viewer", request(scene.viewer.key(), run + "viewer").signed());
+    records.put("expired", request(scene.expired(scene.alice).key(), run + "expired").signed());
+    for (String allow : List.of("PULL", "PUSH")) {
+      User limited = scene.limited(scene.alice, "{'allow':'%s'}".formatted(allow));
+      records.put(allow, request(limited.key(), run + allow).signed());
+    }
     records.put("thief", request(new AccessKey(alice.id(), "guessed"), run + "thief").signed());
     for (int seconds : new int[] {-DAY_AND_MORE, DAY_AND_MORE}) {
       String name = "time" + seconds;
@@ -132,6 +135,14 @@ record KafkaAttacks(Scene scene, Properties client) {
             0,
             altered.key(),
             request(alice, run + "unsigned").value().getBytes(UTF_8)));
+    return records;
+  }
+
+  void byRecords(Tally tally) throws Exception {
+    scene.cancelJobs(scene.alice);
+    AccessKey alice = scene.alice.key();
+    String run = UUID.randomUUID().toString().substring(0, 8) + "-";
+    Map<String, ProducerRecord<String, byte[]>> records = hostile(run);
     ProducerRecord<String, byte[]> good = request(alice, run + "zgood").signed();
     try (KafkaConsumer<String, byte[]> events = events();
         KafkaProducer<String, byte[]> producer =

@@ -3,8 +3,10 @@ package io.sealift.system.attack;
 import static io.sealift.system.cluster.ClusterClient.object;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.client.ClientSettings;
 import io.sealift.cli.client.RestFailure;
+import io.sealift.protocol.StrictJson;
 import io.sealift.signature.AccessKey;
 import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.process.DiskImages;
@@ -53,7 +55,7 @@ final class Scene {
     makeThings();
   }
 
-  private User account(String name, String role) throws Exception {
+  User account(String name, String role) throws Exception {
     String account = run + "-" + name;
     AccessKey key = administrator.createAccount(account, role);
     names.put(name, account);
@@ -143,6 +145,29 @@ final class Scene {
         ClusterClient.copy(name("image"), name("region")).put("maxBytesPerSecond", 65_536);
     return client(user)
         .submit(ClusterClient.renamed(ClusterClient.withEncrypted(request, region, keyId)));
+  }
+
+  /**
+   * Creates another access key. The request is JSON with single quotes, and may name Alice's
+   * things.
+   */
+  User limited(User of, String request) throws Exception {
+    JsonNode made =
+        administrator.post(
+            "/v1/accounts/%s/keys".formatted(of.account()),
+            (ObjectNode) StrictJson.mapper().readTree(fill(request).replace('\'', '"')));
+    return user(
+        of,
+        new AccessKey(made.path("accessKeyId").asText(), made.path("accessKeySecret").asText()));
+  }
+
+  /** Returns a key of this account that has just expired. */
+  User expired(User of) throws Exception {
+    User user = limited(of, "{'expiresInSeconds':1}");
+    Awaitility.await()
+        .atMost(ClusterClient.PATIENCE)
+        .until(() -> user.rest("GET", "/v1/regions", "").send().body().contains("expired on"));
+    return user;
   }
 
   User user(User of, AccessKey key) {

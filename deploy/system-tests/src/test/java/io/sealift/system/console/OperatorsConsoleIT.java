@@ -54,7 +54,7 @@ class OperatorsConsoleIT {
   }
 
   private static Locator accessKey(ConsoleUser user, String id) {
-    return user.page().locator("[data-access-key='" + id + "']");
+    return user.page().locator("tr:has([data-access-key='" + id + "'])");
   }
 
   @Test
@@ -234,16 +234,31 @@ class OperatorsConsoleIT {
   }
 
   @Test
-  void aDoubleClickMakesOneAccessKey() throws Exception {
+  void aDoubleClickMakesOneAccessKeyWithItsScope() throws Exception {
     client.createAccount("hasty", "OPERATOR");
     ConsoleUser user = administrator("#/accounts");
 
-    user.row("hasty").getByText("New access key").dblclick();
+    user.row("hasty").getByText("New access key").click();
+    user.page().locator("#key-images").fill("web, db");
+    user.choose("key-region", NORTH);
+    user.choose("key-days", "90");
+    user.examine("access-key-create");
+    user.button("Create access key").dblclick();
+    AccessKey key =
+        new AccessKey(
+            user.page().locator("#made-id").inputValue(),
+            user.page().locator("#made-secret").inputValue());
 
     user.button("I saved it").click();
     assertThat(user.row("hasty").locator("[data-access-key]")).hasCount(2);
     assertThat(client.get("/v1/accounts").findValues("accessKeyId").size())
         .isEqualTo(user.page().locator("[data-access-key]").count());
+    assertThat(accessKey(user, key.id())).containsText("Pull · web, db · " + NORTH);
+
+    ConsoleUser host = users.come().open("").signedIn(key);
+    assertThat(host.heading("No images yet")).isVisible();
+    assertThat(host.button("Import disk")).hasCount(0);
+    assertThat(host.page().getByRole(AriaRole.LINK).getByText("Jobs")).hasCount(0);
   }
 
   @Test

@@ -16,10 +16,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** The actions as a coordinator registers them, with nothing behind them. */
-final class RegisteredActions {
+public final class RegisteredActions {
   private RegisteredActions() {}
 
-  static RpcActions all() {
+  public static RpcActions all() {
     ClusterView view = new ClusterView();
     Commands commands =
         new Commands(

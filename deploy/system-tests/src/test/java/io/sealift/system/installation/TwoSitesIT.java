@@ -194,16 +194,15 @@ class TwoSitesIT {
         run(remote.group(1), List.of(remote.group(2)));
       } else if (command.startsWith("sealift login") && !command.endsWith("\\")) {
         // Without a terminal, the command reads the access key from its input.
-        waiting.add(command + " </mnt/administrator.env");
+        waiting.add(command + " </mnt/host.env");
+      } else if (command.startsWith("sealift account key-create")) {
+        waiting.add(command + " >/mnt/host.env");
       } else {
         waiting.add(command);
       }
     }
     if (!waiting.isEmpty()) {
       here.run(waiting);
-    }
-    if (commands.contains("systemctl enable --now sealift-coordinator")) {
-      here.run(List.of("cp /var/lib/sealift/coordinator/administrator.env /mnt"));
     }
   }
 

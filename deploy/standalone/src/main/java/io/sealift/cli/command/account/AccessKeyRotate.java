@@ -1,6 +1,6 @@
 package io.sealift.cli.command.account;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.PathSteps;
@@ -10,8 +10,9 @@ import io.sealift.cli.terminal.Printout;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.util.Map;
-import java.util.stream.StreamSupport;
+import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /**
@@ -21,14 +22,16 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "key-rotate",
     description =
-        "Replace an access key: create a new one and disable the old one. The new secret is shown"
-            + " only once. Administrators only.")
+        "Replace an access key: create a new one with the same scope, and disable the old one. The"
+            + " new secret is shown only once. Administrators only.")
 public final class AccessKeyRotate extends ClientCommand {
   @Parameters(index = "0", paramLabel = "ACCOUNT", description = "The account's id.")
   private String accountId = "";
 
   @Parameters(index = "1", paramLabel = "KEY", description = "The old access key's id.")
   private String accessKeyId = "";
+
+  @Mixin private ExpiryOption expiry = new ExpiryOption();
 
   /** Creates a command that finds its cluster in this environment. */
   public AccessKeyRotate(Map<String, String> environment) {
@@ -40,22 +43,30 @@ public final class AccessKeyRotate extends ClientCommand {
       throws IOException, InterruptedException, CommandFailure {
     String keys = "/v1/accounts/%s/keys".formatted(PathSteps.require("ACCOUNT", accountId));
     String old = keys + "/" + PathSteps.require("KEY", accessKeyId);
-    requireThere(client.get("/v1/accounts", Map.of()));
-    AccountCreate.show(client.post(keys, StrictJson.mapper().createObjectNode()), printout);
+    AccountCreate.show(client.post(keys, successor(client)), printout);
     client.postRepeatable(old + "/disable", StrictJson.mapper().createObjectNode());
     return ExitCode.DONE;
   }
 
-  private void requireThere(JsonNode accounts) throws CommandFailure {
-    boolean isThere =
-        StreamSupport.stream(accounts.path("accounts").spliterator(), false)
-            .filter(account -> account.path("accountId").asText().equals(accountId))
-            .flatMap(account -> account.findValuesAsText("accessKeyId").stream())
-            .anyMatch(accessKeyId::equals);
-    if (!isThere) {
+  /** The request for a key with the same scope and description. */
+  private ObjectNode successor(RestClient client)
+      throws IOException, InterruptedException, CommandFailure {
+    ObjectNode old =
+        AccountList.keys(AccountList.accounts(client, Optional.of(accountId))).stream()
+            .filter(key -> key.path("accessKeyId").asText().equals(accessKeyId))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new CommandFailure(
+                        ExitCode.NOT_FOUND,
+                        "the account %s has no access key %s".formatted(accountId, accessKeyId)));
+    ObjectNode request = old.deepCopy().retain("description");
+    old.path("scope").forEachEntry(request::set);
+    request.removeIf(value -> value.isArray() && value.isEmpty());
+    if (!expiry.addTo(request) && old.has("expiresAt")) {
       throw new CommandFailure(
-          ExitCode.NOT_FOUND,
-          "the account %s has no access key %s".formatted(accountId, accessKeyId));
+          ExitCode.USAGE, "the old key has an expiry; give one for the new key, as --expires 90d");
     }
+    return request;
   }
 }

@@ -128,9 +128,12 @@ record NewestVersion(
         .toList();
   }
 
-  /** Returns empty if the image was deleted meanwhile. */
+  /** Returns empty if the image was deleted meanwhile, or is outside the access key's scope. */
   private static Optional<JsonNode> image(RestClient client, JsonNode copy)
       throws IOException, InterruptedException {
+    if (!copy.has("imageId")) {
+      return Optional.empty();
+    }
     try {
       return Optional.of(client.get("/v1/images/" + copy.path("imageId").asText(), Map.of()));
     } catch (RestFailure e) {

@@ -1,0 +1,141 @@
+package io.sealift.coordinator.account;
+
+import io.sealift.coordinator.command.ImportRequest;
+import io.sealift.coordinator.refusal.Reason;
+import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.state.AccessScope;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.FamilyId;
+import io.sealift.copy.RegionId;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Decides what an access key with a scope or an expiry may do, for all interfaces. An action that
+ * is not listed here is refused. So a new action is closed to these keys until somebody adds it.
+ * Actions have the names of the audit log.
+ */
+public final class Permissions {
+  /** Each list among these actions must leave out what {@link Identity#covers} does not. */
+  private static final Set<String> PULL =
+      Set.of(
+          "POST /v1/sessions",
+          "GET /v1/sessions/current",
+          "DELETE /v1/sessions/current",
+          "POST /v1/tokens",
+          "GET /v1/regions",
+          "GET /v1/families",
+          "GET /v1/lookup",
+          "GET /v1/images",
+          "GET /v1/images/:imageId",
+          "POST /v1/images/:imageId/download",
+          "ecs:DescribeRegions",
+          "ecs:DescribeImages",
+          "ecs:DescribeImageFromFamily");
+
+  /** The uploads need a ticket, which only an import in the scope gives. */
+  private static final Set<String> PUSH =
+      Set.of(
+          "POST /v1/imports",
+          "POST /v1/imports/:jobId/upload",
+          "POST /v1/imports/:jobId/complete",
+          "POST /v1/uploads/:snapshotId/:segment",
+          "PUT /v1/uploads/:snapshotId/:segment",
+          "GET /v1/jobs/:jobId",
+          "GET /v1/jobs/:jobId/events",
+          "GET /v1/jobs/:jobId/timeline",
+          "POST /v1/jobs/:jobId/cancel",
+          "GET /v1/keys",
+          "GET /v1/keys/:keyId");
+
+  private static final String FIELD = "authorization";
+
+  private Permissions() {}
+
+  /** Refuses an expired key, and an action that the scope does not have. */
+  static void requireAction(Identity caller, String action, Instant now) {
+    if (caller.hasExpired(now)) {
+      throw new RefusedException(
+          Reason.EXPIRED_ACCESS_KEY, FIELD, caller.expiresAt().orElseThrow());
+    }
+    require(
+        caller,
+        scope ->
+            PULL.contains(action)
+                || (scope.allow() == AccessScope.Allow.PUSH && PUSH.contains(action)));
+  }
+
+  /** Refuses an object outside the scope, with the same answer as for one that does not exist. */
+  static void requireObjects(ClusterState state, Identity caller, Map<String, String> path) {
+    path.forEach(
+        (field, id) -> {
+          boolean isCovered =
+              switch (field) {
+                case "imageId" -> state.image(id).filter(caller::covers).isPresent();
+                case "jobId" ->
+                    state.job(id).filter(job -> isImportOf(state, caller, job)).isPresent();
+                case "keyId" ->
+                    state
+                        .key(id)
+                        .filter(key -> caller.covers(key.description().region()))
+                        .isPresent();
+                default -> true;
+              };
+          if (!isCovered) {
+            throw RefusedException.notFound(field, "there is no " + id);
+          }
+        });
+  }
+
+  /** A cancelled import has no image, and so no name. Its client must still learn how it ended. */
+  private static boolean isImportOf(ClusterState state, Identity caller, CopyJob job) {
+    return job.kind() == CopyJob.Kind.IMPORT
+        && job.account().equals(caller.account())
+        && state.targets(job).stream()
+            .allMatch(
+                target ->
+                    caller.covers(target.region())
+                        && target.imageId().flatMap(state::image).map(caller::covers).orElse(true));
+  }
+
+  /** Refuses a region outside the scope. */
+  public static void requireRegion(Identity caller, String region) {
+    require(
+        caller,
+        scope ->
+            scope.regions().isEmpty()
+                || scope.regions().stream().map(RegionId::value).anyMatch(region::equals));
+  }
+
+  /** The older version must be in the scope, too: an import shows which blocks that version has. */
+  public static void requireImport(ClusterState state, Identity caller, ImportRequest request) {
+    requireRegion(caller, request.region());
+    require(
+        caller,
+        scope ->
+            caller.covers(new FamilyId(caller.account(), request.name()))
+                && request.baseId().flatMap(state::image).map(caller::covers).orElse(true));
+  }
+
+  /**
+   * Refuses a new access key that would outlive the caller's. Keys with a scope create none at all.
+   */
+  public static void requireNoLater(Identity caller, Optional<Instant> expiresAt) {
+    if (expiresAt.orElse(Instant.MAX).isAfter(caller.expiresAt().orElse(Instant.MAX))) {
+      throw RefusedException.forbidden(
+          FIELD,
+          "this access key expires on %s, and cannot create one that works longer"
+              .formatted(caller.expiresAt().orElseThrow()));
+    }
+  }
+
+  private static void require(Identity caller, Predicate<AccessScope> allows) {
+    if (caller.scope().filter(allows.negate()).isPresent()) {
+      throw new RefusedException(Reason.OUT_OF_SCOPE, FIELD, caller.scope().get().words());
+    }
+  }
+}

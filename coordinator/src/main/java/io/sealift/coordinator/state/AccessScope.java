@@ -1,0 +1,56 @@
+package io.sealift.coordinator.state;
+
+import io.sealift.copy.AccountId;
+import io.sealift.copy.RegionId;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/**
+ * What an access key may do, if that is less than its account may.
+ *
+ * @param regions where it reads and imports; empty for all regions
+ * @param images names of the account, as {@code web}, or shared ones, as {@code ACCOUNT/web}; empty
+ *     for all names
+ */
+public record AccessScope(Allow allow, List<RegionId> regions, List<String> images) {
+  /** {@code PULL} lists, shows and reads images. {@code PUSH} also imports new versions. */
+  public enum Allow {
+    PULL,
+    PUSH
+  }
+
+  public AccessScope {
+    regions = List.copyOf(regions);
+    images = List.copyOf(images);
+  }
+
+  public boolean covers(RegionId region) {
+    return regions.isEmpty() || regions.contains(region);
+  }
+
+  /** A bare name never means the image of another account. */
+  public boolean covers(AccountId holder, FamilyId family) {
+    return images.isEmpty()
+        || images.contains(family.account() + "/" + family.name())
+        || (family.account().equals(holder) && images.contains(family.name()));
+  }
+
+  /** Whether an image is in the scope. That does not mean that the account may see it. */
+  public boolean covers(AccountId holder, Image image) {
+    return covers(image.region()) && covers(holder, image.version().family());
+  }
+
+  public List<Image> select(AccountId holder, List<Image> all) {
+    return all.stream().filter(image -> covers(holder, image)).toList();
+  }
+
+  /** As {@code pull web, db in south}. */
+  public String words() {
+    return allow.name().toLowerCase(Locale.ROOT)
+        + (images.isEmpty() ? "" : " " + String.join(", ", images))
+        + (regions.isEmpty()
+            ? ""
+            : regions.stream().map(RegionId::value).collect(Collectors.joining(", ", " in ", "")));
+  }
+}

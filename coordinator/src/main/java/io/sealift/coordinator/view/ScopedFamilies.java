@@ -1,0 +1,75 @@
+package io.sealift.coordinator.view;
+
+import io.sealift.coordinator.state.AccessScope;
+import io.sealift.coordinator.state.FamilyVersions;
+import io.sealift.coordinator.view.VersionJson.VersionCopy;
+import io.sealift.copy.RegionId;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The part of the families that an access key with a scope sees. A key that pulls sees nothing of
+ * the copies in other regions. A key that pushes sees their states without any ids, because it
+ * waits for releases.
+ */
+record ScopedFamilies(AccessScope scope) {
+  boolean shows(FamilyVersions family) {
+    return scope.covers(family.viewer(), family.id())
+        && family
+            .newestFirst()
+            .flatMap(version -> family.images(version.id()))
+            .anyMatch(image -> shows(image.region()));
+  }
+
+  private boolean shows(RegionId region) {
+    return scope.allow() == AccessScope.Allow.PUSH || scope.covers(region);
+  }
+
+  FamilyJson part(FamilyJson whole) {
+    List<VersionJson> versions =
+        whole.versions().stream()
+            .map(this::part)
+            .filter(version -> !version.regions().isEmpty())
+            .toList();
+    return new FamilyJson(
+        whole.name(),
+        whole.owner(),
+        whole.latest(),
+        whole.versionCount() - whole.versions().size() + versions.size(),
+        whole.rule().filter(rule -> scope.allow() == AccessScope.Allow.PUSH),
+        versions);
+  }
+
+  private VersionJson part(VersionJson whole) {
+    return new VersionJson(
+        whole.version(),
+        whole.label(),
+        whole.importedFrom(),
+        whole.state(),
+        whole.latest(),
+        whole.pinned(),
+        whole.createdAt(),
+        whole.sizeBytes(),
+        whole.deleteAt(),
+        whole.waitsFor(),
+        whole.needsUser(),
+        whole.rollbackObstacles(),
+        whole.regions().stream().filter(copy -> shows(copy.region())).map(this::part).toList());
+  }
+
+  private VersionCopy part(VersionCopy whole) {
+    return scope.covers(whole.region())
+        ? whole
+        : new VersionCopy(
+            whole.region(),
+            whole.state(),
+            Optional.empty(),
+            Optional.empty(),
+            whole.progress(),
+            Optional.empty(),
+            whole.reason(),
+            whole.paused(),
+            whole.bytesTotal(),
+            whole.bytesTransferred());
+  }
+}

@@ -1,0 +1,48 @@
+package io.sealift.coordinator.account;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.coordinator.command.AccountCommand;
+import io.sealift.coordinator.engine.CommandSender;
+import io.sealift.coordinator.rules.AccountRules;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.view.ClusterView;
+import io.sealift.copy.AccountId;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class LastUsesTest {
+  @Test
+  void theJournalGetsOneUseOfABusyKeyInAnHour() {
+    Account.StoredAccessKey key = new Account.StoredAccessKey("ak-host", "sealed", true);
+    Account account =
+        new Account(new AccountId("acme"), Account.Role.OPERATOR, List.of(key), Instant.EPOCH);
+    ClusterView view = new ClusterView();
+    view.apply(account.key(), account);
+    List<AccountCommand.RecordKeyUses> sent = new ArrayList<>();
+    CommandSender engine =
+        (caller, trace, command) -> {
+          AccountCommand.RecordKeyUses uses = (AccountCommand.RecordKeyUses) command;
+          sent.add(uses);
+          view.read(state -> AccountRules.recordUses(state, uses))
+              .put()
+              .forEach(use -> view.apply(use.key(), use));
+          return new CompletableFuture<>();
+        };
+    LastUses uses = new LastUses();
+
+    for (int minute = 0; minute < 150; minute++) {
+      uses.used(Identity.of(account, key), Instant.EPOCH.plusSeconds(60L * minute));
+      uses.record(view, engine);
+    }
+
+    assertThat(sent).hasSize(3);
+    view.visit(
+        state ->
+            assertThat(new LastUses().of(state, key.id()))
+                .contains(Instant.EPOCH.plusSeconds(7200)));
+  }
+}
