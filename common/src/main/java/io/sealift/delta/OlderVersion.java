@@ -34,6 +34,7 @@ public final class OlderVersion implements AutoCloseable {
   private record Opened(Disk disk, Opener opener, String name, PageIndexes indexes) {}
 
   private final Optional<Opened> opened;
+  private final Runnable onClose;
   private long allowedAtNanos = System.nanoTime();
   private boolean isWithdrawn;
   private int skippedSegment = -1;
@@ -53,13 +54,14 @@ public final class OlderVersion implements AutoCloseable {
     Disk open() throws FailureException;
   }
 
-  private OlderVersion(Optional<Opened> opened) {
+  private OlderVersion(Optional<Opened> opened, Runnable onClose) {
+    this.onClose = onClose;
     this.opened = opened;
   }
 
   /** Holds nothing. */
   public static OlderVersion none() {
-    return new OlderVersion(Optional.empty());
+    return new OlderVersion(Optional.empty(), () -> {});
   }
 
   /**
@@ -73,7 +75,9 @@ public final class OlderVersion implements AutoCloseable {
     try {
       Disk disk = opener.open();
       if (disk.geometry().hasSameBlocksAs(newer)) {
-        return new OlderVersion(Optional.of(new Opened(disk, opener, name, indexes)));
+        indexes.opened(name);
+        return new OlderVersion(
+            Optional.of(new Opened(disk, opener, name, indexes)), () -> indexes.closed(name));
       }
       disk.close();
     } catch (FailureException e) {
@@ -174,7 +178,7 @@ public final class OlderVersion implements AutoCloseable {
   private static void index(Opened other, PageIndex index, Pages pages, StopSignal stop)
       throws FailureException {
     Opened again = new Opened(other.opener().open(), other.opener(), other.name(), other.indexes());
-    try (OlderVersion reader = new OlderVersion(Optional.of(again))) {
+    try (OlderVersion reader = new OlderVersion(Optional.of(again), () -> {})) {
       reader.fill(index, pages, stop);
       if (reader.isWithdrawn) {
         // The index lacks pages that a later transfer may be allowed to find.
@@ -301,6 +305,7 @@ public final class OlderVersion implements AutoCloseable {
 
   @Override
   public void close() {
+    onClose.run();
     opened.map(Opened::disk).ifPresent(Disk::close);
     Arrays.fill(held, (byte) 0);
   }

@@ -7,11 +7,14 @@ import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.StopSignal;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,6 +46,12 @@ public final class PageIndexes {
    */
   private static final Duration PATIENCE = Duration.ofSeconds(5);
 
+  /**
+   * An index is filled on for this time without a transfer: between two segments, there may be
+   * none.
+   */
+  private static final Duration UNWANTED = Duration.ofSeconds(3);
+
   /** The name of an older version, and the fingerprints that it is indexed by. */
   record Use(String older, Pages pages) {}
 
@@ -60,9 +69,14 @@ public final class PageIndexes {
   private final long maxPages;
   private final Duration patience;
   private final Cache<Use, Kept> kept;
+  private final LongSupplier nanoTime;
+
+  /** How many transfers have each older version open. */
+  private final Map<String, Integer> transfers = new ConcurrentHashMap<>();
 
   PageIndexes(long maxPages, Duration patience, LongSupplier nanoTime) {
     this.patience = patience;
+    this.nanoTime = nanoTime;
     this.kept = Caffeine.newBuilder().ticker(nanoTime::getAsLong).expireAfterAccess(KEPT).build();
     this.maxPages = maxPages;
   }
@@ -120,19 +134,34 @@ public final class PageIndexes {
     return Optional.of(added);
   }
 
+  /** Counts a transfer that has opened this older version, until {@link #closed}. */
+  void opened(String older) {
+    transfers.merge(older, 1, Integer::sum);
+  }
+
+  void closed(String older) {
+    transfers.computeIfPresent(older, (name, count) -> count == 1 ? null : count - 1);
+  }
+
   private long used() {
     return kept.asMap().values().stream().mapToLong(each -> each.index().pages()).sum();
   }
 
   private void fill(Use use, Kept empty, Filling filling) {
-    StopSignal evicted =
+    AtomicLong wantedAt = new AtomicLong(nanoTime.getAsLong());
+    StopSignal unwanted =
         () -> {
+          if (transfers.containsKey(use.older())) {
+            wantedAt.set(nanoTime.getAsLong());
+          } else if (nanoTime.getAsLong() - wantedAt.get() > UNWANTED.toNanos()) {
+            throw new FailureException(FailureCode.CANCELLED, "its transfers have ended");
+          }
           if (!empty.equals(kept.policy().getIfPresentQuietly(use))) {
             throw new FailureException(FailureCode.CANCELLED, "another index needs the memory");
           }
         };
     try {
-      filling.fill(empty.index(), evicted);
+      filling.fill(empty.index(), unwanted);
       empty.isFilled().complete(true);
     } catch (FailureException e) {
       LOGGER.atInfo().addKeyValue("reason", e.getMessage()).log("the older version is not indexed");

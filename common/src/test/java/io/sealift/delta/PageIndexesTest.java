@@ -106,6 +106,25 @@ class PageIndexesTest {
     assertThat(of("s-large", "c-1", 500).find(FINGERPRINT)).isEqualTo(9);
   }
 
+  @Test
+  void anIndexIsFilledOnlyWhileATransferHasItsOlderVersionOpen() throws Exception {
+    AtomicInteger seconds = new AtomicInteger();
+    indexes.opened("s-large");
+    PageIndexes.Filling slow =
+        (index, stop) -> {
+          while (seconds.incrementAndGet() < 100) {
+            nanos.addAndGet(Duration.ofSeconds(1).toNanos());
+            stop.check();
+            if (seconds.get() == 20) {
+              indexes.closed("s-large");
+            }
+          }
+        };
+
+    assertThat(indexes.of(large(), () -> 500, slow, StopSignal.NONE).pages()).isZero();
+    assertThat(seconds).hasValue(24);
+  }
+
   /** Stops work that has started to wait. */
   private static StopSignal soon() {
     AtomicInteger checks = new AtomicInteger();

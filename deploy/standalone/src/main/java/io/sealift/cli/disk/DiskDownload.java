@@ -60,7 +60,7 @@ public final class DiskDownload {
   /**
    * The way to an image's data.
    *
-   * @param patience a download fails if no segment arrives for this long
+   * @param patience a download fails if no block arrives for this long
    */
   public record Route(
       TransferOffer first,
@@ -221,7 +221,10 @@ public final class DiskDownload {
     transfers.run(
         segments.stream().map(segment -> new SegmentTransfers.Piece(number, segment)).toList(),
         mover,
-        () -> progress.report(done.get(), total),
+        () -> {
+          progress.report(done.get(), total);
+          return done.get();
+        },
         progress::retrying);
   }
 

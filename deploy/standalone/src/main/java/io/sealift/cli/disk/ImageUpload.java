@@ -158,10 +158,11 @@ public final class ImageUpload {
     count(piece, blocks);
   }
 
-  private void report(TransferProgress progress) {
+  private long report(TransferProgress progress) {
     long bytesMoving = moving.values().stream().mapToLong(AtomicLong::get).sum();
     long total = bytesTotal.get();
     progress.report(Math.min(total, bytesKnown.get() + bytesMoving), total);
+    return bytesKnown.get() + bytesMoving;
   }
 
   /** Expects data in all these segments, except in the holes of the files. */

@@ -16,7 +16,7 @@ import java.util.List;
  * zeros, also a backing file and damage. So these bytes are only candidates: the caller must prove
  * each block. Opens no other file. Safe for use by as many threads as its file.
  */
-final class Qcow2Clusters implements FileDisk.Bytes {
+public final class Qcow2Clusters implements FileDisk.Bytes {
   private static final int HEADER_BYTES = 48;
   private static final int MIN_CLUSTER_BITS = 9;
   private static final int MAX_CLUSTER_BITS = 21;
@@ -40,7 +40,7 @@ final class Qcow2Clusters implements FileDisk.Bytes {
   }
 
   /** Reads the tables of a qcow2 file. Returns any other file as it is. */
-  static FileDisk.Bytes of(FileDisk.Bytes file) throws FailureException {
+  public static FileDisk.Bytes of(FileDisk.Bytes file) throws FailureException {
     ByteBuffer header = range(file, 0, HEADER_BYTES);
     if (!header.hasRemaining() || header.getInt(0) != Qcow2Layout.MAGIC) {
       return file;

@@ -17,12 +17,13 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import javax.net.ssl.SSLException;
 
 /**
  * Transfers segments over several connections at once. A failed segment is tried again with a new
  * offer, because the agent may have stopped or the ticket may have expired. The transfer fails if
- * no segment arrives within the given patience. It fails at once if retrying does not help.
+ * no block arrives within the given patience. It fails at once if retrying does not help.
  */
 final class SegmentTransfers {
   private static final long SHOW_MILLIS = 200;
@@ -63,8 +64,10 @@ final class SegmentTransfers {
   /**
    * Transfers all pieces. Calls {@code show} regularly on the calling thread, and {@code retrying}
    * once when segments begin to fail again and again.
+   *
+   * @param show returns the bytes that are done, also those of unfinished segments
    */
-  void run(List<Piece> pieces, Mover mover, Runnable show, Consumer<String> retrying)
+  void run(List<Piece> pieces, Mover mover, LongSupplier show, Consumer<String> retrying)
       throws IOException, InterruptedException {
     lastSuccess.set(System.nanoTime());
     ExecutorService workers = Executors.newFixedThreadPool(connections);
@@ -75,6 +78,7 @@ final class SegmentTransfers {
       }
       int left = pieces.size();
       boolean isReported = false;
+      long before = 0;
       while (left > 0) {
         // Results are taken in the order in which they arrive, so the first failure ends the
         // transfer.
@@ -85,9 +89,14 @@ final class SegmentTransfers {
           retrying.accept(reason);
         }
         isReported = !reason.isEmpty();
-        show.run();
+        long done = show.getAsLong();
+        // On a slow link, one segment takes longer than the patience.
+        if (done > before) {
+          lastSuccess.set(System.nanoTime());
+        }
+        before = done;
       }
-      show.run();
+      long unused = show.getAsLong();
     } finally {
       workers.shutdownNow();
     }

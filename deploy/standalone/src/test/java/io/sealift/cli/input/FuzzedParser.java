@@ -2,9 +2,13 @@ package io.sealift.cli.input;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.sealift.cli.disk.DiskFile;
+import io.sealift.cli.disk.Qcow2Clusters;
 import io.sealift.cli.download.ChecksumList;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ProgressDisplay;
+import io.sealift.copy.FailureException;
+import io.sealift.disk.FileDisk;
 import io.sealift.disk.image.DiskSource;
 import io.sealift.disk.image.FileKind;
 import io.sealift.disk.image.ImageFormat;
@@ -58,6 +62,7 @@ public enum FuzzedParser {
           switch (this) {
             case DISK -> {
               DiskSource disk = expanded(bytes);
+              readAsOlderVersion(disk);
               yield new ImageInspector()
                   .inspect(disk, kind(disk).flatMap(FileKind::format).orElse(ImageFormat.RAW));
             }
@@ -75,6 +80,16 @@ public enum FuzzedParser {
             }
             case CHECKSUMS -> ChecksumList.find(bytes, "vm.ovf");
           };
+    }
+  }
+
+  /** An export reads the file that it replaces. */
+  private static void readAsOlderVersion(DiskSource disk) throws IOException {
+    try (DiskFile file = DiskFile.open(disk.path(), disk.sizeBytes())) {
+      FileDisk.Bytes older = Qcow2Clusters.of(file);
+      older.read(0, new byte[SECTOR], 0, (int) Math.min(SECTOR, older.sizeBytes()));
+    } catch (FailureException e) {
+      throw new AssertionError("a read has left the file", e);
     }
   }
 
