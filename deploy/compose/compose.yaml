@@ -428,17 +428,20 @@ services:
     restart: "no"
     mem_limit: 512m
     cpus: 2
-    tmpfs: ["/tmp:exec,size=64m"]
     environment:
       # With the second compiler: TLS encrypts whole disks, and only this compiler uses the processor's AES instructions.
       JVM_OPTIONS: -Xmx256m -XX:+UseSerialGC
       SEALIFT_ENDPOINT: ${SEALIFT_COORDINATOR:-https://coordinator-1.edge:8080}
       SEALIFT_CA: /client/ca.pem
       SEALIFT_DIR: /client
+      # The next container continues an interrupted download.
+      XDG_CACHE_HOME: /files/.cache
     working_dir: /files
     volumes:
       - ${SEALIFT_CLIENT:-./client}:/client:ro
       - ${SEALIFT_FILES:-./files}:/files
+      # Unpacked and converted disks do not fit into memory. "run --rm" deletes this volume.
+      - /tmp
     # Transfers disks directly to and from the agents.
     networks: [edge, backbone]
 

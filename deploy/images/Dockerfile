@@ -3,6 +3,9 @@
 FROM eclipse-temurin:17.0.19_10-jre-noble AS program
 # Health checks use curl. Without it, no container would ever be healthy.
 RUN curl --version >/dev/null
+# qemu-img converts disk files. Its sandbox, bwrap, works only in containers that may create namespaces.
+RUN { command -v qemu-img && command -v bwrap; } >/dev/null \
+  || { apt-get update && apt-get install -y --no-install-recommends bubblewrap qemu-utils && rm -rf /var/lib/apt/lists/*; }
 COPY deploy/standalone/target/lib /opt/sealift/lib
 COPY deploy/images/java.args deploy/standalone/target/bom.json /opt/sealift/
 COPY --chmod=755 deploy/images/sealift /usr/local/bin/sealift
