@@ -1,5 +1,7 @@
 package io.sealift.protocol;
 
+import java.util.Optional;
+
 /** How the blocks of a copy reach the target region. The copy is the same. */
 public enum Transfer {
   /** Compressed if the link is slower than the work, and for copies with a rate limit. */
@@ -9,5 +11,17 @@ public enum Transfer {
   /** Always compressed. */
   COMPACT,
   /** Never compressed, and all of them, also if the region has an older version. */
-  FULL
+  FULL;
+
+  /**
+   * Returns why a user may not choose this mode under a setting: it would show the network or the
+   * sender more than the setting does.
+   */
+  public Optional<String> refusalUnder(Transfer setting) {
+    return this == FULL || this == setting || setting == AUTO || setting == COMPACT
+        ? Optional.empty()
+        : Optional.of(
+            "the setting copy.transfer allows only %s here"
+                .formatted(setting == FULL ? "full" : "plain or full"));
+  }
 }

@@ -175,10 +175,11 @@ public record CoordinatorSettings(
           "auto",
           "How blocks reach a region, if the request does not say it. The first entry that fits a"
               + " copy, or an import or export by the command line, counts. For imports and"
-              + " exports, name a region twice:"
-              + " REGION>REGION. auto: compressed if the link is slower than the work, and for"
-              + " copies with a rate limit. plain: never compressed. compact: always compressed."
-              + " full: never compressed, and also blocks that an older version has.");
+              + " exports, name a region twice: REGION>REGION. auto: compressed if the link is"
+              + " slower than the work, and for copies with a rate limit. plain: never compressed."
+              + " compact: always compressed. full: never compressed, and also blocks that an older"
+              + " version has. Under plain, a request can choose only full. Under full, it has no"
+              + " choice.");
   private static final ConfigKey<ByteSize> MAX_IMAGE =
       ConfigKey.withDefault(
           "copy.max-image-size",

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.engine;
 
+import io.sealift.connection.FairPlaces;
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.ArchivedWork;
 import io.sealift.coordinator.state.CopyJob;
@@ -24,7 +25,6 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
@@ -47,13 +47,16 @@ public final class KafkaArchive implements Archive, AutoCloseable {
   /** Room for about 30 jobs, which are often next to each other. */
   private static final int FETCH_BYTES = 64 << 10;
 
-  /** Requests that may wait for Kafka. The others are refused, because they share their threads. */
-  private static final int READERS = 2;
+  /**
+   * Requests that may wait for Kafka. The others are refused, because they share their threads. One
+   * account gets two.
+   */
+  private static final int READERS = 4;
 
   private final JsonMessageCodec<ArchivedWork> codec = JsonMessageCodec.lenient(ArchivedWork.class);
   private final KafkaSettings settings;
   private final TopicReader reader;
-  private final Semaphore readers = new Semaphore(READERS);
+  private final FairPlaces<AccountId> readers = new FairPlaces<>(READERS);
 
   /** By the part of the key before the id. Guards itself and its values. */
   private final Map<String, Offsets> places = new HashMap<>();
@@ -115,7 +118,7 @@ public final class KafkaArchive implements Archive, AutoCloseable {
     synchronized (places) {
       offset = Optional.ofNullable(places(kind, account).byId().get(id.value()));
     }
-    return offset.flatMap(wanted -> read(List.of(wanted)).stream().findFirst());
+    return offset.flatMap(wanted -> read(account, List.of(wanted)).stream().findFirst());
   }
 
   @Override
@@ -131,7 +134,7 @@ public final class KafkaArchive implements Archive, AutoCloseable {
       wanted = new ArrayList<>(all.subList(Math.max(0, end - most), end));
     }
     Collections.reverse(wanted);
-    return new ListPage.Part<>(read(wanted), total);
+    return new ListPage.Part<>(read(account, wanted), total);
   }
 
   private Offsets places(String kind, AccountId account) {
@@ -153,11 +156,11 @@ public final class KafkaArchive implements Archive, AutoCloseable {
     return RefusedException.unavailable("", "the archive cannot be read now; try again");
   }
 
-  private List<ArchivedWork> read(List<Long> offsets) {
+  private List<ArchivedWork> read(AccountId account, List<Long> offsets) {
     if (offsets.isEmpty()) {
       return List.of();
     }
-    if (!readers.tryAcquire()) {
+    if (!readers.take(account)) {
       throw unavailable();
     }
     Map<String, Object> properties = settings.consumer();
@@ -170,7 +173,7 @@ public final class KafkaArchive implements Archive, AutoCloseable {
       LOGGER.atWarn().addKeyValue("reason", e.toString()).log("cannot read the archive");
       throw unavailable();
     } finally {
-      readers.release();
+      readers.free(account);
     }
   }
 

@@ -1,9 +1,11 @@
 package io.sealift.coordinator.rules;
 
+import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.Transfer;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -51,6 +53,16 @@ public record CatalogPolicy(
         .findFirst()
         .map(TransferRule::transfer)
         .orElse(Transfer.AUTO);
+  }
+
+  /** Returns the user's choice, or else the default. Refuses a choice that the setting forbids. */
+  Transfer transfer(AccountId account, RegionId from, RegionId to, Optional<Transfer> wanted) {
+    Transfer setting = transfer(account, from, to);
+    Optional<String> refusal = wanted.flatMap(mode -> mode.refusalUnder(setting));
+    if (refusal.isPresent()) {
+      throw RefusedException.forbidden("transfer", refusal.get());
+    }
+    return wanted.orElse(setting);
   }
 
   public static CatalogPolicy defaults(Set<RegionId> regions) {

@@ -138,7 +138,7 @@ public final class CopyRules {
                 to,
                 source,
                 versions,
-                transfer.orElseGet(() -> policy.transfer(own.account(), region, to))));
+                policy.transfer(own.account(), region, to, transfer)));
       } catch (RefusedException e) {
         refusals.add(regions.get(i), e);
       }

@@ -50,10 +50,7 @@ public final class ImportRules {
     request.importedFrom().ifPresent(ImportRules::requireValid);
     requireAdmitted(own, policy, region, attributes);
     Transfer transfer =
-        request
-            .transfer()
-            .map(FieldRules::transfer)
-            .orElseGet(() -> policy.transfer(account, region, region));
+        policy.transfer(account, region, region, request.transfer().map(FieldRules::transfer));
     request.baseId().ifPresent(id -> FieldRules.requireBaseAllowed("baseId", transfer));
     return new ImportPlan(
         FieldRules.token(request.requestToken()),

@@ -1,12 +1,15 @@
 package io.sealift.coordinator.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.config.ConfigType;
 import io.sealift.coordinator.rules.CatalogPolicy.TagInheritance;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.Transfer;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,5 +36,26 @@ class TransferRuleTest {
                 .apply("bank=plain, north>south=compact, full"));
 
     assertThat(policy.transfer(account, from, to)).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"plain, AUTO", "plain, COMPACT", "full, PLAIN"})
+  void aRequestCannotShowMoreThanTheSetting(String setting, Transfer wanted) {
+    RegionId north = new RegionId("north");
+    AccountId acme = new AccountId("acme");
+    CatalogPolicy policy =
+        new CatalogPolicy(
+            Set.of(north),
+            CatalogPolicy.TagInheritance.INHERITED,
+            1,
+            1,
+            1,
+            Set.of(),
+            List.of(TransferRule.TYPE.parser().apply(setting)));
+
+    assertThatThrownBy(() -> policy.transfer(acme, north, north, Optional.of(wanted)))
+        .hasMessageContaining("copy.transfer allows only");
+    assertThat(policy.transfer(acme, north, north, Optional.of(Transfer.FULL)))
+        .isEqualTo(Transfer.FULL);
   }
 }

@@ -80,6 +80,7 @@ class DeviceExportTest extends WithTransfers {
     Path disk = Files.write(directory.resolve("moved.raw"), moved);
     importing(disk, "--request-token", "t1");
 
+    coordinator.transfer = "auto";
     exported("m-t1", volume, "--force", "--transfer=compact");
 
     assertDeviceStartsWith(disk);

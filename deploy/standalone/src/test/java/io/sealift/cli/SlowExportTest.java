@@ -67,14 +67,27 @@ class SlowExportTest extends WithTransfers {
     Files.write(output(), old);
 
     // Four new pages, one for fingerprints, and one page of padding for each block.
+    coordinator.transfer = "auto";
     assertThat(received(imported(disk), "--transfer", "compact"))
         .isLessThan((4 + 1 + disk.length / BLOCK + 1) * PAGE);
   }
 
   @Test
   void blocksThatDoNotCompressCostLittleMore() throws IOException {
+    coordinator.transfer = "auto";
     assertThat(received(imported(random(5 * BLOCK, 1)), "--transfer", "compact"))
         .isBetween(5 * BLOCK, 5 * (BLOCK + PAGE));
+  }
+
+  @Test
+  void anExportIsNotCompressedAgainstTheSetting() throws IOException {
+    importedText();
+
+    CliRun run = exporting("m-t1", output(), "--transfer", "compact");
+
+    assertThat(run.err())
+        .contains("--transfer: the setting copy.transfer allows only plain or full");
+    assertThat(output()).doesNotExist();
   }
 
   /** The older file has six of the eight blocks. */

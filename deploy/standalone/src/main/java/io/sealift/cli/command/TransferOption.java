@@ -2,8 +2,11 @@ package io.sealift.cli.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
 import io.sealift.protocol.Transfer;
 import java.util.Locale;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -29,8 +32,22 @@ public final class TransferOption {
 
   /** Returns the user's choice, or else the value in a coordinator's answer. */
   public Transfer orThatOf(JsonNode answer) {
-    return transfer == null
-        ? Transfer.valueOf(answer.path(FIELD).asText("auto").toUpperCase(Locale.ROOT))
-        : transfer;
+    return transfer == null ? in(answer) : transfer;
+  }
+
+  /**
+   * Like {@link #orThatOf} for an export, where only this process can keep to the cluster's
+   * setting.
+   */
+  public Transfer within(JsonNode offer) throws CommandFailure {
+    Optional<String> refusal = orThatOf(offer).refusalUnder(in(offer));
+    if (refusal.isPresent()) {
+      throw new CommandFailure(ExitCode.REFUSED, "--transfer: " + refusal.get());
+    }
+    return orThatOf(offer);
+  }
+
+  private static Transfer in(JsonNode answer) {
+    return Transfer.valueOf(answer.path(FIELD).asText("auto").toUpperCase(Locale.ROOT));
   }
 }

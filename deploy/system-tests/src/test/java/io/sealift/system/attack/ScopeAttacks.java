@@ -83,7 +83,7 @@ record ScopeAttacks(Scene scene) {
       Answer answer = use.call().send();
       String name = "%s by %s: %s".formatted(use.action(), use.way(), answer);
       if (allowed.matcher(use.action()).matches()) {
-        tally.control(name, () -> !answer.is(401, 403));
+        tally.control(name, () -> !answer.is(401) && !answer.body().contains("key may only"));
         answers.add(answer);
       } else {
         tally.attack(name, () -> !answer.is(403) || !answer.body().contains("key may only"));
@@ -244,7 +244,8 @@ record ScopeAttacks(Scene scene) {
             "/v1/sessions",
             "{\"accessKeyId\":\"%s\",\"accessKeySecret\":\"%s\"}"
                 .formatted(user.key().id(), user.key().secret()))
-        .with("x-sealift-console", "1");
+        .with("x-sealift-console", "1")
+        .with("sec-fetch-site", "same-origin");
   }
 
   /** Signs in as the console does, and returns the headers of the session. */
@@ -252,6 +253,8 @@ record ScopeAttacks(Scene scene) {
     Answer answer = signIn(user).send();
     assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
     return Map.of(
+        "sec-fetch-site",
+        "same-origin",
         "cookie",
         answer.header("set-cookie").split(";", 2)[0],
         "x-sealift-console",

@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.Sealift;
+import io.sealift.cli.client.ClientSettings;
+import io.sealift.cli.client.RestFailure;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.Topics;
@@ -22,6 +24,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -92,6 +98,58 @@ class ArchiveIT {
       assertThat(listed(cluster, "--limit", "150"))
           .containsExactlyInAnyOrderElementsOf(ids.subList(0, 150));
     }
+  }
+
+  @Test
+  void oneAccountCannotKeepOthersFromTheArchive(@TempDir Path work) throws Exception {
+    Path disk = new TestDisk(11, 1, 1).write(work.resolve("disk.raw"));
+    ExecutorService greedy = Executors.newCachedThreadPool();
+    try (TestCluster cluster = TestCluster.start(work.resolve("cluster"))) {
+      ClusterClient other =
+          new ClusterClient(
+              new ClientSettings(
+                  cluster.endpoint(),
+                  cluster.client().createAccount("other", "OPERATOR"),
+                  Optional.empty()));
+      other.importImage(NORTH, "web", disk);
+      cluster.client().importImage(NORTH, "web", disk);
+      cluster.stopCoordinator();
+      cluster.archiveAfter(Duration.ofSeconds(1));
+      cluster.startCoordinator();
+      awaitArchived(cluster, 1);
+      CountDownLatch refused = new CountDownLatch(1);
+      for (int loop = 0; loop < 8; loop++) {
+        var unused =
+            greedy.submit(
+                () -> {
+                  while (!greedy.isShutdown()) {
+                    try {
+                      archivedJobs(cluster.client());
+                    } catch (RestFailure e) {
+                      refused.countDown();
+                    }
+                  }
+                  return true;
+                });
+      }
+      Awaitility.await().atMost(ClusterClient.PATIENCE).until(() -> refused.getCount() == 0);
+
+      for (int read = 0; read < 5; read++) {
+        assertThat(archivedJobs(other)).hasSize(1);
+      }
+      greedy.shutdown();
+    } finally {
+      greedy.shutdownNow();
+    }
+  }
+
+  /** Tries only once. */
+  private static JsonNode archivedJobs(ClusterClient client) throws Exception {
+    return client
+        .rest()
+        .withPatience(Duration.ZERO)
+        .get("/v1/jobs", Map.of("state", "ARCHIVED"))
+        .path("jobs");
   }
 
   private static List<String> awaitArchived(TestCluster cluster, int jobs) {

@@ -145,7 +145,7 @@ public final class ImageExport extends ClientCommand {
         offers,
         connectionCount,
         JobWatcher.PATIENCE,
-        transfer.orThatOf(answer));
+        transfer.within(answer));
   }
 
   private List<DiskDownload> chooseDisks(
