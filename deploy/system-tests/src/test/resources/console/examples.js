@@ -59,7 +59,7 @@
 
   const target = (region, state, progress, size, more) => ({ region, imageId: id('m'), snapshotIds: [id('s')], mode: 'VERBATIM', keyName: 'default', state, progress, bytesTotal: size * GIB, bytesDone: (size * GIB * progress) / 100, attempts: 1,
     disks: [{ snapshotId: id('s'), bytesTotal: size * GIB, bytesDone: (size * GIB * progress) / 100 }], ...more });
-  const job = (source, state, age, targets, more) => ({ jobId: id('j'), kind: 'COPY', state, name: source.name, version: source.version, sourceRegion: source.region, sourceImageId: source.imageId, priority: 5, createdAt: ago(age), targets, ...more });
+  const job = (source, state, age, targets, more) => ({ jobId: id('j'), account: 'platform', kind: 'COPY', state, name: source.name, version: source.version, sourceRegion: source.region, sourceImageId: source.imageId, priority: 5, createdAt: ago(age), targets, ...more });
   const reason = (code, message) => ({ code, message, advice: '' });
   const moving = (i, rate, seconds) => target(running[i].region, 'CREATING', running[i].progress, 12.4, { imageId: running[i].imageId, bytesPerSecond: rate * MIB, etaSeconds: seconds });
   const jobs = [
@@ -150,6 +150,8 @@
     },
     '/v1/restore': () => (location.hash.includes('restored') ? restore : { confirmed: true }),
     '/v1/restore/confirm': () => ({}),
+    '/v1/usage': () => ({ usage: [{ accountId: 'ci', region: ZURICH, storedBytes: 470 * 2 ** 30, quotaBytes: 500 * 2 ** 30 },
+      { accountId: 'platform', region: SINGAPORE, storedBytes: 310 * 2 ** 30, quotaBytes: 2 ** 40 }, { accountId: 'platform', region: ZURICH, storedBytes: 120 * 2 ** 30 }] }),
     '/v1/agents': () => ({ agents }),
     '/v1/accounts': () => ({ accounts }),
     '/v1/keys': () => list('keys', keys),

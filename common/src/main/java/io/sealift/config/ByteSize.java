@@ -1,5 +1,6 @@
 package io.sealift.config;
 
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -38,6 +39,18 @@ public record ByteSize(long bytes) implements Comparable<ByteSize> {
   @Override
   public int compareTo(ByteSize other) {
     return Long.compare(bytes, other.bytes);
+  }
+
+  /** Returns a text for people, such as {@code 1.5 GiB}. */
+  public static String rounded(long count) {
+    String[] units = {"B", "KiB", "MiB", "GiB", "TiB", "PiB"};
+    double value = count;
+    int unit = 0;
+    while (value >= 1024 && unit < units.length - 1) {
+      value /= 1024;
+      unit++;
+    }
+    return unit == 0 ? count + " B" : String.format(Locale.ROOT, "%.1f %s", value, units[unit]);
   }
 
   /** The shortest exact text, which {@link #parse} can read. */

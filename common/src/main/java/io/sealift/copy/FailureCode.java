@@ -14,6 +14,8 @@ public enum FailureCode {
   KEY_SERVICE_UNAVAILABLE(Cure.TIME),
   /** The target region's store has too little space. */
   NO_SPACE(Cure.USER),
+  /** A segment does not fit into the account's quota in the target region. */
+  QUOTA_EXCEEDED(Cure.USER),
   /** The target region's store cannot be written. */
   STORE_FAILED(Cure.ANOTHER_TRY),
   /** No agent of the source region answers, or the connection broke. */

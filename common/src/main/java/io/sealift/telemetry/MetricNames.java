@@ -161,6 +161,20 @@ public final class MetricNames {
 
   @Metric(
       kind = GAUGE,
+      unit = "bytes",
+      tags = "account, region",
+      meaning = "Data that the account stores in the region, as its quota counts it.")
+  public static final String ACCOUNT_STORED = "sealift.account.stored";
+
+  @Metric(
+      kind = GAUGE,
+      unit = "bytes",
+      tags = "account, region",
+      meaning = "The account's quota in the region; absent if there is none.")
+  public static final String ACCOUNT_QUOTA = "sealift.account.quota";
+
+  @Metric(
+      kind = GAUGE,
       tags = "region, problem",
       meaning = "1 while the key ring of the region is `outdated` or `missing`, otherwise 0.")
   public static final String KEY_RING_PROBLEM = "sealift.key.ring.problem";

@@ -141,9 +141,7 @@ record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource clock) im
 
   /** Returns the free space that an agent requires before it starts the copy. */
   private static long neededBytes(ClusterState state, CopyPlan plan) {
-    return plan.sourceSnapshots().stream()
-        .mapToLong(source -> state.segments().storedBytes(source.snapshotId()))
-        .sum();
+    return state.segments().totalStoredBytes(plan.sourceSnapshots());
   }
 
   private static Problem tooSmall(String field, RegionId region, long freeBytes) {

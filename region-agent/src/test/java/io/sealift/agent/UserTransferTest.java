@@ -112,7 +112,7 @@ class UserTransferTest {
   }
 
   @Test
-  void oneTicketCannotFillTheStore() throws Exception {
+  void aRepeatedUploadStoresNoFurtherFile() throws Exception {
     assertThat(upload(ticket(), 0, blocks(0)).statusCode()).isEqualTo(200);
     refused(
         upload(ticket(), 0, blocks(1)),

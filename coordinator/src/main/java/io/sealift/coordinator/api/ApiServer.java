@@ -29,6 +29,7 @@ import io.sealift.coordinator.api.rest.KeyTrials;
 import io.sealift.coordinator.api.rest.KeysResource;
 import io.sealift.coordinator.api.rest.OpenApiResource;
 import io.sealift.coordinator.api.rest.OperationsResource;
+import io.sealift.coordinator.api.rest.QuotasResource;
 import io.sealift.coordinator.api.rest.RebuildResource;
 import io.sealift.coordinator.api.rest.RegionsResource;
 import io.sealift.coordinator.api.rest.RepairResource;
@@ -220,6 +221,7 @@ public final class ApiServer implements AutoCloseable {
         .addTo(routes);
     new SnapshotsResource(services.view(), catalog, commands).addTo(routes);
     new KeysResource(services.view(), catalog, commands).addTo(routes);
+    new QuotasResource(services.view(), commands).addTo(routes);
     new AccountsResource(
             services.view(),
             commands,

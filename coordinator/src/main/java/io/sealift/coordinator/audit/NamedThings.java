@@ -75,6 +75,10 @@ final class NamedThings {
     imageIds.forEach(id -> put(resources, id));
   }
 
+  void addQuota(long bytes) {
+    put(resources, "quota:" + bytes);
+  }
+
   private static boolean isResource(String name) {
     boolean isId = name.endsWith("id") || name.endsWith("ids");
     return (isId && !NOT_RESOURCES.contains(name))

@@ -6,6 +6,7 @@ import io.sealift.audit.AuditEntry.Outcome;
 import io.sealift.audit.AuditEntry.What;
 import io.sealift.audit.AuditEntry.Who;
 import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.copy.AccountId;
 import io.sealift.copy.TraceParent;
 import io.sealift.protocol.StrictJson;
 import java.util.List;
@@ -16,7 +17,7 @@ import java.util.TreeMap;
 /**
  * Collects facts about one request and writes one record when the outcome is known. Requests that
  * change something or use a key are always recorded. Read requests are recorded only if they are
- * denied. Used by one thread at a time.
+ * denied, or if an administrator looks at other accounts. Used by one thread at a time.
  */
 public final class RequestAudit {
   // A longer claim may be a secret: users confuse the two, and secrets are longer than ids.
@@ -30,6 +31,7 @@ public final class RequestAudit {
   private final String action;
   private boolean changes;
   private boolean denied;
+  private boolean oversees;
   private Optional<Map<Integer, List<String>>> versions = Optional.empty();
   private Optional<TraceParent> trace = Optional.empty();
   private Optional<String> account = Optional.empty();
@@ -57,6 +59,18 @@ public final class RequestAudit {
   public RequestAudit changes() {
     changes = true;
     return this;
+  }
+
+  /**
+   * Marks an administrator's request about another account, or about all accounts if it is empty.
+   */
+  public void oversees(Optional<AccountId> other) {
+    oversees = true;
+    names("accountId", other.map(AccountId::value).orElse("*"));
+  }
+
+  public void setsQuota(long bytes) {
+    things.addQuota(bytes);
   }
 
   public RequestAudit of(TraceParent its) {
@@ -118,13 +132,13 @@ public final class RequestAudit {
 
   /** Records that the request was accepted. Its job may still be running. */
   public void accepted() {
-    if (changes) {
+    if (changes || oversees) {
       audit.write(entry(Outcome.ACCEPTED, Optional.empty()));
     }
   }
 
   public void refused(String code) {
-    if (denied || changes) {
+    if (denied || changes || oversees) {
       audit.write(entry(denied ? Outcome.DENIED : Outcome.FAILED, Optional.of(code)));
     }
   }

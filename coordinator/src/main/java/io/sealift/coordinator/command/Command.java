@@ -3,6 +3,7 @@ package io.sealift.coordinator.command;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.sealift.coordinator.state.Operation.Effect;
+import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
@@ -24,6 +25,8 @@ public sealed interface Command
         Command.SubmitImport,
         Command.CompleteImport,
         Command.ControlJob,
+        Command.CancelAnyJob,
+        Command.SetQuota,
         Command.LimitJob,
         Command.CreateKey,
         Command.ChangeKey,
@@ -80,6 +83,18 @@ public sealed interface Command
 
   /** Cancels, pauses, resumes or retries a job or one of its targets. Outcome: the job's id. */
   record ControlJob(CopyJobId jobId, Optional<RegionId> region, Action action) implements Command {}
+
+  /**
+   * Cancels a job of any account. Only for administrators. It is a separate command, because an
+   * administrator's key with a scope may send {@link ControlJob}. Outcome: the job's id.
+   */
+  record CancelAnyJob(CopyJobId jobId, Optional<RegionId> region) implements Command {}
+
+  /**
+   * Sets a quota, or removes it if {@code bytes} is empty. Only for administrators. Outcome: the
+   * account's id.
+   */
+  record SetQuota(AccountId account, RegionId region, Optional<Long> bytes) implements Command {}
 
   /**
    * Changes the limits of a job. Missing values remain unchanged, and a rate of 0 removes the rate

@@ -17,6 +17,7 @@ import io.sealift.coordinator.rules.CopyRules;
 import io.sealift.coordinator.rules.FieldRules;
 import io.sealift.coordinator.rules.ImportRules;
 import io.sealift.coordinator.rules.KeyRules;
+import io.sealift.coordinator.rules.QuotaRules;
 import io.sealift.coordinator.rules.UsableImages;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CommandOutcome;
@@ -25,6 +26,7 @@ import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImportSource;
 import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.Quota;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
@@ -98,6 +100,10 @@ final class CommandDecider {
       return completeImport(account, complete);
     } else if (command instanceof Command.ControlJob control) {
       return control(own(account).requireJob(control.jobId().value()), control);
+    } else if (command instanceof Command.CancelAnyJob cancel) {
+      return cancelAny(account, cancel);
+    } else if (command instanceof Command.SetQuota quota) {
+      return setQuota(account, quota);
     } else if (command instanceof Command.LimitJob limit) {
       return limit(own(account).requireJob(limit.jobId().value()), limit);
     } else if (command instanceof Command.CreateKey create) {
@@ -153,6 +159,25 @@ final class CommandDecider {
         .map(CopyJobId::value)
         .orElseGet(
             () -> new JobControl(changes, lifecycle, rights(), jobs, now).control(job, control));
+  }
+
+  private String cancelAny(AccountId caller, Command.CancelAnyJob cancel) {
+    own(caller).requireAdministrator();
+    AccountId owner = state().job(cancel.jobId()).map(CopyJob::account).orElse(caller);
+    return carryOut(
+        owner, new Command.ControlJob(cancel.jobId(), cancel.region(), Command.Action.CANCEL));
+  }
+
+  private String setQuota(AccountId caller, Command.SetQuota wanted) {
+    QuotaRules.requireValid(state(), policy.regions(), caller, wanted);
+    AccountId account = wanted.account();
+    RegionId region = wanted.region();
+    Optional<Quota> quota = wanted.bytes().map(bytes -> new Quota(account, region, bytes));
+    if (!quota.equals(Quota.of(state(), account, region))) {
+      quota.ifPresentOrElse(changes::put, () -> changes.remove(Quota.key(account, region)));
+      changes.tell(new JobEvents(ids).quota(state().usage().of(account, region), now));
+    }
+    return account.value();
   }
 
   /** The name is taken at once, so that two requests cannot get the same one. */

@@ -3,6 +3,7 @@ package io.sealift.coordinator.job;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.AccountResources;
+import io.sealift.coordinator.rules.QuotaRules;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageIndex.Stage;
@@ -163,6 +164,10 @@ record JobControl(
         job.sourceSnapshots().stream()
             .map(id -> changes.state().snapshot(id).orElseThrow())
             .toList();
+    if (job.kind() != CopyJob.Kind.REPAIR) {
+      QuotaRules.requireCopyFits(
+          changes.state(), job.account(), "region", target.region(), sources);
+    }
     List<SnapshotId> snapshots =
         jobs.addSnapshots(job, sources, target.region(), target.keyReference());
     if (job.kind() == CopyJob.Kind.REPAIR) {

@@ -11,6 +11,7 @@ import io.sealift.coordinator.state.RebuildTally;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.UsageIndex;
 import io.sealift.coordinator.state.Version;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.IdSource;
@@ -170,6 +171,19 @@ record JobEvents(IdSource ids) {
 
   private static String word(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  JobEventMessage quota(UsageIndex.StorageUsage usage, Instant now) {
+    Map<String, Object> data = new LinkedHashMap<>();
+    data.put("account", usage.accountId().value());
+    data.put("region", usage.region().value());
+    data.put("storedBytes", usage.storedBytes());
+    usage.quotaBytes().ifPresent(bytes -> data.put("quotaBytes", bytes));
+    return event(
+        usage.quotaBytes().isPresent() ? "quota.set" : "quota.removed",
+        usage.accountId().value(),
+        now,
+        data);
   }
 
   JobEventMessage confirmed(AccountId administrator, Instant now) {

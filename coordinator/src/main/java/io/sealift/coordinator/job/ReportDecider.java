@@ -1,9 +1,12 @@
 package io.sealift.coordinator.job;
 
+import io.sealift.coordinator.rules.QuotaRules;
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Garbage;
 import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.SealedSegment;
 import io.sealift.coordinator.state.SegmentRef;
 import io.sealift.coordinator.state.Snapshot;
@@ -132,6 +135,11 @@ final class ReportDecider {
       changes.fence();
       return;
     }
+    Optional<String> excess = excess(target.get(), report.receipt().storedBytes());
+    if (excess.isPresent()) {
+      lifecycle.fail(target.get(), FailureCode.QUOTA_EXCEEDED, excess.get());
+      return;
+    }
     changes.put(new SealedSegment(ref.snapshotId(), report.receipt(), report.transferredBytes()));
     state()
         .work()
@@ -143,6 +151,18 @@ final class ReportDecider {
               endOutage(task);
             });
     lifecycle.commitIfComplete(target.get());
+  }
+
+  /**
+   * A repair only keeps the account's data. After a restore, the usage is unknown until the region
+   * is compared.
+   */
+  private Optional<String> excess(TargetCopy target, long bytes) {
+    return QuotaRules.excess(state(), target.account(), target.region(), bytes)
+        .filter(
+            line ->
+                state().job(target.jobId()).orElseThrow().kind() != CopyJob.Kind.REPAIR
+                    && !Restore.holds(state(), target.region()));
   }
 
   /** After a blocked task has succeeded, all blocked tasks of the target may run again. */

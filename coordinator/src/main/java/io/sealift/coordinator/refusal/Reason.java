@@ -62,6 +62,8 @@ public enum Reason {
   IMAGE_SHARED(Code.CONFLICT, "image %s is shared with other accounts; stop sharing it first"),
   IMAGE_TOO_LARGE(Code.FORBIDDEN, "the image has %s bytes, the limit is %s"),
   TOO_MANY_IMAGES(Code.FORBIDDEN, "the account has %s images in %s, which is its limit"),
+  QUOTA_EXCEEDED(
+      Code.QUOTA_EXCEEDED, "%s; delete images there, or ask an administrator to raise the quota"),
   NAME_TAKEN(Code.CONFLICT, "the account has an image \"%s\" in %s already"),
 
   COPY_RUNNING(

@@ -39,6 +39,8 @@ public record Refusal(Reason reason, String field, List<String> details) {
     TOO_MANY_REQUESTS,
     /** The disk is almost full. */
     NO_SPACE,
+    /** The data does not fit into the account's quota in the region. */
+    QUOTA_EXCEEDED,
     /** The cluster cannot do it now. The sender may repeat the request. */
     UNAVAILABLE,
     /** A defect, or a result that is too large for Kafka. */

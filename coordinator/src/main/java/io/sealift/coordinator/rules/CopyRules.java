@@ -265,6 +265,10 @@ public final class CopyRules {
       }
       requireRoom(field, wanted, region, source.image().get().image(), options);
     }
+    if (!target.isPresent()) {
+      QuotaRules.requireCopyFits(
+          state, own.account(), field + ".region", region, source.snapshots());
+    }
     return target;
   }
 

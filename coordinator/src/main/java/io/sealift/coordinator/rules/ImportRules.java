@@ -49,6 +49,7 @@ public final class ImportRules {
     request.label().ifPresent(FieldRules::versionLabel);
     request.importedFrom().ifPresent(ImportRules::requireValid);
     requireAdmitted(own, policy, region, attributes);
+    QuotaRules.requireNotUsedUp(state, account, region);
     Transfer transfer =
         policy.transfer(account, region, region, request.transfer().map(FieldRules::transfer));
     request.baseId().ifPresent(id -> FieldRules.requireBaseAllowed("baseId", transfer));
@@ -148,6 +149,7 @@ public final class ImportRules {
             request.resourceGroup(),
             request.tags());
     requireAdmitted(own, policy, region, attributes);
+    QuotaRules.requireNotUsedUp(state, account, region);
     request.name().ifPresent(name -> own.requireFreeName("name", region, name, Optional.empty()));
     if (found.size() != request.files().size()
         || found.stream().anyMatch(file -> file.diskBytes() > SnapshotGeometry.MAX_SIZE_BYTES)) {

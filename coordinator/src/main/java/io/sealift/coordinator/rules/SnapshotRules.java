@@ -36,6 +36,7 @@ public final class SnapshotRules {
     own.requireGroup("resourceGroup", request.resourceGroup());
     requireRoom(state, disk, request.diskId());
     UsableImages.require(state, "diskId", disk);
+    QuotaRules.requireCopyFits(state, account, "diskId", disk.region(), List.of(disk));
     return new CopyPlan(
         FieldRules.token(request.token()),
         disk.region(),

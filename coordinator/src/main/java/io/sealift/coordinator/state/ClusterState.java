@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterState {
   private final EntityTable entities = new EntityTable();
   private final SegmentIndex segments = new SegmentIndex(this);
+  private final UsageIndex usage = new UsageIndex(this);
   private final AccessKeyIndex accessKeys = new AccessKeyIndex();
   private final WorkIndex work = new WorkIndex(this);
   private final QueueIndex queue = new QueueIndex(this);
@@ -38,6 +39,7 @@ public final class ClusterState {
   public void apply(String key, @Nullable Entity entity) {
     @Nullable Entity before = entities.put(key, entity);
     segments.changed(before, entity);
+    usage.changed(before, entity);
     work.changed(before, entity);
     queue.changed(before, entity);
     accessKeys.changed(before, entity);
@@ -147,6 +149,10 @@ public final class ClusterState {
 
   public AccessKeyIndex accessKeys() {
     return accessKeys;
+  }
+
+  public UsageIndex usage() {
+    return usage;
   }
 
   public WorkIndex work() {

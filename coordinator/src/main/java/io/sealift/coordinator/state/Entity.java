@@ -17,6 +17,7 @@ public sealed interface Entity
     permits EngineClaim,
         Account,
         AccessKeyUse,
+        Quota,
         Image,
         Snapshot,
         SealedSegment,

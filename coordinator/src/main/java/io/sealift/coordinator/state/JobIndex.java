@@ -48,4 +48,14 @@ public final class JobIndex {
             .toList(),
         NEWEST_FIRST);
   }
+
+  /** The same for the jobs of all accounts. */
+  public List<CopyJob> newest(Collection<CopyJob.State> states) {
+    return new MergedList<>(
+        groups.entrySet().stream()
+            .filter(group -> states.contains(group.getKey().state()))
+            .map(group -> group.getValue().reversed(same -> same))
+            .toList(),
+        NEWEST_FIRST);
+  }
 }

@@ -88,6 +88,19 @@ public final class SegmentIndex {
         .orElseGet(() -> sealed(snapshotId).storedBytes);
   }
 
+  /** The same for a record that may have left the state. */
+  long storedBytesOf(Snapshot snapshot) {
+    return snapshot
+        .committed()
+        .map(CommittedSnapshot::storedBytes)
+        .orElseGet(() -> sealed(snapshot.snapshotId()).storedBytes);
+  }
+
+  /** Sums the sizes of these snapshots' files, in bytes. A copy of them needs about as much. */
+  public long totalStoredBytes(Collection<Snapshot> disks) {
+    return disks.stream().mapToLong(this::storedBytesOf).sum();
+  }
+
   /** Sums how many bytes the snapshots' region received for them. */
   public long transferredBytes(Collection<SnapshotId> ids) {
     return ids.stream().mapToLong(this::transferredBytes).sum();

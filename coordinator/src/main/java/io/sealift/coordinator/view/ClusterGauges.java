@@ -31,6 +31,7 @@ public final class ClusterGauges {
   private final RegionGauges regionGauges;
   private final HealthGauges healthGauges;
   private final RuleGauges ruleGauges;
+  private final UsageGauges usageGauges;
   private final AccessKeyGauges accessKeyGauges;
   private final TargetGauges targetGauges;
   private final MultiGauge targets;
@@ -49,6 +50,7 @@ public final class ClusterGauges {
     this.regionGauges = new RegionGauges(agents, regions, registry);
     this.healthGauges = new HealthGauges(regions, registry);
     this.ruleGauges = new RuleGauges(regions, registry);
+    this.usageGauges = new UsageGauges(registry);
     this.accessKeyGauges = new AccessKeyGauges(registry);
     this.targetGauges = new TargetGauges(progress, registry);
     this.targets = MultiGauge.builder(MetricNames.TARGETS).register(registry);
@@ -85,6 +87,7 @@ public final class ClusterGauges {
     regionGauges.refresh(view.read(RegionGauges::keys), now);
     healthGauges.refresh(view, now);
     ruleGauges.refresh(view, now);
+    usageGauges.refresh(view);
     accessKeyGauges.refresh(view, now);
     regionGauges.refreshKeyRings(view);
     targetGauges.refresh(view, now);

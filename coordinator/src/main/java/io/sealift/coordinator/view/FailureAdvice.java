@@ -21,6 +21,9 @@ public final class FailureAdvice {
       case NO_SPACE ->
           "Delete images that are no longer needed in the target region, or add space, then retry"
               + " this target.";
+      case QUOTA_EXCEEDED ->
+          "Delete images in the region, or ask an administrator to raise the quota, then try"
+              + " again.";
       case STORE_FAILED ->
           "Unless the reason names another step: check the target region's store (disk, mount,"
               + " permissions), then retry this target.";

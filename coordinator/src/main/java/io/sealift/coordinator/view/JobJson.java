@@ -2,6 +2,7 @@ package io.sealift.coordinator.view;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.coordinator.state.CopyJob;
+import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
@@ -19,6 +20,7 @@ import java.util.Optional;
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record JobJson(
     CopyJobId jobId,
+    AccountId account,
     CopyJob.Kind kind,
     CopyJob.State state,
     Optional<String> name,
@@ -34,6 +36,7 @@ public record JobJson(
   JobJson inArchive() {
     return new JobJson(
         jobId,
+        account,
         kind,
         state,
         name,

@@ -16,15 +16,21 @@ import java.util.stream.Stream;
  *     listed
  * @param region selects jobs that copy from or to this region
  * @param search a part of the id
+ * @param account selects the jobs of another account; only for administrators
+ * @param allAccounts selects the jobs of all accounts; only for administrators
  */
 public record JobQuery(
     Optional<State> state,
     Optional<RegionId> region,
     Optional<TextSearch> search,
+    Optional<AccountId> account,
+    Optional<Boolean> allAccounts,
     @JsonUnwrapped ListPage page) {
   /** All jobs that are not archived. */
   static final JobQuery ALL =
       new JobQuery(
+          Optional.empty(),
+          Optional.empty(),
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
@@ -41,6 +47,10 @@ public record JobQuery(
   }
 
   public JobQuery {
+    if (allAccounts.orElse(false) && (account.isPresent() || isArchive(state))) {
+      throw new IllegalArgumentException(
+          "allAccounts: cannot be used with an account, or for archived jobs");
+    }
     if (isArchive(state) && (region.isPresent() || search.isPresent())) {
       throw new IllegalArgumentException(
           "state: ARCHIVED cannot be used with a region or a search");
@@ -51,6 +61,14 @@ public record JobQuery(
     return state.equals(Optional.of(State.ARCHIVED));
   }
 
+  /**
+   * Returns the account with the wanted jobs; empty for all accounts. The caller's right is not
+   * checked.
+   */
+  public Optional<AccountId> owner(AccountId caller) {
+    return allAccounts.orElse(false) ? Optional.empty() : Optional.of(account.orElse(caller));
+  }
+
   boolean wantsArchive() {
     return isArchive(state);
   }
@@ -58,13 +76,13 @@ public record JobQuery(
   /**
    * Returns the matching jobs, newest first. Only a region or a search visits all of the account's.
    */
-  List<CopyJob> select(JobIndex index, AccountId account) {
+  List<CopyJob> select(JobIndex index, AccountId caller) {
+    List<CopyJob.State> states =
+        Stream.of(CopyJob.State.values())
+            .filter(each -> state.isEmpty() || state.get().name().equals(each.name()))
+            .toList();
     List<CopyJob> jobs =
-        index.newest(
-            account,
-            Stream.of(CopyJob.State.values())
-                .filter(each -> state.isEmpty() || state.get().name().equals(each.name()))
-                .toList());
+        owner(caller).map(id -> index.newest(id, states)).orElseGet(() -> index.newest(states));
     return region.isEmpty() && search.isEmpty() ? jobs : jobs.stream().filter(this::wants).toList();
   }
 

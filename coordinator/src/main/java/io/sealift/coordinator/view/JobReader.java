@@ -73,6 +73,7 @@ public final class JobReader {
     Optional<VersionId> version = version(state, job);
     return new JobJson(
         job.jobId(),
+        job.account(),
         job.kind(),
         job.state(),
         version.map(id -> id.family().name()),

@@ -10,6 +10,7 @@ import io.sealift.coordinator.state.HeldFamily;
 import io.sealift.coordinator.state.KeyRingBackup;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.Quota;
 import io.sealift.coordinator.state.RebuildTally;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.Repair;
@@ -112,6 +113,7 @@ final class TestRecovery {
   }
 
   private static void addAccessKeys(Map<String, Entity> all, AccountId account) {
+    all.put("quota", new Quota(account, new RegionId("south-1"), 1L << 40));
     all.put("access-key-use", new AccessKeyUse("ak-host", TestEntities.AT));
     all.put(
         "account-with-scope",

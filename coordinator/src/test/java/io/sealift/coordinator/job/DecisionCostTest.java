@@ -17,6 +17,7 @@ import io.sealift.coordinator.command.StackCommand.OnFailure;
 import io.sealift.coordinator.command.StackCommand.StackRequest;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Quota;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.SnapshotProfile;
 import io.sealift.coordinator.state.TargetCopy;
@@ -93,10 +94,12 @@ class DecisionCostTest {
     }
 
     void create() {
+      limit(ACME);
       busyRegions.forEach(this::occupy);
       hear();
       for (int i = 0; i < running; i++) {
         AccountId account = new AccountId("runs-" + i);
+        limit(account);
         Image image = cluster.image(account, "import", Optional.empty(), 0, 1, 2, 3);
         cluster.creating(copy("copy", image, to(SOUTH)), account);
       }
@@ -120,6 +123,11 @@ class DecisionCostTest {
         cluster.state.apply(profile.key(), profile);
       }
       cluster.journal.clear();
+    }
+
+    private void limit(AccountId account) {
+      Quota quota = new Quota(account, SOUTH, 1L << 50);
+      cluster.state.apply(quota.key(), quota);
     }
 
     private void occupy(RegionId region) {

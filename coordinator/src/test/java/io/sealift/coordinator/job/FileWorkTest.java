@@ -23,6 +23,7 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.ImageProfile.Traits;
 import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.Quota;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
@@ -271,5 +272,13 @@ class FileWorkTest {
             Optional.of(7),
             Map.of(),
             token));
+  }
+
+  @Test
+  void aQuotaHoldsForFiles() {
+    cluster.state.apply(Quota.key(ACME, NORTH), new Quota(ACME, NORTH, 1));
+    assertThat(imported("web").status()).isEqualTo(Image.Status.CREATE_FAILED);
+    cluster.state.apply(Quota.key(ACME, NORTH), new Quota(ACME, NORTH, 0));
+    refused(ACME, importing("db"), 403, "QuotaExceed.Snapshot");
   }
 }

@@ -15,6 +15,7 @@ import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Garbage;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Quota;
 import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.SnapshotProfile;
@@ -305,5 +306,15 @@ class RepairTest {
     cluster.work();
 
     assertThat(cluster.job(copy.jobId()).state()).isEqualTo(CopyJob.State.SUCCEEDED);
+  }
+
+  @Test
+  void aQuotaDoesNotBlockARepair() {
+    world.copy(image, SOUTH);
+    long before = cluster.state.usage().storedBytes(ACME, image.region());
+    put(new Quota(ACME, image.region(), 0));
+    world.damage(image);
+    assertRepaired();
+    assertThat(cluster.state.usage().storedBytes(ACME, image.region())).isEqualTo(before);
   }
 }

@@ -15,6 +15,7 @@ import io.sealift.cli.command.account.AccessKeyCreate;
 import io.sealift.cli.command.account.AccessKeyRotate;
 import io.sealift.cli.command.account.AccountCreate;
 import io.sealift.cli.command.account.AccountList;
+import io.sealift.cli.command.account.AccountQuota;
 import io.sealift.cli.command.account.ResourceGroupCreate;
 import io.sealift.cli.command.account.ResourceGroupDelete;
 import io.sealift.cli.context.ContextAction;
@@ -189,6 +190,8 @@ final class CommandTree {
     CommandGroup account = new CommandGroup("account", "Manage accounts and their access keys.");
     account.add("create", () -> new AccountCreate(environment));
     account.add("list", () -> new AccountList(environment));
+    account.add("usage", new ObjectCommands(environment, input)::usage);
+    account.add("quota", () -> new AccountQuota(environment));
     account.add("key-create", () -> new AccessKeyCreate(environment));
     account.add("key-rotate", () -> new AccessKeyRotate(environment));
     account.add(

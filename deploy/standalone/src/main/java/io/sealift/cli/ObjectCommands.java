@@ -72,7 +72,7 @@ record ObjectCommands(Map<String, String> environment, InputStream input) {
 
   CommandGroup job() {
     CommandGroup job = new CommandGroup("job", "Follow, pause, limit and cancel copies.");
-    job.add("list", () -> list(Listing.JOBS, "List jobs, newest first."));
+    job.add("list", this::jobList);
     job.add("show", () -> new JobShow(environment));
     job.add("watch", () -> new JobWatch(environment));
     job.add("cancel", () -> jobAction("cancel", "Cancel a job or one target."));
@@ -125,6 +125,24 @@ record ObjectCommands(Map<String, String> environment, InputStream input) {
                 .arity("0")
                 .build());
     return command;
+  }
+
+  CommandLine usage() {
+    CommandLine usage =
+        list(Listing.USAGE, "Show stored bytes and quotas. Administrators see all accounts.");
+    usage.getCommandSpec().name("usage").aliases(new String[0]);
+    return usage;
+  }
+
+  private CommandLine jobList() {
+    CommandLine list = list(Listing.JOBS, "List jobs, newest first.");
+    list.getCommandSpec()
+        .addOption(
+            OptionSpec.builder("-A", "--all-accounts")
+                .description("The jobs of all accounts. Administrators only.")
+                .arity("0")
+                .build());
+    return list;
   }
 
   private CommandLine scheduleDeletion() {

@@ -99,7 +99,7 @@ public final class UploadHandler {
                 context.rateLimiter().acquire(bytes, channel.whileWorking());
               });
       Upload upload = new Upload(context, transfer, ticket, source);
-      // One ticket must not fill the store, so a segment that has a file gets no other one.
+      // A quota counts one file for each segment, so a segment that has a file gets no other one.
       List<SegmentFileName> earlier = unfinished.store().files(ticket.snapshotId(), segment);
       SegmentReceipt receipt =
           earlier.isEmpty() ? seal(upload, target) : compare(upload, target, earlier.get(0));

@@ -88,6 +88,7 @@ final class ConsoleFiles {
           "parts/watched.js",
           "regions/regions.js",
           "regions/scrub.js",
+          "regions/usage.js",
           "snapshots/createimage.js",
           "snapshots/retention.js",
           "snapshots/snapshots.js",

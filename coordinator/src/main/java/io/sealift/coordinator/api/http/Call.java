@@ -5,6 +5,7 @@ import io.sealift.coordinator.audit.RequestAudit;
 import io.sealift.coordinator.refusal.Reason;
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.Account.Role;
+import io.sealift.coordinator.view.ClusterView;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.Right;
 import io.sealift.copy.TraceParent;
@@ -44,8 +45,28 @@ public record Call(
     return exchange.trace();
   }
 
+  /** False for a key with a scope, whatever its account's role is. */
+  public boolean isAdministrator() {
+    return identity.role() == Role.ADMINISTRATOR;
+  }
+
+  /**
+   * Allows a look at this account, or at all accounts if it is empty. Only administrators may look
+   * at others, and the audit log records it. Refuses an unknown account.
+   */
+  public void requireSightOf(ClusterView view, Optional<AccountId> wanted) {
+    if (wanted.equals(Optional.of(account()))) {
+      return;
+    }
+    requireAdministrator();
+    audit.oversees(wanted);
+    if (wanted.isPresent() && view.read(state -> state.account(wanted.get())).isEmpty()) {
+      throw new RefusedException(Reason.NO_SUCH_ACCOUNT, "account", wanted.get());
+    }
+  }
+
   public void requireAdministrator() {
-    if (identity.role() != Role.ADMINISTRATOR) {
+    if (!isAdministrator()) {
       throw new RefusedException(Reason.NOT_ADMINISTRATOR, "account");
     }
   }

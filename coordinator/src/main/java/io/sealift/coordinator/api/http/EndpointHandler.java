@@ -204,7 +204,7 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
     return switch (code) {
       case INVALID -> 400;
       case UNAUTHENTICATED -> 401;
-      case FORBIDDEN -> 403;
+      case FORBIDDEN, QUOTA_EXCEEDED -> 403;
       case NOT_FOUND -> 404;
       case METHOD_NOT_ALLOWED -> 405;
       case CONFLICT, TOKEN_REUSED -> 409;

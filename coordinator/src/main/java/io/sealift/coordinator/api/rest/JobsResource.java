@@ -99,25 +99,29 @@ public record JobsResource(
 
   /** Returns the account's jobs. The newest is first, or the one that was archived last. */
   private Response listJobs(Call call) {
-    ListPage.Part<JobJson> found = jobs.jobs(call.account(), call.query(JobQuery.class));
+    JobQuery query = call.query(JobQuery.class);
+    Optional<AccountId> owner = query.owner(call.account());
+    call.requireSightOf(view, owner);
+    ListPage.Part<JobJson> found = jobs.jobs(owner.orElse(call.account()), query);
     return Response.ok(new JobsJson(found.shown(), found.total()));
   }
 
   private CompletionStage<Response> getJob(Call call) {
     CopyJobId id = call.id(ID, CopyJobId::new);
     int waitMillis = call.query(JobWait.class).waitMillis().orElse(0);
-    JobJson job = job(call.account(), id);
+    AccountId owner = owner(call, id);
+    JobJson job = job(owner, id);
     if (waitMillis == 0 || job.state() != CopyJob.State.RUNNING) {
       return CompletableFuture.completedFuture(Response.ok(job));
     }
     return ends.jobEnded(id, Duration.ofMillis(waitMillis))
-        .thenApplyAsync(ended -> Response.ok(job(call.account(), id)), commands.workers());
+        .thenApplyAsync(ended -> Response.ok(job(owner, id)), commands.workers());
   }
 
   /** Returns the history of a job's targets. */
   private Response showTimeline(Call call) {
     CopyJobId id = call.id(ID, CopyJobId::new);
-    return jobs.timeline(call.account(), id)
+    return jobs.timeline(owner(call, id), id)
         .map(Response::ok)
         .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id));
   }
@@ -166,16 +170,24 @@ public record JobsResource(
   private RouteHandler controlJob(Action action) {
     return call -> {
       CopyJobId id = call.id(ID, CopyJobId::new);
+      Optional<RegionId> region = call.body(JobControl.class).region();
+      if (action != Action.CANCEL) {
+        requireOwn(call, id);
+      }
+      AccountId owner = action == Action.CANCEL ? owner(call, id) : call.account();
       return commands.send(
           call,
-          new Command.ControlJob(id, call.body(JobControl.class).region(), action),
-          subject -> Response.ok(job(call.account(), new CopyJobId(subject))));
+          owner.equals(call.account())
+              ? new Command.ControlJob(id, region, action)
+              : new Command.CancelAnyJob(id, region),
+          subject -> Response.ok(job(owner, new CopyJobId(subject))));
     };
   }
 
   /** Changes a job's rate limit, its priority or both. */
   private CompletionStage<Response> limitJob(Call call) {
     CopyJobId id = call.id(ID, CopyJobId::new);
+    requireOwn(call, id);
     JobLimit limits = call.body(JobLimit.class);
     if (limits.maxBytesPerSecond().isEmpty() && limits.priority().isEmpty()) {
       throw RefusedException.invalid("body", "needs maxBytesPerSecond or priority");
@@ -192,9 +204,9 @@ public record JobsResource(
    */
   private Response followJob(Call call) {
     CopyJobId id = call.id(ID, CopyJobId::new);
-    JobJson first = job(call.account(), id);
+    JobJson first = job(owner(call, id), id);
     return new Response.Events(
-        call.account(), () -> jobs.job(call.account(), first.jobId()).map(JobsResource::event));
+        call.account(), () -> jobs.job(first.account(), first.jobId()).map(JobsResource::event));
   }
 
   private static Event event(JobJson job) {
@@ -205,5 +217,27 @@ public record JobsResource(
   private JobJson job(AccountId account, CopyJobId id) {
     return jobs.job(account, id)
         .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id));
+  }
+
+  /**
+   * Returns the account in which to look for the job. Only for an administrator, it may be another
+   * one.
+   */
+  private AccountId owner(Call call, CopyJobId id) {
+    AccountId owner =
+        call.isAdministrator()
+            ? view.read(state -> state.job(id).map(CopyJob::account)).orElse(call.account())
+            : call.account();
+    call.requireSightOf(view, Optional.of(owner));
+    return owner;
+  }
+
+  private void requireOwn(Call call, CopyJobId id) {
+    AccountId owner = owner(call, id);
+    if (!owner.equals(call.account())) {
+      throw RefusedException.forbidden(
+          ID,
+          "job %s belongs to account %s; an administrator can only cancel it".formatted(id, owner));
+    }
   }
 }

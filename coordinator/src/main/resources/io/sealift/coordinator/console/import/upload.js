@@ -40,8 +40,12 @@ async function ready(jobId, path, signal, body) {
       return await api.post(`/v1/imports/${jobId}/${path}`, body);
     } catch (failure) {
       if (isPassing(failure) && tries < TRIES) await pause(tries++);
-      else if (failure.status === BUSY && (await api.get('/v1/jobs/' + jobId)).state === 'RUNNING') await pause();
-      else throw failure;
+      else if (failure.status !== BUSY) throw failure;
+      else {
+        const job = await api.get('/v1/jobs/' + jobId);
+        if (job.state !== 'RUNNING') throw job.targets[0].failure || failure;
+        await pause();
+      }
     }
   }
 }

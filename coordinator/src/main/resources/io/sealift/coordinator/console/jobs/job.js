@@ -17,6 +17,8 @@ import { actionsFor, Targets } from './target.js';
 
 const RETRY = 2000;
 const PAUSE = 2000;
+/** The audit log records each look at another account's job. */
+const AUDITED_PAUSE = 15000;
 const AT_REST = 600000;
 
 /** Follows the job by events while a person uses the page. Reconnects when the connection breaks. */
@@ -69,15 +71,16 @@ function useJob(id) {
 /** The question closes when the copy ends before the answer. */
 const mayCancel = ({ targets }, region) => actionsFor(targets.filter((target) => !region || target.region === region)).includes('cancel');
 
-export function Job({ view, mayChange }) {
+export function Job({ view, session, mayChange }) {
   const [{ job, line, failure }, again] = useJob(view.id);
   const [refusal, setRefusal] = useState(null);
   const [open, setOpen] = useState(null);
   const running = job && job.state === 'RUNNING';
+  const isForeign = job && job.account !== session.accountId;
   const isOpen = mayChange && job && !job.archived;
   const path = '/v1/jobs/' + encodeURIComponent(view.id);
-  const timeline = usePolled(() => api.get(path + '/timeline'), path + running, () => (running ? PAUSE : AT_REST));
-  const back = html`<a class="back" href=${address('jobs')}>← ${t('nav.jobs')}</a>`;
+  const timeline = usePolled(() => api.get(path + '/timeline'), path + running, () => (!running ? AT_REST : isForeign ? AUDITED_PAUSE : PAUSE));
+  const back = html`<a class="back" href=${address('jobs', '', isForeign ? { account: job.account } : {})}>← ${t('nav.jobs')}</a>`;
   if (failure) return html`<${Empty} page title=${isMissing(failure) ? t('job.none') : failureText(failure)}><p>${back}</p><//>`;
   if (!job) return html`<${Heading} title=${t('jobs.job')} back=${back} />${line === 'broken' ? html`<${Line} line=${line} />` : html`<${Loading} />`}`;
   const close = () => setOpen(null);
@@ -98,11 +101,11 @@ export function Job({ view, mayChange }) {
     await api.post(path + '/limit', limits);
     done();
   };
-  return html`<${Heading} title=${titleOf(job)} back=${back} facts=${html`<${Facts} job=${job} line=${line} />`}>
-      ${isOpen && html`<${Controls} job=${job} onControl=${control} onLimits=${() => setOpen({ dialog: 'limits' })} />`}<//>
+  return html`<${Heading} title=${titleOf(job)} back=${back} facts=${html`<${Facts} job=${job} isForeign=${isForeign} line=${line} />`}>
+      ${isOpen && html`<${Controls} job=${job} isForeign=${isForeign} onControl=${control} onLimits=${() => setOpen({ dialog: 'limits' })} />`}<//>
     ${refusal && html`<${Alert}>${failureText(refusal)}<//>`}
     ${running && html`<${Total} job=${job} />`}
-    <div class="section"><${Targets} job=${job} onControl=${isOpen && control} /></div>
+    <div class="section"><${Targets} job=${job} onControl=${isOpen && !isForeign && control} /></div>
     ${timeline.value && html`<div class="columns section"><${Chart} timeline=${timeline.value} running=${running} /><${Steps} timeline=${timeline.value} running=${running} /></div>
       <${Past} timeline=${timeline.value} running=${running} />`}
     ${open && open.dialog === 'limits' && html`<${Limits} job=${job} onClose=${close} onLimit=${limit} />`}
@@ -112,19 +115,20 @@ export function Job({ view, mayChange }) {
 /** Says when the page does not show the present state. */
 const Line = ({ line }) => html`<span role="status" class="line" data-line=${line}>${line === 'broken' || line === 'resting' ? html`<span class="bad">${t('line.' + line)}</span>` : html`<span class="unseen">${t('line.' + line)}</span>`}</span>`;
 
-const Facts = ({ job, line }) => html`<${State} state=${job.state} />
-  ${job.sourceImageId && html`<span class="lineage">${t('job.source', { region: job.sourceRegion })} <${Link} page="images" id=${job.sourceImageId} named /></span>`}
+const Facts = ({ job, isForeign, line }) => html`<${State} state=${job.state} />
+  ${isForeign && html`<span>${t('accounts.account')} ${job.account}</span>`}
+  ${!isForeign && job.sourceImageId && html`<span class="lineage">${t('job.source', { region: job.sourceRegion })} <${Link} page="images" id=${job.sourceImageId} named /></span>`}
   <span>${t('job.started')} <${When} at=${job.createdAt} /></span>
   ${job.finishedAt && html`<span>${t('job.took', { time: duration((new Date(job.finishedAt) - new Date(job.createdAt)) / 1000) })}</span>`}
   ${job.priority !== 5 && html`<span>${t('job.priority')} ${job.priority}</span>`}
   ${job.maxBytesPerSecond && html`<span>${t('job.limit')} ${rate(job.maxBytesPerSecond)}</span>`}
   <${Id} id=${job.jobId} /><${Line} line=${line} />`;
 
-function Controls({ job, onControl, onLimits }) {
+function Controls({ job, isForeign, onControl, onLimits }) {
   const possible = actionsFor(job.targets);
-  const button = (action) => possible.includes(action) && html`<button type="button" onClick=${() => onControl(action)}>${t('do.' + action)}</button>`;
+  const button = (action) => !isForeign && possible.includes(action) && html`<button type="button" onClick=${() => onControl(action)}>${t('do.' + action)}</button>`;
   return html`<div class="row controls">${button('resume')} ${button('pause')} ${button('retry')}
-    ${job.state === 'RUNNING' && html`<button type="button" onClick=${onLimits}>${t('limits')}</button>`}
+    ${!isForeign && job.state === 'RUNNING' && html`<button type="button" onClick=${onLimits}>${t('limits')}</button>`}
     ${possible.includes('cancel') && html`<button type="button" class="danger" onClick=${() => onControl('cancel')}>${t('cancel.copy')}</button>`}</div>`;
 }
 

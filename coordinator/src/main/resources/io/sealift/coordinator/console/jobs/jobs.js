@@ -10,6 +10,9 @@ import { Pages, Table } from '../parts/table.js';
 import { Doing, reasonText, titleOf, totalOf, transferText } from './summary.js';
 
 const SIZE = 50;
+const EVERYBODY = '*';
+/** The audit log records each look at other accounts. */
+const AUDITED_PAUSE = 15000;
 const STATES = ['RUNNING', 'SUCCEEDED', 'PARTIALLY_SUCCEEDED', 'FAILED', 'CANCELLED', 'ARCHIVED'];
 
 export const JobName = ({ job }) => html`<a class="name cut" title=${titleOf(job)} href=${address('jobs', job.jobId)}>${titleOf(job)}</a>`;
@@ -20,8 +23,9 @@ export function failureOf(job) {
   return failed && `${failed.region}: ${reasonText('failure', failed.failure)}`;
 }
 
-const columns = () => [
+const columns = (withAccount) => [
   { id: 'name', label: t('jobs.job'), cell: (job) => html`<${JobName} job=${job} />` },
+  ...(withAccount ? [{ id: 'account', isLabelled: true, label: t('accounts.account'), cell: (job) => job.account }] : []),
   { id: 'status', label: t('images.state'), isWide: true, cell: (job) => html`<${Doing} state=${job.state} progress=${totalOf(job).progress} name=${titleOf(job)} />` },
   { id: 'transfer', isWide: true, label: t('copy.transfer'), cell: transferText },
   { id: 'source', isRare: true, isLabelled: true, label: t('jobs.source'), cell: (job) => job.sourceRegion || t('kind.' + job.kind) },
@@ -29,22 +33,25 @@ const columns = () => [
   { id: 'id', isRare: true, label: t('id'), cell: (job) => html`<${Id} id=${job.jobId} />` },
 ];
 
-export function Jobs({ view, mayChange, narrow }) {
+export function Jobs({ view, session, mayChange, narrow }) {
   const { state = '' } = view.query;
   const archived = state === 'ARCHIVED';
   const region = archived ? '' : view.query.region || '';
   const offset = Number(view.query.offset) || 0;
-  const asked = { region, state, offset, limit: SIZE };
+  const account = archived && view.query.account === EVERYBODY ? '' : view.query.account || '';
+  const accounts = [['', t('jobs.own')], ...(archived ? [] : [[EVERYBODY, t('jobs.everybody')]]), ...(account && account !== EVERYBODY ? [[account, account]] : [])];
+  const asked = { region, state, offset, limit: SIZE, ...(account === EVERYBODY ? { allAccounts: true } : { account }) };
   const found = usePolled(() => api.get('/v1/jobs', asked), JSON.stringify(asked),
-    (answer) => (archived ? 600000 : answer.jobs.some((job) => job.state === 'RUNNING') ? 1000 : 5000));
+    (answer) => (archived ? 600000 : account ? AUDITED_PAUSE : answer.jobs.some((job) => job.state === 'RUNNING') ? 1000 : 5000));
   const answer = found.value;
   return html`<${Heading} title=${t('nav.jobs')} />
     ${found.failure && html`<${Alert}>${failureText(found.failure)}<//>`}
     <div class="filters"><${Choice} id="state" label=${t('images.state')} value=${state} options=${[['', t('jobs.all')], ...STATES.map((each) => [each, t('state.' + each)])]}
         onChoose=${(chosen) => narrow({ state: chosen, offset: '' })} />
+      ${session.role === 'ADMINISTRATOR' && html`<${Choice} id="jobs-account" label=${t('accounts.account')} value=${account} options=${accounts} onChoose=${(chosen) => narrow({ account: chosen, offset: '' })} />`}
       ${!archived && html`<${RegionChoice} view=${view} narrow=${narrow} />`}</div>
     ${!answer && !found.failure && html`<${Loading} />`}
     ${answer && answer.jobs.length === 0 && html`<${Empty} title=${t('jobs.none')}><p>${archived ? t('jobs.none.archived') : html`${t(mayChange ? 'jobs.none.next' : 'none.viewer')} <a href=${address('images')}>${t('nav.images')}</a>`}</p><//>`}
-    ${answer && answer.jobs.length > 0 && html`<${Table} caption=${t('nav.jobs')} columns=${columns()} rows=${answer.jobs} busy=${found.busy} rowKey=${(job) => job.jobId} />`}
+    ${answer && answer.jobs.length > 0 && html`<${Table} caption=${t('nav.jobs')} columns=${columns(Boolean(account))} rows=${answer.jobs} busy=${found.busy} rowKey=${(job) => job.jobId} />`}
     ${answer && answer.total > 0 && html`<${Pages} offset=${offset} size=${SIZE} total=${answer.total} onOffset=${(next) => narrow({ offset: next || '' })} />`}`;
 }

@@ -10,6 +10,7 @@ import { RegionChoice } from '../parts/filters.js';
 import { usePolled } from '../parts/polled.js';
 import { Table } from '../parts/table.js';
 import { Scrubs } from './scrub.js';
+import { Usage } from './usage.js';
 
 const PAUSE = 3000;
 /** A store with less free space than this part counts as almost full. The alert uses the same limit. */
@@ -32,6 +33,7 @@ export function Regions({ view, narrow, session }) {
     ${!found.value && !found.failure && html`<${Loading} />`}
     ${shown && shown.length === 0 && html`<${Empty} title=${t('regions.none', { region: chosen || t('region.all') })}><p>${t('regions.none.next')}</p><//>`}
     ${shown && shown.length > 0 && html`<div class="section"><${RegionTable} regions=${shown} /></div>`}
+    ${shown && shown.length > 0 && html`<${Usage} regions=${shown.map(({ region }) => region)} mayChange=${session.role === 'ADMINISTRATOR'} />`}
     ${agents && agents.length > 0 && html`<section class="section"><h2>${t('regions.agents')}</h2>
       <${Table} caption=${t('regions.agents')} columns=${AGENTS()} rows=${agents} rowKey=${(agent) => agent.agentId} /></section>`}
     ${shown && shown.length > 0 && html`<${Scrubs} regions=${shown} mayChange=${session.role === 'ADMINISTRATOR'} onChanged=${found.again} />`}`;

@@ -45,6 +45,11 @@ public final class ListCommand extends ClientCommand {
         query.put(filter.name(), filter.name().equals(STATE) ? constant(value) : value);
       }
     }
+    List<Listing.Column> columns = listing.columns();
+    if (spec().commandLine().getParseResult().hasMatchedOption("--all-accounts")) {
+      query.put("allAccounts", "true");
+      columns = listing.columnsWithAccount();
+    }
     JsonNode answer = client.get(listing.path(), query);
     if ("ARCHIVED".equals(query.get(STATE))) {
       // The archive refuses pages while other users read it. The pages so far must not be lost.
@@ -52,14 +57,14 @@ public final class ListCommand extends ClientCommand {
     }
     List<List<String>> rows = new ArrayList<>();
     for (JsonNode row : answer.path(listing.field())) {
-      rows.add(listing.columns().stream().map(column -> column.text().apply(row)).toList());
+      rows.add(columns.stream().map(column -> column.text().apply(row)).toList());
     }
     if (rows.isEmpty() && query.containsKey(REGION)) {
       // An empty list would hide a mistyped region.
       Regions.requireKnown(client, query.get(REGION));
     }
     printout.result(answer);
-    printout.table(listing.columns().stream().map(Listing.Column::head).toList(), rows);
+    printout.table(columns.stream().map(Listing.Column::head).toList(), rows);
     return ExitCode.DONE;
   }
 

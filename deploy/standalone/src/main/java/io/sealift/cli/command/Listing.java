@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * What a {@code list} command lists. Names come first, and whole ids last, so that usual rows fit
@@ -50,6 +51,7 @@ public record Listing(String field, List<Filter> filters, List<Column> columns) 
                       + " cancelled; archived: those that ended long ago, which are not listed"
                       + " otherwise."),
               new Filter("region", "REGION", "Only from or to this region."),
+              new Filter("account", "ACCOUNT", "The jobs of this account. Administrators only."),
               LIMIT),
           List.of(
               new Column("IMAGE", Listing::subject),
@@ -57,6 +59,22 @@ public record Listing(String field, List<Filter> filters, List<Column> columns) 
               new Column("TO", Listing::targets),
               CREATED,
               field("ID", "jobId")));
+
+  /** Stored bytes and quotas. */
+  public static final Listing USAGE =
+      new Listing(
+          "usage",
+          List.of(new Filter("account", "ACCOUNT", "Only this account."), REGION),
+          List.of(
+              field("ACCOUNT", "accountId"),
+              IN_REGION,
+              new Column("STORED", row -> Amounts.bytes(row.path("storedBytes").asLong())),
+              new Column(
+                  "QUOTA",
+                  row ->
+                      row.has("quotaBytes")
+                          ? Amounts.bytes(row.get("quotaBytes").asLong())
+                          : "none")));
 
   /** Snapshots. */
   public static final Listing SNAPSHOTS =
@@ -185,6 +203,11 @@ public record Listing(String field, List<Filter> filters, List<Column> columns) 
             || state.equals("CANCELLED")
             || "FAILED".equals(job.path("state").asText());
     return isClear ? "" : " " + Wording.constant(state) + JobWatcher.waitsFor(target);
+  }
+
+  /** The columns for a list of several accounts. */
+  List<Column> columnsWithAccount() {
+    return Stream.concat(Stream.of(field("ACCOUNT", "account")), columns.stream()).toList();
   }
 
   /** The path of the API that lists it. */

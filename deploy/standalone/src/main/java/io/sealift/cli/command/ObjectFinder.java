@@ -200,7 +200,8 @@ public record ObjectFinder(RestClient client) {
     String where = region.map(id -> " in region " + id).orElse("");
     String advice =
         kind == Kind.JOB
-            ? "'job list' shows recent jobs, and an archived job needs its whole id"
+            ? "'job list' shows recent jobs, and an archived job needs its whole id, as does"
+                  + " another account's"
             : "'%s list' shows all".formatted(kind.noun());
     return new CommandFailure(
         ExitCode.NOT_FOUND, "no %s \"%s\"%s; %s".formatted(kind.noun(), given, where, advice));

@@ -27,6 +27,10 @@ final class Examples {
           Map.entry("image rollback", List.of("image rollback web", "image rollback web:8")),
           Map.entry(
               "image delete", List.of("image delete web:5", "image delete web --all-versions")),
+          Map.entry(
+              "account quota",
+              List.of(
+                  "account quota ci 500G --region south", "account quota ci none --region south")),
           Map.entry("key create", List.of("key create prod --region south")),
           Map.entry(
               "image import",

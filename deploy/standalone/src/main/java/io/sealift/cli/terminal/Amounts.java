@@ -1,13 +1,11 @@
 package io.sealift.cli.terminal;
 
+import io.sealift.config.ByteSize;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Locale;
 
 /** Bytes, rates and times as people read them. */
 public final class Amounts {
-  private static final String[] UNITS = {"B", "KiB", "MiB", "GiB", "TiB", "PiB"};
-  private static final int UNIT = 1024;
   private static final long[] TIME_UNITS = {86_400, 3_600, 60, 1};
   private static final String[] TIME_NAMES = {"d", "h", "min", "s"};
 
@@ -15,13 +13,7 @@ public final class Amounts {
 
   /** For example {@code 1.5 GiB}. */
   public static String bytes(long count) {
-    double value = count;
-    int unit = 0;
-    while (value >= UNIT && unit < UNITS.length - 1) {
-      value /= UNIT;
-      unit++;
-    }
-    return unit == 0 ? count + " B" : String.format(Locale.ROOT, "%.1f %s", value, UNITS[unit]);
+    return ByteSize.rounded(count);
   }
 
   /** For example {@code 350.0 MiB/s}. */

@@ -98,6 +98,7 @@ class AttackIT {
             .filter(Files::isRegularFile);
     AccountAttacks accounts = new AccountAttacks(scene);
     ScopeAttacks scopes = new ScopeAttacks(scene);
+    QuotaAttacks quotas = new QuotaAttacks(scene);
     NameAttacks names = new NameAttacks(scene);
     RequestAttacks requests = new RequestAttacks(scene);
     TicketAttacks tickets = new TicketAttacks(scene);
@@ -121,6 +122,9 @@ class AttackIT {
         new Kind("half requests", requests::byHalfRequests),
         new Kind("forged and stolen tickets", tickets::byDownload),
         new Kind("uploads", tickets::byUpload),
+        new Kind("an import beyond the quota", quotas::byAHugeImport),
+        new Kind("jobs and usage of other accounts", quotas::asAnAdministrator),
+        new Kind("an administrator's hidden look", local.map(dir -> quotas::withoutARecord)),
         new Kind("sealed segments", tickets::byBlockPort),
         new Kind("a share that was taken back", rights::afterAShare),
         new Kind("a disabled access key", rights::afterADisabledKey),

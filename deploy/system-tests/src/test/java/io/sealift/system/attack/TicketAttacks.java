@@ -22,7 +22,7 @@ import org.awaitility.Awaitility;
 
 /** Calls of agents with tickets that are forged, altered, stolen or for something else. */
 record TicketAttacks(Scene scene) {
-  private static final int BLOCK_BYTES = 512 << 10;
+  static final int BLOCK_BYTES = 512 << 10;
   private static final int UPLOADS = 10;
   private static final int MAX_FILES = 3;
 
@@ -39,7 +39,7 @@ record TicketAttacks(Scene scene) {
           "POST /v1/file-inspections");
 
   /** A server with a ticket for one snapshot. */
-  private record Offer(String job, Server agent, String snapshot, String ticket) {
+  record Offer(String job, Server agent, String snapshot, String ticket) {
     static Offer of(String job, JsonNode answer) {
       JsonNode disk = answer.path("disks").path(0);
       return new Offer(
@@ -125,27 +125,30 @@ record TicketAttacks(Scene scene) {
 
   /** Starts an import by Bob and returns its upload. */
   private Offer upload(int blocks) throws IOException {
+    return upload(scene.bob, blocks);
+  }
+
+  Offer upload(User user, long blocks) throws IOException {
     String body =
         """
         {"requestToken":"{token}","region":"{region}","name":"bobs","disks":[{"sizeBytes":%d}]}\
         """
             .formatted(blocks * BLOCK_BYTES);
-    Answer started = scene.bob.rest("POST", "/v1/imports", scene.fill(body)).send();
+    Answer started = user.rest("POST", "/v1/imports", scene.fill(body)).send();
     String job = started.json().path("jobId").asText();
     String path = "/v1/imports/" + job + "/upload";
     List<Answer> answers = new ArrayList<>();
     Awaitility.await()
         .until(
             () -> {
-              answers.add(scene.bob.rest("POST", path, "").send());
+              answers.add(user.rest("POST", path, "").send());
               return answers.get(answers.size() - 1).is(200);
             });
     return Offer.of(job, answers.get(answers.size() - 1).json());
   }
 
   /** Announces an upload and seals its bytes. Returns the announcement if it is refused. */
-  private static Call put(Offer offer, String segment, String bitmap, int bytes)
-      throws IOException {
+  static Call put(Offer offer, String segment, String bitmap, int bytes) throws IOException {
     Call announcement = offer.call("POST /v1/uploads/%s/" + segment, offer.ticket());
     Answer ready = announcement.send();
     if (!ready.is(200)) {
@@ -171,7 +174,7 @@ record TicketAttacks(Scene scene) {
   }
 
   /** Sends an upload. The result has the status of the agent's sealed verdict, if there is one. */
-  private static Answer verdict(Call upload) throws IOException {
+  static Answer verdict(Call upload) throws IOException {
     Answer answer = upload.send();
     if (!answer.is(200)) {
       return answer;

@@ -43,6 +43,7 @@ class ConsolePagesIT {
               Map.entry("image", "#/images/" + WEB),
               Map.entry("image-damaged", "#/images/m-7dq2v5k8c1x4n6s9t3ga"),
               Map.entry("jobs", "#/jobs"),
+              Map.entry("jobs-all", "#/jobs?account=*"),
               Map.entry("job", "#/jobs/" + RUNNING),
               Map.entry("job-failed", "#/jobs/j-0f5k2m8t4q6s1c3e7d9a"),
               Map.entry("snapshots", "#/snapshots"),

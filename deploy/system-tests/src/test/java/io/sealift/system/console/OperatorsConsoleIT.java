@@ -5,6 +5,7 @@ import static io.sealift.system.cluster.TestCluster.NORTH;
 import static io.sealift.system.cluster.TestCluster.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -343,5 +345,38 @@ class OperatorsConsoleIT {
     assertThat(user.row(NORTH)).containsText("running");
     user.open("#/accounts");
     assertThat(user.heading("Page not found")).isVisible();
+  }
+
+  @Test
+  void anAdministratorSetsAQuotaAndCancelsTheJobOfAnotherAccount() throws Exception {
+    AccessKey key = client.createAccount("greedy", "OPERATOR");
+    ClusterClient greedy =
+        new ClusterClient(new ClientSettings(cluster.endpoint(), key, Optional.empty()));
+    ObjectNode request =
+        ClusterClient.object().put("requestToken", "huge").put("region", SOUTH).put("name", "huge");
+    request.putArray("disks").addObject().put("sizeBytes", 1L << 40);
+    String jobId = greedy.post("/v1/imports", request).path("jobId").asText();
+
+    ConsoleUser user = administrator("#/regions?region=" + SOUTH);
+    user.button("Set quota").click();
+    user.page().locator("#quota-account").fill("greedy");
+    user.page().locator("#quota-size").fill("2");
+    user.examine("quota");
+    user.confirm();
+    user.act(user.row("greedy/" + SOUTH), "Jobs");
+    assertThat(greedy.get("/v1/usage").at("/usage/0/quotaBytes").asLong()).isEqualTo(2L << 30);
+
+    user.row(jobId).locator("a.name").click();
+    assertThat(user.page().locator(".controls button")).hasCount(1);
+    user.examine("job-foreign");
+    user.page().locator(".controls button").click();
+    user.confirm();
+    assertThat(user.top()).containsText("Cancelled");
+
+    user.open("#/regions");
+    user.act(user.row("greedy/" + SOUTH), "Set quota");
+    user.page().locator("#quota-size").fill("");
+    user.confirm();
+    assertThat(user.row("greedy/" + SOUTH)).hasCount(0);
   }
 }

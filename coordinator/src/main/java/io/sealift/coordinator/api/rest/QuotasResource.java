@@ -1,0 +1,83 @@
+package io.sealift.coordinator.api.rest;
+
+import io.sealift.coordinator.api.http.Call;
+import io.sealift.coordinator.api.http.Commands;
+import io.sealift.coordinator.api.http.Response;
+import io.sealift.coordinator.api.http.Routes;
+import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.state.UsageIndex.StorageUsage;
+import io.sealift.coordinator.view.ClusterView;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.RegionId;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** {@code /v1/usage}, and the quotas of accounts. */
+public record QuotasResource(ClusterView view, Commands commands) {
+  private record UsageListJson(List<StorageUsage> usage) {}
+
+  /**
+   * @param account by default, all accounts for an administrator, and the own account for others
+   */
+  private record UsageQuery(Optional<AccountId> account, Optional<RegionId> region) {}
+
+  /**
+   * @param quotaBytes the most bytes that the account may store in the region; 0 allows no new data
+   */
+  private record QuotaRequest(long quotaBytes) {}
+
+  public void addTo(Routes routes) {
+    routes
+        .get("/v1/usage", this::listUsage, UsageQuery.class)
+        .post("/v1/accounts/:accountId/quotas/:region", this::setQuota)
+        .delete("/v1/accounts/:accountId/quotas/:region", this::removeQuota);
+  }
+
+  /** Returns stored bytes and quotas, for each account and region with data or a quota. */
+  private Response listUsage(Call call) {
+    UsageQuery query = call.query(UsageQuery.class);
+    Optional<AccountId> account =
+        query
+            .account()
+            .or(() -> call.isAdministrator() ? Optional.empty() : Optional.of(call.account()));
+    call.requireSightOf(view, account);
+    return Response.ok(
+        new UsageListJson(
+            view.read(state -> state.usage().all()).stream()
+                .filter(row -> account.map(row.accountId()::equals).orElse(true))
+                .filter(row -> query.region().map(row.region()::equals).orElse(true))
+                .toList()));
+  }
+
+  /**
+   * Limits the bytes that an account stores in a region. A quota below the usage deletes no image.
+   */
+  private CompletionStage<Response> setQuota(Call call) {
+    call.requireAdministrator();
+    long bytes = call.body(QuotaRequest.class).quotaBytes();
+    call.audit().setsQuota(bytes);
+    AccountId account = call.id("accountId", AccountId::new);
+    RegionId region = call.id("region", RegionId::new);
+    return commands.send(
+        call,
+        new Command.SetQuota(account, region, Optional.of(bytes)),
+        subject -> Response.ok(usage(account, region)));
+  }
+
+  private StorageUsage usage(AccountId account, RegionId region) {
+    return view.read(state -> state.usage().of(account, region));
+  }
+
+  /** Removes a quota, if there is one. */
+  private CompletionStage<Response> removeQuota(Call call) {
+    call.requireAdministrator();
+    return commands.send(
+        call,
+        new Command.SetQuota(
+            call.id("accountId", AccountId::new),
+            call.id("region", RegionId::new),
+            Optional.empty()),
+        subject -> Response.empty());
+  }
+}

@@ -1,0 +1,80 @@
+package io.sealift.coordinator.rules;
+
+import io.sealift.config.ByteSize;
+import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.refusal.Reason;
+import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Quota;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.RegionId;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The rules for quotas of stored bytes. A check costs the same, however much the account stores.
+ */
+public final class QuotaRules {
+  private QuotaRules() {}
+
+  /**
+   * Returns one line with quota and usage, if the account may not store this many further bytes.
+   */
+  public static Optional<String> excess(
+      ClusterState state, AccountId account, RegionId region, long bytes) {
+    long used = state.usage().storedBytes(account, region);
+    return Quota.of(state, account, region)
+        .filter(quota -> Math.max(bytes, 1) > quota.bytes() - used)
+        .map(
+            quota ->
+                "account %s has a quota of %s in region %s, uses %s, and needs %s"
+                    .formatted(
+                        account,
+                        ByteSize.rounded(quota.bytes()),
+                        region,
+                        ByteSize.rounded(used),
+                        bytes == 0 ? "more" : ByteSize.rounded(bytes) + " more"));
+  }
+
+  /** Refuses a copy that does not fit. It reserves nothing: each segment is checked again. */
+  public static void requireCopyFits(
+      ClusterState state,
+      AccountId account,
+      String field,
+      RegionId region,
+      List<Snapshot> sources) {
+    refuse(field, excess(state, account, region, state.segments().totalStoredBytes(sources)));
+  }
+
+  /**
+   * Refuses an import only if the quota is used up, because a disk's size does not tell how much
+   * data it has.
+   */
+  static void requireNotUsedUp(ClusterState state, AccountId account, RegionId region) {
+    refuse("region", excess(state, account, region, 0));
+  }
+
+  private static void refuse(String field, Optional<String> excess) {
+    if (excess.isPresent()) {
+      throw new RefusedException(Reason.QUOTA_EXCEEDED, field, excess.get());
+    }
+  }
+
+  /** Refuses a change of a quota that is not allowed. A quota may be lower than the usage. */
+  public static void requireValid(
+      ClusterState state, Set<RegionId> regions, AccountId caller, Command.SetQuota wanted) {
+    new AccountResources(state, caller).requireAdministrator();
+    if (state.account(wanted.account()).isEmpty()) {
+      throw new RefusedException(Reason.NO_SUCH_ACCOUNT, "accountId", wanted.account());
+    }
+    // A region that was removed may have left a quota behind.
+    if (Quota.of(state, wanted.account(), wanted.region()).isEmpty()) {
+      FieldRules.region("region", wanted.region().value(), regions);
+    }
+    if (wanted.bytes().filter(bytes -> bytes < 0).isPresent()) {
+      throw RefusedException.invalid("quotaBytes", "must not be negative");
+    }
+  }
+}
