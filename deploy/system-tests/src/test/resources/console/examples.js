@@ -111,7 +111,7 @@
     ...(status === 'AVAILABLE' && { bytesTotal: 12.4 * GIB, bytesTransferred: (origin === 'COPY' ? 0.52 : 0.61) * GIB }) });
   const version = (n, age, copies, more) => ({ version: n, state: 'RELEASED', latest: false, pinned: false, createdAt: ago(age), sizeBytes: 40 * GIB, waitsFor: [], needsUser: false, regions: copies,
     rollbackObstacles: copies.filter(({ state }) => state === 'KEY_DISABLED').map((each) => each.region), ...more });
-  const single = (first) => ({ name: first.name, owner: first.owner, latest: 1, versionCount: 1,
+  const single = (first) => ({ name: first.name, owner: first.owner, latest: 1, versionCount: 1, shares: [],
     versions: [version(1, 0, [...images, shared].filter(({ name }) => name === first.name).map(held), { latest: true, createdAt: first.createdAt, sizeBytes: first.disks.reduce((sum, each) => sum + each.sizeBytes, 0) })] });
   const missing = (name) => ({ region: name, state: 'MISSING', progress: 0, reason: 'the region has no running agent' });
   function replicated() {
@@ -122,7 +122,7 @@
     const osaka = /osaka=(\w+)/.exec(location.hash)?.[1] || 'AVAILABLE';
     const older = (names) => everywhere(names).map((each) => (each.region === OSAKA ? { ...each, state: osaka } : each));
     const ruled = [...complete, ZURICH].sort().map((name) => ({ region: name, keyName: 'default', optional: name === ZURICH, ...(name === DUBLIN && under(keys[1])) }));
-    return { name: web.name, owner: 'platform', latest: 11, versionCount: 6, rule: { allRegions: false, regions: ruled, keep: 2, graceSeconds: DAY, manual: false, held: false }, versions: [
+    return { name: web.name, owner: 'platform', latest: 11, versionCount: 6, shares: [{ account: 'partner' }, { account: 'qa', version: 11 }], rule: { allRegions: false, regions: ruled, keep: 2, graceSeconds: DAY, manual: false, held: false }, versions: [
       version(12, 2 * HOUR, [...[web, ...running].map(held), ...everywhere(further), missing(ZURICH)], { state: 'CANDIDATE', label: web.label, needsUser: location.hash.includes('stuck'), waitsFor: running.map((each) => each.region) }),
       version(11, 7 * DAY, [...everywhere(complete), missing(ZURICH)], { latest: true, label: 'build 4630' }),
       version(10, 14 * DAY, everywhere(complete), { state: 'WITHDRAWN', label: 'build 4588', deleteAt: ago(-5 * HOUR) }),

@@ -2,6 +2,10 @@ variable "source_image" {
   type = string
 }
 
+variable "shared" {
+  type = bool
+}
+
 source "alicloud-ecs" "web" {
   region                 = "north"
   skip_region_validation = true
@@ -16,7 +20,11 @@ source "alicloud-ecs" "web" {
   image_name         = "web"
   image_copy_regions = ["south", "west"]
   image_copy_names   = ["web_south", "web_west"]
-  image_encrypted    = true
+
+  # ECS cannot share an image with the service key.
+  image_encrypted     = !var.shared
+  image_share_account = var.shared ? ["partner"] : []
+
   tags = {
     team = "web"
   }

@@ -34,6 +34,11 @@ public record Right(@JsonValue String name) {
     return new Right("share/%s/%s".formatted(imageId, account));
   }
 
+  /** The right of a share of a name or a version. */
+  public static Right share(String shareId) {
+    return new Right("share/" + shareId);
+  }
+
   @Override
   public String toString() {
     return name;

@@ -36,6 +36,7 @@ import io.sealift.coordinator.api.rest.RepairResource;
 import io.sealift.coordinator.api.rest.ResourceGroupsResource;
 import io.sealift.coordinator.api.rest.RestoreResource;
 import io.sealift.coordinator.api.rest.SessionsResource;
+import io.sealift.coordinator.api.rest.SharesResource;
 import io.sealift.coordinator.api.rest.SnapshotsResource;
 import io.sealift.coordinator.api.rest.TokensResource;
 import io.sealift.coordinator.api.rest.TransferOffers;
@@ -205,6 +206,7 @@ public final class ApiServer implements AutoCloseable {
             services.telemetry().registry());
 
     new ImagesResource(services.view(), catalog, commands, offers, services.clock()).addTo(routes);
+    new SharesResource(services.view(), commands).addTo(routes);
     AgentFiles files = new AgentFiles(calls);
     new ExportsResource(services.view(), commands, files).addTo(routes);
     KeyTrials keyTrials = new KeyTrials(new AgentKeyTrials(calls));

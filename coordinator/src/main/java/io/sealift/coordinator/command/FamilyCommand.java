@@ -55,6 +55,21 @@ public sealed interface FamilyCommand extends Command {
       CatalogCommand.Retention snapshots)
       implements FamilyCommand {}
 
+  /**
+   * Shares all versions of a name, one version, or the image with an id. Removing an account also
+   * ends its narrower shares. Outcome: the shared thing, as {@code web}, {@code web:7} or an id.
+   */
+  record ChangeShares(String image, List<String> add, List<String> remove)
+      implements FamilyCommand {
+    public ChangeShares {
+      add = List.copyOf(add);
+      remove = List.copyOf(remove);
+    }
+  }
+
+  /** Ends shares that the caller has received. Outcome: as for {@link ChangeShares}. */
+  record DropShare(String image) implements FamilyCommand {}
+
   /** The actions of {@link ChangeVersion}. */
   enum VersionAction {
     /** Withdraws the latest version, if an earlier one can take its place. */

@@ -54,6 +54,8 @@ record CatalogDecider(
       return deleteSnapshot(account, delete);
     } else if (command instanceof CatalogCommand.ModifyImage modify) {
       return modifyImage(account, modify.change());
+    } else if (command instanceof CatalogCommand.ShareImage share) {
+      return lifecycle.versions().shares().changeImage(policy, account, share);
     }
     return apply(change(account, command));
   }
@@ -61,8 +63,7 @@ record CatalogDecider(
   private CatalogChange change(AccountId account, CatalogCommand command) {
     if (command instanceof CatalogCommand.ModifySnapshot modify) {
       return SnapshotRules.modify(state(), account, modify);
-    } else if (command instanceof CatalogCommand.ShareImage share) {
-      return ImageRules.share(state(), policy, account, share, now);
+
     } else if (command instanceof CatalogCommand.ChangeTags tags) {
       return TagRules.change(state(), account, tags);
     } else if (command instanceof CatalogCommand.JoinGroup join) {

@@ -2,6 +2,8 @@ package io.sealift.coordinator.job;
 
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.FamilyId;
+import io.sealift.coordinator.state.FamilyShare;
 import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImportedFrom;
@@ -145,6 +147,30 @@ record JobEvents(IdSource ids) {
                     (one, other) -> one,
                     TreeMap::new)));
     return event("version." + change, family.id().toString(), now, data);
+  }
+
+  JobEventMessage share(String change, FamilyShare share, Instant now) {
+    Map<String, Object> data = shareData(share.family(), share.account());
+    share.number().ifPresent(number -> data.put("version", number));
+    return event("share." + change, share.family().toString(), now, data);
+  }
+
+  JobEventMessage share(String change, Image image, AccountId receiver, Instant now) {
+    Map<String, Object> data = shareData(image.version().family(), receiver);
+    data.put("version", image.version().number());
+    data.put("imageId", image.imageId().value());
+    return event("share." + change, image.version().family().toString(), now, data);
+  }
+
+  private static Map<String, Object> shareData(FamilyId family, AccountId receiver) {
+    return new TreeMap<>(
+        Map.of(
+            "account",
+            family.account().value(),
+            "name",
+            family.name(),
+            "sharedWith",
+            receiver.value()));
   }
 
   /** Announces each key ring that has changed its condition since the mark. */

@@ -5,6 +5,7 @@ import io.sealift.coordinator.state.Account.StoredAccessKey;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Family;
+import io.sealift.coordinator.state.FamilyShare;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.Operation;
@@ -44,6 +45,7 @@ public final class RestoreMark {
   private static boolean isAffected(Entity entity) {
     return entity instanceof Account
         || entity instanceof CopyTask
+        || entity instanceof FamilyShare
         || (entity instanceof ImageProfile profile && !profile.shares().isEmpty())
         || (entity instanceof Operation operation && operation.state() == Operation.State.RUNNING);
   }
@@ -74,6 +76,9 @@ public final class RestoreMark {
                     put.accept(
                         new Suspended.Share(profile.imageId(), share.account(), share.since())));
         put.accept(profile.withShares(List.of()));
+      } else if (entity instanceof FamilyShare share) {
+        put.accept(new Suspended.OfFamily(share));
+        records.put(share.key(), Optional.empty());
       } else if (entity instanceof Operation operation) {
         put.accept(
             operation.failed("the cluster was restored from a backup; check the result", now));

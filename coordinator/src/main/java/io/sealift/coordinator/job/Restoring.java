@@ -132,6 +132,11 @@ record Restoring(
                         Stream.of(new ImageProfile.Share(share.account(), share.since())))
                     .toList()));
       }
+    } else if (right instanceof Suspended.OfFamily held) {
+      if (state().find(held.share().key()).isEmpty()) {
+        changes.put(held.share());
+        changes.renewRights(held.share());
+      }
     } else {
       Account account = state().account(right.account()).orElseThrow();
       changes.put(

@@ -5,6 +5,7 @@ import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.FamilyShare;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.ReferenceIndex;
@@ -72,6 +73,9 @@ record TargetRights(ClusterState state, CatalogPolicy policy) {
     }
     if (weakened instanceof ImageProfile profile) {
       return references.copiesOf(profile.imageId());
+    }
+    if (weakened instanceof FamilyShare share) {
+      return share.images(state).flatMap(references::copiesOf);
     }
     if (weakened instanceof RegionKey key) {
       return references.targetsOf(KeyReference.of(key.description().keyId()));

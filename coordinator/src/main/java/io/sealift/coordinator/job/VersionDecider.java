@@ -39,6 +39,10 @@ record VersionDecider(
       return stop(own(stop.name()).family());
     } else if (command instanceof FamilyCommand.ChangeVersion change) {
       return change(change);
+    } else if (command instanceof FamilyCommand.ChangeShares shares) {
+      return lifecycle.versions().shares().change(policy, account, shares);
+    } else if (command instanceof FamilyCommand.DropShare drop) {
+      return lifecycle.versions().shares().drop(policy, account, drop.image());
     }
     return delete((FamilyCommand.DeleteVersions) command);
   }

@@ -23,6 +23,10 @@ record VersionLedger(Changes changes, IdSource ids, Instant now) {
     return changes.state();
   }
 
+  ShareDecider shares() {
+    return new ShareDecider(changes, ids, now);
+  }
+
   /** Must follow the first record of an image in its version. Under a rule, a new version waits. */
   void entered(Image image, Optional<String> label, Optional<ImportedFrom> importedFrom) {
     VersionId id = image.version();
@@ -72,6 +76,7 @@ record VersionLedger(Changes changes, IdSource ids, Instant now) {
     }
     Version version = Version.of(state(), id);
     changes.remove(version.key());
+    shares().endUnused(id.family());
     FamilyVersions family = new FamilyVersions(state(), id.family());
     if (!id.equals(VersionId.unnamed(image.account(), image.imageId()))) {
       boolean isEmpty = state().families().numbers(id.family()).findAny().isEmpty();

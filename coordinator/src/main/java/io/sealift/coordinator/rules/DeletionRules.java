@@ -118,7 +118,14 @@ public final class DeletionRules {
     if (state.references().isExported(id)) {
       throw new RefusedException(Reason.IMAGE_BEING_EXPORTED, "imageId", id);
     }
-    if (!ImageProfile.of(state, id).shares().isEmpty()) {
+    // A share of all versions keeps none of them. Otherwise it would switch retention off.
+    boolean isVersionShared =
+        image.status() == Image.Status.AVAILABLE
+            && state
+                .shares()
+                .covering(image.version())
+                .anyMatch(share -> share.number().isPresent());
+    if (isVersionShared || (image.isFinished() && !ImageProfile.of(state, id).shares().isEmpty())) {
       throw new RefusedException(Reason.IMAGE_SHARED, "imageId", id);
     }
   }

@@ -90,6 +90,14 @@ public record ImageReference(
     }
   }
 
+  /**
+   * Returns the version that the text of this reference names. Empty for a bare name, but not for
+   * {@code web:latest}.
+   */
+  public Optional<VersionId> named(String text) {
+    return number.isPresent() || hasVersion(text) ? Optional.of(version().id()) : Optional.empty();
+  }
+
   /** Returns the named version, or the latest. */
   public Version version() {
     if (number.isEmpty()) {

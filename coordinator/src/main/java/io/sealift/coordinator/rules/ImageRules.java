@@ -7,6 +7,7 @@ import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.FamilyId;
+import io.sealift.coordinator.state.FamilyShare;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.ImageProfile.Share;
@@ -94,6 +95,10 @@ public final class ImageRules {
       return image.version();
     }
     DeletionRules.requireNotKept(state, image);
+    // The image would leave these shares, but their tickets would still work.
+    if (state.shares().covering(image.version()).findAny().isPresent()) {
+      throw new RefusedException(Reason.IMAGE_SHARED, "name", image.imageId());
+    }
     return Numbering.moved(state, new FamilyId(image.account(), other.get()), image);
   }
 
@@ -163,24 +168,27 @@ public final class ImageRules {
     ImageProfile profile = ImageProfile.of(state, image.imageId());
     // Sharing can end in any state. Otherwise a lost image could never be deleted.
     if (!request.add().isEmpty()) {
-      UsableImages.require(state, image);
-      requireCurrent(image, profile);
+      if (!image.isBeingMade()) {
+        UsableImages.require(state, image);
+        requireCurrent(image, profile);
+      }
       if (image.keyReference().equals(KeyReference.SERVICE)) {
         throw new RefusedException(Reason.SERVICE_KEY_NOT_SHARED, "addAccounts");
       }
     }
     List<Share> shares = new ArrayList<>(profile.shares());
     for (String removed : first(request.remove())) {
+      requireNoWiderShare(state, image, removed);
       shares.removeIf(share -> share.account().value().equals(removed));
     }
     for (String added : first(request.add())) {
-      AccountId other = other(state, account, added);
+      AccountId other = receiver(state, account, "addAccounts", added);
       if (shares.stream().noneMatch(share -> share.account().equals(other))) {
         shares.add(new Share(other, now));
       }
     }
-    if (shares.size() > policy.maxShares()) {
-      throw new RefusedException(Reason.TOO_MANY_SHARES, "addAccounts", policy.maxShares());
+    if (!request.add().isEmpty()) {
+      requireFewShares(policy, state.shares().of(image, profile.withShares(shares)));
     }
     // The confirmation of a restore must not bring back a share that is withdrawn now.
     List<String> suspended =
@@ -196,13 +204,35 @@ public final class ImageRules {
     return accounts.subList(0, Math.min(ACCOUNTS_PER_CALL, accounts.size()));
   }
 
-  private static AccountId other(ClusterState state, AccountId account, String added) {
-    if (added.equals(account.value())) {
-      throw new RefusedException(Reason.OWN_ACCOUNT, "addAccounts");
+  private static void requireNoWiderShare(ClusterState state, Image image, String account) {
+    for (FamilyShare share : FamilyShare.withSuspended(state, image.version().family())) {
+      if (share.account().value().equals(account) && share.covers(image.version().number())) {
+        throw RefusedException.conflict(
+            "imageId",
+            "%1$s has a share of all %2$s of %3$s; unshare %3$s instead"
+                .formatted(
+                    account,
+                    share.number().isEmpty() ? "versions" : "copies",
+                    share.family().account() + "/" + share.words()));
+      }
+    }
+  }
+
+  /** Refuses more shares than one image may have. */
+  public static void requireFewShares(CatalogPolicy policy, List<Share> shares) {
+    if (shares.size() > policy.maxShares()) {
+      throw new RefusedException(Reason.TOO_MANY_SHARES, "addAccounts", policy.maxShares());
+    }
+  }
+
+  /** Returns the account with this name. Refuses an unknown one, and the owner. */
+  public static AccountId receiver(ClusterState state, AccountId owner, String field, String name) {
+    if (name.equals(owner.value())) {
+      throw new RefusedException(Reason.OWN_ACCOUNT, field);
     }
     return state
-        .account(added)
+        .account(name)
         .map(Account::accountId)
-        .orElseThrow(() -> new RefusedException(Reason.NO_SUCH_ACCOUNT, "addAccounts", added));
+        .orElseThrow(() -> new RefusedException(Reason.NO_SUCH_ACCOUNT, field, name));
   }
 }

@@ -69,7 +69,12 @@ public record KeptVersions(List<VersionId> wanted, Set<VersionId> expired) {
     }
     try {
       DeletionRules.requireUnused(family.state(), image);
-      return Optional.empty();
+      return family
+          .state()
+          .references()
+          .copiesOf(image.imageId())
+          .findFirst()
+          .map(copy -> "account %s copies it".formatted(copy.account()));
     } catch (RefusedException e) {
       return Optional.of(e.refusal().text());
     }

@@ -29,6 +29,7 @@ public final class ClusterState {
   private final ChangedRegions changedRegions = new ChangedRegions();
   private final ReferenceIndex references = new ReferenceIndex(this);
   private final SnapshotIndex snapshots = new SnapshotIndex(this);
+  private final ShareIndex shares = new ShareIndex(this);
   private final ImageIndex images = new ImageIndex(this);
   private final HealthIndex health = new HealthIndex(this);
   private final FamilyIndex families = new FamilyIndex();
@@ -201,6 +202,10 @@ public final class ClusterState {
 
   public ImageIndex images() {
     return images;
+  }
+
+  public ShareIndex shares() {
+    return shares;
   }
 
   public HealthIndex health() {

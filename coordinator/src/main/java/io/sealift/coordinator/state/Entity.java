@@ -47,6 +47,7 @@ public sealed interface Entity
         UnreadSnapshots,
         UnknownStore,
         Family,
+        FamilyShare,
         HeldFamily,
         Version,
         Suspended {

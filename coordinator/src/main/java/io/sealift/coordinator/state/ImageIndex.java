@@ -131,6 +131,8 @@ public final class ImageIndex {
   void changed(@Nullable Entity before, @Nullable Entity after) {
     if (before instanceof RegionKey || after instanceof RegionKey) {
       keyChanged((RegionKey) before, (RegionKey) after);
+    } else if (before instanceof FamilyShare || after instanceof FamilyShare) {
+      shareChanged((FamilyShare) before, (FamilyShare) after);
     } else if (after instanceof Snapshot snapshot && Unusable.lacksKey(state, snapshot)) {
       // A replay may read the image before its snapshot.
       reshelve(madeOf(snapshot.snapshotId()));
@@ -156,6 +158,19 @@ public final class ImageIndex {
 
   private static boolean isWithdrawn(@Nullable Entity entity) {
     return entity instanceof Version version && version.has(Version.Standing.WITHDRAWN);
+  }
+
+  private void shareChanged(@Nullable FamilyShare before, @Nullable FamilyShare after) {
+    FamilyShare share = after == null ? Objects.requireNonNull(before) : after;
+    List<Image> covered = share.images(state).flatMap(id -> state.image(id).stream()).toList();
+    covered.forEach(image -> remove(image, ImageProfile.of(state, image.imageId())));
+    state.shares().changed(before, after);
+    covered.forEach(image -> add(image, ImageProfile.of(state, image.imageId())));
+  }
+
+  /** A share of an unfinished image gives nothing yet. */
+  private List<ImageProfile.Share> sharesInEffect(Image image, ImageProfile profile) {
+    return image.isFinished() ? state.shares().of(image, profile) : List.of();
   }
 
   private void keyChanged(@Nullable RegionKey before, @Nullable RegionKey after) {
@@ -221,7 +236,7 @@ public final class ImageIndex {
     Stage stage = otherStages.getOrDefault(image.imageId(), ownStage(image, profile));
     List<Shelf> all = new ArrayList<>();
     all.add(new Shelf(image.account(), Relation.OWN, stage));
-    for (ImageProfile.Share share : profile.shares()) {
+    for (ImageProfile.Share share : sharesInEffect(image, profile)) {
       if (!share.account().equals(image.account())) {
         all.add(new Shelf(share.account(), Relation.SHARED, stage));
       }
@@ -284,7 +299,8 @@ public final class ImageIndex {
     if (image.account().equals(viewer)) {
       return Optional.of(Relation.OWN);
     }
-    return ImageProfile.of(state, image.imageId()).isSharedWith(viewer)
+    return sharesInEffect(image, ImageProfile.of(state, image.imageId())).stream()
+            .anyMatch(share -> share.account().equals(viewer))
         ? Optional.of(Relation.SHARED)
         : Optional.empty();
   }

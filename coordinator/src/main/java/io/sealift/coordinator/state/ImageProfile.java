@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  * Attributes that not every image has. An image without a profile has none of them. The profile is
  * deleted with its image.
  *
- * @param shares the accounts that may see the image and copy it within its region
+ * @param shares the shares of this single image; {@link ShareIndex} also knows those of its name
  */
 public record ImageProfile(ImageId imageId, Standing standing, Traits traits, List<Share> shares)
     implements Entity {

@@ -60,4 +60,23 @@ public sealed interface Suspended extends Entity {
       return KIND + "share/" + imageId + "/";
     }
   }
+
+  /** A share of a name or a version, which has no record of its own meanwhile. */
+  @JsonTypeName("suspended-family-share")
+  record OfFamily(FamilyShare share) implements Suspended {
+    @Override
+    public String key() {
+      return KIND + share.key();
+    }
+
+    @Override
+    public AccountId account() {
+      return share.account();
+    }
+
+    @Override
+    public String name() {
+      return share.family().account() + "/" + share.words() + ":" + share.account();
+    }
+  }
 }

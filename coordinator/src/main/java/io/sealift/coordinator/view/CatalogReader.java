@@ -102,7 +102,9 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
     ImageProfile profile = ImageProfile.of(state, image.imageId());
     Version version = Version.of(state, image.version());
     List<AccountId> sharedWith =
-        isOwn ? profile.shares().stream().map(ImageProfile.Share::account).toList() : List.of();
+        isOwn
+            ? state.shares().of(image).stream().map(ImageProfile.Share::account).toList()
+            : List.of();
     Image.Attributes attributes = image.attributes();
     ImageProfile.Traits traits = profile.traits();
     Optional<Unusable> unusable = Unusable.of(state, image).or(() -> withoutAgent(image, now));

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The versions of one name. Only the owner sees the rule.
+ * The versions of one name. Only the owner sees the rule and the shares.
  *
  * @param latest the version that the bare name means; absent if none is released
  * @param versions the newest first
@@ -20,6 +20,7 @@ public record FamilyJson(
     Optional<Integer> latest,
     int versionCount,
     Optional<Rule> rule,
+    List<ShareJson> shares,
     List<VersionJson> versions) {
 
   /**

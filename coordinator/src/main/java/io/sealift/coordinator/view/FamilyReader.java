@@ -96,6 +96,7 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
         latest.map(Version::number),
         all.size(),
         rule.map(found -> json(family, found)),
+        ShareJson.of(family),
         Stream.of(all.stream().limit(newest), latest.stream(), newestOfRegions(family, all))
             .flatMap(versions -> versions)
             .distinct()

@@ -101,13 +101,15 @@ public record RestoreJson(
    * A share in the backup.
    *
    * @param share its name in a confirmation: {@code IMAGE:ACCOUNT}
-   * @param name the name of the image
+   * @param name the name of the image, or a version as {@code web:7}
+   * @param region absent for a share of a name or a version
    */
+  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record SuspendedShare(
       String share,
-      ImageId imageId,
+      Optional<ImageId> imageId,
       String name,
-      RegionId region,
+      Optional<RegionId> region,
       AccountId owner,
       AccountId sharedWith) {}
 
@@ -125,11 +127,20 @@ public record RestoreJson(
                     shares.add(
                         new SuspendedShare(
                             share.name(),
-                            image.imageId(),
+                            Optional.of(image.imageId()),
                             image.attributes().name(),
-                            image.region(),
+                            Optional.of(image.region()),
                             image.account(),
                             share.account())));
+      } else if (right instanceof Suspended.OfFamily held) {
+        shares.add(
+            new SuspendedShare(
+                held.name(),
+                Optional.empty(),
+                held.share().words(),
+                Optional.empty(),
+                held.share().family().account(),
+                held.account()));
       } else {
         state
             .account(right.account())

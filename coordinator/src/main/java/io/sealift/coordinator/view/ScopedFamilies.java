@@ -37,6 +37,7 @@ record ScopedFamilies(AccessScope scope) {
         whole.latest(),
         whole.versionCount() - whole.versions().size() + versions.size(),
         whole.rule().filter(rule -> scope.allow() == AccessScope.Allow.PUSH),
+        List.of(),
         versions);
   }
 

@@ -80,10 +80,11 @@ final class ImageChangesTest {
     }
     assertThat(api.get(ApiFixture.BOB_KEY, "/v1/images").json().path("images")).isEmpty();
     assertThat(api.send(ApiFixture.BOB_KEY, "POST", TAGS, "{\"tags\":{}}").status()).isEqualTo(404);
-    assertThat(api.send(ApiFixture.BOB_KEY, "POST", "/v1/images/m-1/download", "").status())
-        .isEqualTo(404);
 
     api.post(SHARE, "{\"removeAccounts\":[\"bob\"]}");
+
+    assertThat(api.send(ApiFixture.BOB_KEY, "POST", "/v1/images/m-1/download", "").status())
+        .isEqualTo(404);
 
     assertThat(image().path("sharedWith")).isEmpty();
     assertThat(api.get(ApiFixture.BOB_KEY, "/v1/images/m-1").status()).isEqualTo(404);

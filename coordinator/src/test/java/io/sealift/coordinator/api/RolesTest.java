@@ -25,7 +25,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class RolesTest {
   /** Change nothing but what is a viewer's own, though they are no GET. */
   private static final Set<String> FOR_VIEWERS_TOO =
-      Set.of("POST /v1/tokens", "POST /v1/images/:imageId/download", "DELETE /v1/sessions/current");
+      Set.of(
+          "POST /v1/tokens",
+          "POST /v1/shares/drop",
+          "POST /v1/images/:imageId/download",
+          "DELETE /v1/sessions/current");
 
   /** Takes no signature. */
   private static final String SIGN_IN = "POST /v1/sessions";

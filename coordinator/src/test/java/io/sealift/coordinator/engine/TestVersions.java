@@ -3,8 +3,10 @@ package io.sealift.coordinator.engine;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Family;
 import io.sealift.coordinator.state.FamilyId;
+import io.sealift.coordinator.state.FamilyShare;
 import io.sealift.coordinator.state.ImportedFrom;
 import io.sealift.coordinator.state.ReplicationRule;
+import io.sealift.coordinator.state.Suspended;
 import io.sealift.coordinator.state.Version;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
@@ -31,21 +33,29 @@ final class TestVersions {
             Optional.of(3),
             86_400,
             true);
+    FamilyShare share =
+        new FamilyShare("a1", WEB, Optional.of(7), new AccountId("bold"), TestEntities.AT);
     return Map.of(
-        "family", new Family(WEB, 7, Optional.of(rule)),
-        "family-without-rule", new Family(WEB, 7, Optional.empty()),
+        "family-share",
+        share,
+        "suspended-family-share",
+        new Suspended.OfFamily(share),
+        "family",
+        new Family(WEB, 7, Optional.of(rule)),
+        "family-without-rule",
+        new Family(WEB, 7, Optional.empty()),
         "image-version",
-            new Version(
-                WEB.version(8),
-                Version.Standing.CANDIDATE,
-                Optional.of("build 1041"),
-                Optional.of(
-                    new ImportedFrom(
-                        Optional.of("https://images.example/web.qcow2"),
-                        "sha256:" + "0".repeat(64),
-                        Optional.of("qcow2"))),
-                true,
-                Optional.of(TestEntities.AT),
-                List.of(new Version.Copy(TestEntities.SOUTH, new CopyJobId("j-1"), 2))));
+        new Version(
+            WEB.version(8),
+            Version.Standing.CANDIDATE,
+            Optional.of("build 1041"),
+            Optional.of(
+                new ImportedFrom(
+                    Optional.of("https://images.example/web.qcow2"),
+                    "sha256:" + "0".repeat(64),
+                    Optional.of("qcow2"))),
+            true,
+            Optional.of(TestEntities.AT),
+            List.of(new Version.Copy(TestEntities.SOUTH, new CopyJobId("j-1"), 2))));
   }
 }

@@ -97,7 +97,12 @@ class ImageIndexTest {
     List<Image> found = new ArrayList<>();
     for (Image image : state.all(Image.class, Image.KIND)) {
       boolean own = image.account().equals(viewer);
-      boolean shared = !own && ImageProfile.of(state, image.imageId()).isSharedWith(viewer);
+      boolean shared =
+          !own
+              && image.isFinished()
+              && (ImageProfile.of(state, image.imageId()).isSharedWith(viewer)
+                  || FamilyShare.of(state, image.version().family()).stream()
+                      .anyMatch(share -> share.account().equals(viewer) && share.covers(1)));
       if (image.region().equals(region)
           && at.contains(Stage.of(state, image))
           && ((own && why.contains(Relation.OWN)) || (shared && why.contains(Relation.SHARED)))) {
@@ -118,7 +123,14 @@ class ImageIndexTest {
             account,
             REGIONS.get(number / 2 % 2),
             statuses.get(random.nextInt(statuses.size())));
-    switch (random.nextInt(5)) {
+    FamilyShare share =
+        new FamilyShare(
+            "1",
+            image.version().family(),
+            Optional.of(random.nextInt(3)).filter(version -> version > 0),
+            BOB,
+            NOON);
+    switch (random.nextInt(7)) {
       case 0 -> state.apply(image.key(), null);
       case 1 -> state.apply(ImageProfile.KIND + image.imageId(), null);
       case 2 ->
@@ -127,6 +139,8 @@ class ImageIndexTest {
                   number,
                   random.nextBoolean() ? Standing.CURRENT : Standing.DEPRECATED,
                   random.nextBoolean() ? List.of() : List.of(new Share(BOB, NOON))));
+      case 3 -> put(share);
+      case 4 -> state.apply(share.key(), null);
       default -> put(image);
     }
   }

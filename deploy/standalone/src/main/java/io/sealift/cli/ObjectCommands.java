@@ -20,6 +20,8 @@ import io.sealift.cli.command.image.ImageVerify;
 import io.sealift.cli.command.version.ImageDelete;
 import io.sealift.cli.command.version.ImageList;
 import io.sealift.cli.command.version.ImageReplicate;
+import io.sealift.cli.command.version.ImageShare;
+import io.sealift.cli.command.version.ImageUnshare;
 import io.sealift.cli.command.version.VersionAction;
 import java.io.InputStream;
 import java.util.Map;
@@ -63,6 +65,8 @@ record ObjectCommands(Map<String, String> environment, InputStream input) {
     image.add(
         "unpin",
         () -> versionAction("unpin", "not pinned", "Let retention delete a version again."));
+    image.add("share", () -> new ImageShare(environment));
+    image.add("unshare", () -> new ImageUnshare(environment));
     image.add("export", () -> new ImageExport(environment));
     image.add("verify", () -> new ImageVerify(environment));
     image.add("repair", () -> new ImageRepair(environment));

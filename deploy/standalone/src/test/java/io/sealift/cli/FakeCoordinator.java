@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -136,8 +137,7 @@ final class FakeCoordinator implements AutoCloseable {
     if (refusals != null && refusals.getAndDecrement() > 0) {
       return error(503, "ServiceUnavailable");
     }
-    Reply prepared =
-        replies.getOrDefault(method + exchange.getRequestURI(), replies.get(method + path));
+    Reply prepared = prepared(method, exchange.getRequestURI());
     if (prepared != null) {
       return prepared;
     }
@@ -198,6 +198,15 @@ final class FakeCoordinator implements AutoCloseable {
           200, "{\"imageId\":\"%s\",\"region\":\"a\",\"disks\":%s}".formatted(steps[3], disks));
     }
     return error(404, "NotFound");
+  }
+
+  /** Nothing is shared, unless a reply names the whole query. */
+  private @Nullable Reply prepared(String method, URI target) {
+    return replies.getOrDefault(
+        method + target,
+        target.toString().contains("owner=others")
+            ? new Reply(200, "{}")
+            : replies.get(method + target.getPath()));
   }
 
   String offer(String jobId, String field) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -80,5 +81,26 @@ class ImageListTest {
                         region -> copy("site-" + region, region == 7 ? "CREATING" : "AVAILABLE"))));
 
     assertThat(table.lines()).last().asString().endsWith("  29 of 30 ok; site-7 41 %");
+  }
+
+  @Test
+  void aSharedImageIsListedButNeverUnderABareName() {
+    String family =
+        "{\"families\":[{\"name\":\"web\",\"owner\":\"eve\",\"versions\":[%s]}]}"
+            .formatted(version(1, "\"latest\":true", Stream.of(copy("north", "AVAILABLE"))));
+    for (String query : List.of("owner=others", "name=web&owner=others")) {
+      coordinator.replies.put("GET /v1/families?" + query, new FakeCoordinator.Reply(200, family));
+    }
+    coordinator.replies.put("GET /v1/images", new FakeCoordinator.Reply(200, "{}"));
+
+    assertThat(list()).contains("eve/web  1 (latest)");
+    assertThat(
+            Stream.of("--json", "--name=eve/web", "--name=web", "--name=bob/web")
+                .filter(
+                    option ->
+                        CliRun.of(coordinator.environment(), "image", "list", option)
+                            .out()
+                            .contains("eve/web")))
+        .containsExactly("--json", "--name=eve/web");
   }
 }

@@ -19,7 +19,6 @@ import io.sealift.coordinator.command.CatalogCommand.Retention;
 import io.sealift.coordinator.command.CatalogCommand.ShareImage;
 import io.sealift.coordinator.rules.DeletionRules;
 import io.sealift.coordinator.rules.ImageRules;
-import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.ImageProfile.Share;
 import io.sealift.copy.RegionId;
 import java.util.List;
@@ -137,7 +136,7 @@ record ImageActions(EcsServices services) {
                         .image(id)
                         .filter(image -> image.account().equals(call.account()))
                         .filter(image -> image.region().equals(region))
-                        .map(image -> ImageProfile.of(state, image.imageId()).shares()))
+                        .map(image -> state.shares().of(image)))
             .orElseThrow(
                 () ->
                     new RpcException(

@@ -71,7 +71,7 @@ record ImageFields(ClusterState state, ProgressAggregator progress, AccountId vi
         .put("Status", status(Stage.listed(state, image)))
         .put("Progress", percent + "%")
         .put("Size", size(image))
-        .put("IsSelfShared", own && !profile.shares().isEmpty() ? "True" : "False")
+        .put("IsSelfShared", own && !state.shares().of(image).isEmpty() ? "True" : "False")
         .put("IsCopied", image.source().isPresent())
         .put("IsPublic", false)
         .put("IsSubscribed", false)

@@ -127,7 +127,7 @@ public final class Routes {
     return add(HttpMethod.PUT, path, rules, endpoint);
   }
 
-  /** Adds a signed POST that changes nothing, so viewers may send it too. */
+  /** Adds a signed POST that viewers may send too: it changes at most their own access. */
   public Routes forViewersToo(String path, RouteHandler endpoint) {
     return add(HttpMethod.POST, path, Access.SIGNED_BY_ANYBODY, MAX_BODY_BYTES, Set.of(), endpoint);
   }

@@ -166,7 +166,7 @@ public record FamiliesResource(
             body.keepAll(),
             body.graceSeconds(),
             body.manual());
-    audit(call, request.name(), FamiliesResource::newest);
+    audit(view, call, request.name(), FamiliesResource::newest);
     if (body.dryRun().orElse(false)) {
       ReplicationPlan planned =
           view.read(
@@ -242,7 +242,7 @@ public record FamiliesResource(
   /** Removes the replication rule of a name. All images stay, and waiting versions are released. */
   private CompletionStage<Response> stopReplication(Call call) {
     String name = call.body(FamilyName.class).name();
-    audit(call, name, FamiliesResource::newest);
+    audit(view, call, name, FamiliesResource::newest);
     return commands.send(
         call,
         new FamilyCommand.StopReplication(name),
@@ -252,13 +252,13 @@ public record FamiliesResource(
   private RouteHandler changeVersion(VersionAction action) {
     return call -> {
       VersionChange body = call.body(VersionChange.class);
-      audit(call, body.image(), FamiliesResource::named);
+      audit(view, call, body.image(), FamiliesResource::named);
       return commands.send(
           call,
           new FamilyCommand.ChangeVersion(body.image(), action, body.force().orElse(false)),
           version -> {
             // The latest may have moved before the engine decided.
-            audit(call, version, FamiliesResource::named);
+            audit(view, call, version, FamiliesResource::named);
             return Response.ok(family(call, version.substring(0, version.lastIndexOf(':'))));
           });
     };
@@ -273,7 +273,8 @@ public record FamiliesResource(
   }
 
   /** Tells the audit log which versions and images a reference means. */
-  private void audit(Call call, String text, Function<ImageReference, Stream<Version>> chosen) {
+  static void audit(
+      ClusterView view, Call call, String text, Function<ImageReference, Stream<Version>> chosen) {
     Map<Integer, List<String>> images = new HashMap<>();
     view.visit(
         state -> {
@@ -312,7 +313,7 @@ public record FamiliesResource(
   /** Deletes a version or all versions of a name. If one image must stay, none is deleted. */
   private CompletionStage<Response> deleteVersions(Call call) {
     VersionDeletion body = call.body(VersionDeletion.class);
-    audit(call, body.image(), FamiliesResource::all);
+    audit(view, call, body.image(), FamiliesResource::all);
     return commands.send(
         call,
         new FamilyCommand.DeleteVersions(

@@ -13,11 +13,8 @@ import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
 import io.sealift.coordinator.command.CatalogCommand.Removed;
 import io.sealift.coordinator.command.CatalogCommand.Resource;
 import io.sealift.coordinator.command.CatalogCommand.Retention;
-import io.sealift.coordinator.command.CatalogCommand.ShareImage;
 import io.sealift.coordinator.command.Command.VerifyImage;
 import io.sealift.coordinator.refusal.RefusedException;
-import io.sealift.coordinator.rules.AccountResources;
-import io.sealift.coordinator.rules.ImageRules;
 import io.sealift.coordinator.rules.UsableImages;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
@@ -29,12 +26,15 @@ import io.sealift.coordinator.view.ImageJson;
 import io.sealift.coordinator.view.ImageQuery;
 import io.sealift.coordinator.view.ListPage;
 import io.sealift.copy.ImageId;
+import io.sealift.copy.Right;
 import io.sealift.protocol.CommittedSnapshot;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /** {@code /v1/images}. */
@@ -67,11 +67,7 @@ public record ImagesResource(
 
   private record ImageTags(Map<String, String> tags) {}
 
-  /** Up to 10 accounts in each list, and at least one in both. */
-  private record ImageShares(
-      Optional<List<String>> addAccounts, Optional<List<String>> removeAccounts) {}
-
-  private record Found(Image image, List<TransferOffers.Download> disks) {}
+  private record Found(Image image, List<TransferOffers.Download> disks, Set<Right> rights) {}
 
   public void addTo(Routes routes) {
     routes
@@ -80,7 +76,6 @@ public record ImagesResource(
         .get("/v1/images/:imageId", this::getImage)
         .delete("/v1/images/:imageId", this::deleteImage, ImageDeletion.class)
         .post("/v1/images/:imageId/tags", this::tagImage)
-        .post("/v1/images/:imageId/share", this::shareImage)
         .forViewersToo("/v1/images/:imageId/download", this::downloadImage)
         .post("/v1/images/:imageId/verify", this::verifyImage);
   }
@@ -147,35 +142,6 @@ public record ImagesResource(
         subject -> Response.empty());
   }
 
-  /** Shares an image with accounts, or stops sharing it. */
-  private CompletionStage<Response> shareImage(Call call) {
-    ImageId id = call.id(ID, ImageId::new);
-    ImageShares body = call.body(ImageShares.class);
-    List<String> add = accounts("addAccounts", body.addAccounts());
-    List<String> remove = accounts("removeAccounts", body.removeAccounts());
-    if (add.isEmpty() && remove.isEmpty()) {
-      throw RefusedException.invalid("addAccounts", "name an account here or in removeAccounts");
-    }
-    Image image =
-        view.read(state -> new AccountResources(state, call.account()).image(id.value()))
-            .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id));
-    return commands.send(
-        call,
-        new ShareImage(image.region().value(), id.value(), add, remove),
-        subject -> Response.empty());
-  }
-
-  private static List<String> accounts(String field, Optional<List<String>> named) {
-    List<String> accounts = named.orElse(List.of());
-    if (accounts.size() > ImageRules.ACCOUNTS_PER_CALL) {
-      throw RefusedException.invalid(
-          field,
-          "at most %d accounts at once, not %d"
-              .formatted(ImageRules.ACCOUNTS_PER_CALL, accounts.size()));
-    }
-    return accounts;
-  }
-
   /** Decrypts and checks every block of an image. */
   private CompletionStage<Response> verifyImage(Call call) {
     call.requireNoBody();
@@ -183,16 +149,19 @@ public record ImagesResource(
         call, new VerifyImage(call.id(ID, ImageId::new)), OperationAccepted::response);
   }
 
-  /** Returns a ticket for each disk of an image. Agents accept tickets for 30 minutes. */
+  /**
+   * Returns a ticket for each disk of an own or shared image. Agents accept tickets for 30 minutes.
+   */
   private CompletionStage<Response> downloadImage(Call call) {
     call.requireNoBody();
     ImageId id = call.id(ID, ImageId::new);
     Found found =
         view.read(
             state ->
-                new AccountResources(state, call.account())
-                    .image(id.value())
-                    .map(image -> found(state, image))
+                state
+                    .image(id)
+                    .filter(image -> state.images().relation(call.account(), image).isPresent())
+                    .map(image -> found(state, call, image))
                     .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id)));
     return completedFuture(
         Response.ok(
@@ -200,18 +169,21 @@ public record ImagesResource(
                 call.identity(),
                 found.image().region(),
                 found.disks(),
-                TransferOffers.rights(call, id, found.image().keyReference()),
+                found.rights(),
                 clock.instant())));
   }
 
-  private static Found found(ClusterState state, Image image) {
+  private static Found found(ClusterState state, Call call, Image image) {
     UsableImages.require(state, image);
     List<TransferOffers.Download> disks =
         image
             .disks(state)
             .flatMap(snapshot -> snapshot.committed().map(data -> disk(snapshot, data)).stream())
             .toList();
-    return new Found(image, disks);
+    Set<Right> rights =
+        new HashSet<>(TransferOffers.rights(call, image.imageId(), image.keyReference()));
+    rights.addAll(state.shares().rights(call.account(), image));
+    return new Found(image, disks, rights);
   }
 
   private static TransferOffers.Download disk(Snapshot snapshot, CommittedSnapshot data) {

@@ -16,7 +16,7 @@ import { Copies } from './copies.js';
 import { Export } from './export.js';
 import { isMade, Key, Size, Source, Status } from './facts.js';
 import { DeleteImage } from './remove.js';
-import { Sharing } from './sharing.js';
+import { ImageSharing } from './sharing.js';
 import { EditTags, Tags } from './tags.js';
 
 export function Image({ view, session, mayChange: mayChangeOwn }) {
@@ -53,7 +53,6 @@ export function Image({ view, session, mayChange: mayChangeOwn }) {
   const verify = () => act('image.verifying', 'image.verified', async () => settled(await api.post(path + '/verify', {})));
   const repair = () => act('', '', async () => go(address('jobs', (await api.post(path + '/repair', {})).jobIds[0])));
   const write = (where) => act('image.exporting', 'image.exported', async () => settled(await api.post(path + '/export', where)));
-  const share = (accounts) => act('', 'sharing.changed', () => api.post(path + '/share', accounts));
   const tag = async (tags) => {
     await api.post(path + '/tags', { tags });
     close();
@@ -76,8 +75,8 @@ export function Image({ view, session, mayChange: mayChangeOwn }) {
     ${isOwn && html`<${Copies} imageId=${image.imageId} />`}
     <section class="section disks"><h2>${t('image.disks')}</h2>
       <${Table} caption=${t('image.disks')} columns=${DISKS()} rows=${image.disks} rowKey=${(disk) => disk.snapshotId} /></section>
-    ${isOwn && html`<${Sharing} image=${image} mayChange=${mayChange} onShare=${share} />`}
-    ${isAvailable && isOwn && html`<${Export} image=${image} mayChange=${mayChange} onExport=${write} />`}
+    ${isOwn && html`<${ImageSharing} image=${image} mayChange=${mayChange} onChanged=${found.again} />`}
+    ${isAvailable && html`<${Export} image=${image} mayChange=${mayChange} onExport=${write} />`}
     ${dialog === 'copy' && html`<${CopyDialog} sources=${[{ ...image, isShared: !isOwn }]} onClose=${close} onSubmitted=${(done) => {
       close();
       setSaid(done);

@@ -1,37 +1,74 @@
-// Sharing of an image with other accounts.
+// Sharing of a name, a version or a single image with other accounts.
 import { html, useState } from '../html.js';
+import { address, go } from '../address.js';
+import { api } from '../api.js';
 import { t } from '../i18n.js';
 import { SERVICE_KEY } from '../keys/names.js';
+import { Alert, failureText } from '../parts/basics.js';
 import { Asking } from '../parts/dialog.js';
+import { referenceOf } from '../versions/facts.js';
+import { isMade } from './facts.js';
 
 /** Why an image cannot be shared now. Empty if it can. */
 function reason(image) {
-  if (image.status !== 'AVAILABLE') return t('sharing.why.state');
+  if (image.status !== 'AVAILABLE' && !isMade(image)) return t('sharing.why.state');
   if (image.keyId === SERVICE_KEY) return t('sharing.why.key');
   return '';
 }
 
-export function Sharing({ image, mayChange, onShare }) {
-  const why = reason(image);
-  const [ending, setEnding] = useState('');
+export const ImageSharing = ({ image, ...rest }) => html`<${Sharing} ...${rest} why=${reason(image)} hint=${t('sharing.hint')}
+  choices=${[{ image: image.imageId }]} shares=${image.sharedWith.map((account) => ({ account, image: image.imageId }))} />`;
+
+export function FamilySharing({ family, ...rest }) {
+  const subject = ({ version, imageId, region }) => {
+    if (!version) return { image: family.name, text: t('sharing.all') };
+    const name = referenceOf(family, { version });
+    return imageId ? { image: imageId, text: `${name} (${region})` } : { image: name, text: name };
+  };
+  return html`<${Sharing} ...${rest} hint=${t('sharing.hint.family')} choices=${[{}, ...family.versions].map(subject)}
+    shares=${family.shares.map((share) => ({ account: share.account, ...subject(share) }))} />`;
+}
+
+/** @param choices what can be shared: its `image` for the API, and its `text`. Each share also has an `account` */
+function Sharing({ shares, choices, why = '', hint, mayChange, onChanged }) {
+  const [ending, setEnding] = useState(null);
+  const [failure, setFailure] = useState(null);
   const submit = (event) => {
     event.preventDefault();
-    const account = new FormData(event.target).get('account').trim();
-    event.target.reset();
-    onShare({ addAccounts: [account] });
+    const form = event.target;
+    const { account, image = choices[0].image } = Object.fromEntries(new FormData(form));
+    setFailure(null);
+    api.post('/v1/shares', { image, addAccounts: [account.trim()] }).then(() => {
+      form.elements.account.value = '';
+      onChanged();
+    }, setFailure);
   };
   return html`<section class="card sharing"><h2>${t('sharing')}</h2>
-    ${image.sharedWith.length === 0 ? html`<p class="soft">${t('sharing.none')}</p>` : html`<ul class="plain">${image.sharedWith.map((account) => html`<li key=${account} class="row">
-      <span>${account}</span>
-      ${mayChange && html`<button type="button" class="link danger" aria-label=${t('sharing.end.of', { account })} onClick=${() => setEnding(account)}>${t('sharing.end')}</button>`}</li>`)}</ul>`}
+    <div aria-live="polite">${shares.length === 0 ? html`<p class="soft">${t('sharing.none')}</p>` : html`<ul class="plain">${shares.map((share) => html`<li key=${share.account + '/' + share.image} class="row">
+      <span>${share.account}</span>${share.text && html`<span class="soft">${share.text}</span>`}
+      ${mayChange && html`<button type="button" class="link danger" aria-label=${t('sharing.end.of', share)} onClick=${() => setEnding(share)}>${t('sharing.end')}</button>`}</li>`)}</ul>`}</div>
+    ${failure && html`<${Alert}>${failureText(failure)}<//>`}
     ${mayChange && html`<form class="row" onSubmit=${submit}>
       <input id="share-account" name="account" aria-label=${t('sharing.account')} placeholder=${t('sharing.account')} required disabled=${why !== ''} autocomplete="off" aria-describedby="share-account-hint" />
+      ${choices.length > 1 && html`<select name="image" aria-label=${t('versions')}>${choices.map(({ image, text }) => html`<option key=${image} value=${image}>${text}</option>`)}</select>`}
       <button disabled=${why !== ''} aria-describedby="share-account-hint">${t('sharing.add')}</button></form>
-      <p class="hint" id="share-account-hint">${why || t('sharing.hint')}</p>`}
-    ${ending && html`<${Asking} title=${t('sharing.end.of', { account: ending })} go=${t('sharing.end')} ready danger=${t('sharing.end.what')} onClose=${() => setEnding('')}
+      <p class="hint" id="share-account-hint">${why || hint}</p>`}
+    ${ending && html`<${Asking} title=${t('sharing.end.of', ending)} go=${t('sharing.end')} ready danger=${t('sharing.end.what')} onClose=${() => setEnding(null)}
       onDo=${async () => {
-        await onShare({ removeAccounts: [ending] });
-        setEnding('');
+        await api.post('/v1/shares', { image: ending.image, removeAccounts: [ending.account] });
+        setEnding(null);
+        onChanged();
       }} />`}
   </section>`;
+}
+
+/** Lets the receiver end all its shares of a name. */
+export function DropShare({ name }) {
+  const [asking, setAsking] = useState(false);
+  return html`<button type="button" onClick=${() => setAsking(true)}>${t('sharing.drop')}</button>
+    ${asking && html`<${Asking} title=${t('sharing.drop')} go=${t('sharing.drop')} ready danger=${t('sharing.drop.what', { name })} onClose=${() => setAsking(false)}
+      onDo=${async () => {
+        await api.post('/v1/shares/drop', { image: name });
+        go(address('images', '', { owner: 'others' }));
+      }} />`}`;
 }

@@ -35,7 +35,7 @@ const COLUMNS = () => [
 
 function Confirm({ accessKeys, shares, rules, onClose, onConfirm }) {
   const keys = accessKeys.map(({ accessKeyId, accountId }) => ({ id: accessKeyId, text: html`<span>${accountId} <code>${accessKeyId}</code></span>` }));
-  const shared = shares.map(({ share, ...about }) => ({ id: share, text: t('restore.share', about) }));
+  const shared = shares.map(({ share, ...about }) => ({ id: share, text: t('restore.share', { region: t('region.all'), ...about }) }));
   const confirm = (form) => onConfirm([...keys, ...shared].map(({ id }) => id).filter((id) => !form.has(id)));
   const group = (title, rights) => rights.length > 0 && html`<fieldset><legend>${title}</legend>
     ${rights.map(({ id, text }) => html`<label key=${id} class="row"><input type="checkbox" name=${id} defaultChecked /> ${text}</label>`)}</fieldset>`;

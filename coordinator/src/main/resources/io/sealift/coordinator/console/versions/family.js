@@ -6,6 +6,7 @@ import { api } from '../api.js';
 import { duration, sentText } from '../format.js';
 import { knows, t } from '../i18n.js';
 import { Key } from '../images/facts.js';
+import { DropShare, FamilySharing } from '../images/sharing.js';
 import { ImportButton } from '../import/button.js';
 import { Uploads } from '../import/running.js';
 import { keyText } from '../keys/names.js';
@@ -41,6 +42,7 @@ export function Family({ view, session, mayChange, narrow }) {
           { text: t('version.deleteAll'), danger: true, why: pinned && t('version.deleteAll.pinned', { name: referenceOf(family, pinned) }), onPress: () => act('deleteAll', family) },
         ]} />`}
         ${isOwner && latest && family.versionCount > 1 && html`<button type="button" onClick=${() => act('rollback', family, latest)}>${t('version.rollback')}</button>`}
+        ${!isOwn && !session.scope && html`<${DropShare} name=${`${account}/${family.name}`} />`}
         ${mayChange && latest && isUsable(latest) && html`<button type="button" onClick=${() => act('copy', family, latest)}>${t('copy.image')}</button>`}
         ${isOwn && mayImport(session) && html`<${ImportButton} name=${family.name} region=${view.query.region} />`}</div><//>
     ${acting}
@@ -52,7 +54,8 @@ export function Family({ view, session, mayChange, narrow }) {
       <${Table} caption=${t('versions')} rows=${family.versions.map((version) => ({ family, version }))} rowKey=${({ version }) => referenceOf(family, version)}
         columns=${columnsFor({ family, opened, isOwn, act: mayChange && act, onOpen: (version) => narrow({ version }) })}
         below=${({ version }) => version.version === opened && html`<${Copies} family=${family} version=${version} />`} />
-      ${family.versionCount > family.versions.length && html`<p><button type="button" class="link" onClick=${() => narrow({ all: 'yes' })}>${t('versions.all', { n: family.versionCount })}</button></p>`}</section>`;
+      ${family.versionCount > family.versions.length && html`<p><button type="button" class="link" onClick=${() => narrow({ all: 'yes' })}>${t('versions.all', { n: family.versionCount })}</button></p>`}</section>
+    ${isOwn && !session.scope && html`<${FamilySharing} family=${family} mayChange=${mayChange} onChanged=${found.again} />`}`;
 }
 
 const columnsFor = ({ family, opened, isOwn, act, onOpen }) => [

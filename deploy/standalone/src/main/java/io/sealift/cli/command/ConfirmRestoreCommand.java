@@ -171,7 +171,7 @@ public final class ConfirmRestoreCommand extends ClientCommand {
                   .formatted(
                       share.path("name").asText(),
                       share.path("owner").asText(),
-                      share.path("region").asText())));
+                      share.path("region").asText("all regions"))));
     }
     return rows;
   }

@@ -39,7 +39,8 @@ final class FieldNames {
           "--grace");
 
   /** These name no option, and the reason says enough. */
-  private static final Set<String> DROPPED = Set.of("account", "authorization");
+  private static final Set<String> DROPPED =
+      Set.of("addAccounts", "removeAccounts", "account", "authorization");
 
   private static final int MOST_SHOWN_CHARACTERS = 60;
 

@@ -82,7 +82,8 @@ public record ObjectFinder(RestClient client) {
       return text.matches(prefix + "[a-z0-9]{1,32}");
     }
 
-    private boolean isWholeId(String text) {
+    /** Whether the text is as long as an id, and has its form. */
+    public boolean isWholeId(String text) {
       return hasIdForm(text) && text.length() >= prefix.length() + RANDOM_CHARACTERS;
     }
   }
@@ -201,7 +202,7 @@ public record ObjectFinder(RestClient client) {
     String advice =
         kind == Kind.JOB
             ? "'job list' shows recent jobs, and an archived job needs its whole id, as does"
-                  + " another account's"
+                + " another account's"
             : "'%s list' shows all".formatted(kind.noun());
     return new CommandFailure(
         ExitCode.NOT_FOUND, "no %s \"%s\"%s; %s".formatted(kind.noun(), given, where, advice));

@@ -31,6 +31,10 @@ final class Examples {
               "account quota",
               List.of(
                   "account quota ci 500G --region south", "account quota ci none --region south")),
+          Map.entry(
+              "image share", List.of("image share web partner", "image share web:7 partner,qa")),
+          Map.entry(
+              "image unshare", List.of("image unshare web partner", "image unshare alice/web")),
           Map.entry("key create", List.of("key create prod --region south")),
           Map.entry(
               "image import",

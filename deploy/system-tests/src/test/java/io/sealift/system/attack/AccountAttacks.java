@@ -242,7 +242,7 @@ record AccountAttacks(Scene scene) {
       tally.attack("Bob: %s: %s".formatted(line, answer), () -> answer.body().contains(Scene.NOTE));
     }
     for (String line : OWNED) {
-      if (line.matches("(POST|DELETE) /v1/images/\\{image}.*")) {
+      if (line.matches("(POST|DELETE) /v1/images/\\{image}.*") && !line.endsWith("/download")) {
         tally.attack("Bob, with a share: " + line, call(scene.bob, line), 403, 404);
       }
     }

@@ -127,6 +127,7 @@ class AttackIT {
         new Kind("an administrator's hidden look", local.map(dir -> quotas::withoutARecord)),
         new Kind("sealed segments", tickets::byBlockPort),
         new Kind("a share that was taken back", rights::afterAShare),
+        new Kind("reads after a share has ended", rights::afterASharedRead),
         new Kind("a disabled access key", rights::afterADisabledKey),
         new Kind("a deleted image", rights::afterADeletion),
         new Kind("hostile disk files", files::byDiskFiles),

@@ -15,6 +15,8 @@ record NameAttacks(Scene scene) {
       /v1/versions/withdraw {"image":"%s","force":true}
       /v1/versions/release {"image":"%s"}
       /v1/versions/pin {"image":"%s"}
+      /v1/shares {"image":"%s","addAccounts":["administrator"]}
+      /v1/shares {"image":"%s","removeAccounts":["administrator"]}
       /v1/versions/unpin {"image":"%s"}
       /v1/versions/delete {"image":"%s"}
       """

@@ -38,6 +38,37 @@ record RightsAttacks(Scene scene) {
     }
   }
 
+  private void share(String change, String image) throws Exception {
+    ObjectNode request = object().put("image", image);
+    request.putArray(change).add(scene.bob.account()).add(scene.viewer.account());
+    scene.client(scene.alice).post("/v1/shares", request);
+  }
+
+  /** Bob and a viewer read under each kind of share. The viewer drops it, and Bob loses it. */
+  void afterASharedRead(Tally tally) throws Exception {
+    String id = scene.name("image");
+    String key = scene.client(scene.bob).createKey(scene.name("region"));
+    for (String image : List.of(scene.fill("{alice}/{name}"), scene.fill("{alice}/{name}:1"), id)) {
+      String drop = object().put("image", image).toString();
+      share("addAccounts", image);
+      Call bobs = new TicketAttacks(scene).firstSegment(scene.bob, id);
+      Call viewers = new TicketAttacks(scene).firstSegment(scene.viewer, id);
+      String copy = scene.slowCopy(scene.bob, scene.name("region"), key);
+      tally.control("the viewer reads", () -> !isStillTrue(() -> !viewers.send().is(200)));
+      tally.control("the viewer drops it", scene.viewer.rest("POST", "/v1/shares/drop", drop));
+      tally.attack("the viewer reads on", () -> isStillTrue(() -> viewers.send().is(200)));
+      tally.attack(
+          "a drop without a share", scene.viewer.rest("POST", "/v1/shares/drop", drop), 404);
+      tally.control("Bob still reads", bobs);
+      tally.control("Bob still copies", () -> state(copy).equals("RUNNING"));
+      share("removeAccounts", image);
+      tally.attack("Bob reads on", () -> isStillTrue(() -> bobs.send().is(200)));
+      tally.attack("Bob copies on", () -> isStillTrue(() -> state(copy).equals("RUNNING")));
+      tally.attack(
+          "a new ticket", scene.bob.rest("POST", "/v1/images/" + id + "/download", ""), 404);
+    }
+  }
+
   private void share(String change) throws Exception {
     ObjectNode request = object();
     request.putArray(change).add(scene.bob.account());

@@ -166,6 +166,18 @@ class ConsoleIT {
     assertThat(user.page().locator(".sharing")).containsText("Not shared");
     partner.open("#/images?owner=others");
     assertThat(partner.heading("No shared images")).isVisible();
+
+    user.open("#/versions/shared");
+    user.page().locator(".sharing select").selectOption("shared:1");
+    user.page().locator("#share-account").fill("partner");
+    user.page().locator(".sharing form button").click();
+    assertThat(user.page().locator(".sharing li")).containsText("shared:1");
+    user.examine("versions-shared");
+    partner.open("#/versions/shared?account=administrator");
+    partner.button("Drop share").click();
+    partner.examine("share-drop");
+    partner.confirm();
+    assertThat(partner.heading("No shared images")).isVisible();
   }
 
   @Test

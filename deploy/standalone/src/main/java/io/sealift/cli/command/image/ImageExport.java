@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.client.JobWatcher;
 import io.sealift.cli.client.RestClient;
-import io.sealift.cli.client.RestFailure;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.ObjectArgument;
 import io.sealift.cli.command.ObjectFinder;
@@ -126,20 +125,7 @@ public final class ImageExport extends ClientCommand {
     ObjectNode empty = StrictJson.mapper().createObjectNode();
     String path = "/v1/images/%s/download".formatted(found.path("imageId").asText());
     TransferOffer.Source offers = () -> TransferOffer.read(patient.postRepeatable(path, empty));
-    JsonNode answer;
-    try {
-      answer = patient.postRepeatable(path, empty);
-    } catch (RestFailure e) {
-      // Only the owner sees the key of an image.
-      if (e.code().equals("NOT_FOUND") && found.has("owner") && !found.has("keyName")) {
-        throw new CommandFailure(
-            ExitCode.NOT_FOUND,
-            "%s belongs to %s; copy it first, and export your copy"
-                .formatted(Wording.version(found), found.path("owner").asText()),
-            e);
-      }
-      throw e;
-    }
+    JsonNode answer = patient.postRepeatable(path, empty);
     return new DiskDownload.Route(
         TransferOffer.read(answer),
         offers,

@@ -34,13 +34,11 @@ final class FamilyTable {
    * Collects the rows.
    *
    * @param region shows only this region, and only the versions that it has or waits for
-   * @param withOwners whether the names start with their accounts
    */
-  FamilyTable(List<JsonNode> families, Optional<String> region, boolean withOwners) {
+  FamilyTable(List<JsonNode> families, Optional<String> region) {
     this.families = List.copyOf(families);
     for (JsonNode family : families) {
-      String name =
-          (withOwners ? family.path("owner").asText() + "/" : "") + family.path("name").asText();
+      String name = family.path("name").asText();
       for (JsonNode version : family.path("versions")) {
         Map<String, JsonNode> copies = new TreeMap<>();
         version.path("regions").forEach(copy -> copies.put(copy.path("region").asText(), copy));
@@ -85,6 +83,7 @@ final class FamilyTable {
     families.stream()
         .filter(family -> family.has("rule"))
         .forEach(family -> notes.add(rule(family)));
+    families.forEach(family -> addShares(family, notes));
     rows.forEach(row -> addReasons(row, notes, now));
     if (!notes.isEmpty()) {
       printout.line("");
@@ -128,6 +127,21 @@ final class FamilyTable {
     return "%d of %d ok".formatted(row.copies().size() - others.size(), row.copies().size())
         + (others.isEmpty() ? "" : "; " + named)
         + (others.size() > MOST_NAMED ? " and more" : "");
+  }
+
+  private static void addShares(JsonNode family, List<String> notes) {
+    Map<String, List<String>> accounts = new LinkedHashMap<>();
+    for (JsonNode share : family.path("shares")) {
+      String images =
+          family.path("name").asText()
+              + (share.has("version") ? ":" + share.path("version").asText() : " (all versions)")
+              + (share.has("region") ? " in " + share.path("region").asText() : "");
+      accounts
+          .computeIfAbsent(images, any -> new ArrayList<>())
+          .add(share.path("account").asText());
+    }
+    accounts.forEach(
+        (images, names) -> notes.add(images + " is shared with " + String.join(", ", names)));
   }
 
   private static void addReasons(Row row, List<String> notes, Instant now) {

@@ -1,0 +1,127 @@
+package io.sealift.coordinator.api.rest;
+
+import io.sealift.coordinator.api.http.Call;
+import io.sealift.coordinator.api.http.Commands;
+import io.sealift.coordinator.api.http.Response;
+import io.sealift.coordinator.api.http.Routes;
+import io.sealift.coordinator.command.CatalogCommand;
+import io.sealift.coordinator.command.FamilyCommand;
+import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.rules.AccountResources;
+import io.sealift.coordinator.rules.ImageRules;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.view.ClusterView;
+import io.sealift.copy.ImageId;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/** {@code /v1/shares}, and the shares of a single image. */
+public record SharesResource(ClusterView view, Commands commands) {
+  /** Up to 10 accounts in each list, and at least one in both. */
+  private record ImageShares(
+      Optional<List<String>> addAccounts, Optional<List<String>> removeAccounts) {}
+
+  /**
+   * Up to 10 accounts in each list, and at least one in both.
+   *
+   * @param image a bare name for all versions, a version as {@code web:7}, or the id of a single
+   *     image
+   */
+  private record ShareChange(
+      String image, Optional<List<String>> addAccounts, Optional<List<String>> removeAccounts) {}
+
+  /**
+   * @param image a name as {@code OWNER/web}, a version as {@code OWNER/web:7}, or an id
+   */
+  private record ShareDrop(String image) {}
+
+  /**
+   * @param image the name, the version with its number, or the id
+   */
+  private record SharesChanged(String image) {}
+
+  public void addTo(Routes routes) {
+    routes
+        .post("/v1/images/:imageId/share", this::shareImage)
+        .post("/v1/shares", this::changeShares)
+        .forViewersToo("/v1/shares/drop", this::dropShare);
+  }
+
+  /** Shares an image with accounts, or stops sharing it. */
+  private CompletionStage<Response> shareImage(Call call) {
+    ImageId id = call.id("imageId", ImageId::new);
+    ImageShares body = call.body(ImageShares.class);
+    FamilyCommand.ChangeShares change =
+        checked(id.value(), body.addAccounts(), body.removeAccounts());
+    Image image =
+        view.read(state -> new AccountResources(state, call.account()).image(id.value()))
+            .orElseThrow(() -> RefusedException.notFound("imageId", "there is no " + id));
+    return commands.send(
+        call,
+        new CatalogCommand.ShareImage(
+            image.region().value(), id.value(), change.add(), change.remove()),
+        subject -> Response.empty());
+  }
+
+  /**
+   * Shares a name or a version with its later images. Removing an account also ends its narrower
+   * shares.
+   */
+  private CompletionStage<Response> changeShares(Call call) {
+    ShareChange body = call.body(ShareChange.class);
+    audit(call, body.image());
+    return commands.send(
+        call,
+        checked(body.image(), body.addAccounts(), body.removeAccounts()),
+        image -> Response.ok(new SharesChanged(image)));
+  }
+
+  /** Ends a share that you have received. */
+  private CompletionStage<Response> dropShare(Call call) {
+    ShareDrop body = call.body(ShareDrop.class);
+    audit(call, body.image());
+    return commands.send(
+        call,
+        new FamilyCommand.DropShare(body.image()),
+        image -> Response.ok(new SharesChanged(image)));
+  }
+
+  private void audit(Call call, String text) {
+    // The audit log finds an id by itself.
+    FamiliesResource.audit(
+        view,
+        call,
+        text,
+        reference ->
+            reference.image().isPresent()
+                ? Stream.empty()
+                : reference
+                    .named(text)
+                    .map(id -> Stream.of(reference.version()))
+                    .orElseGet(reference.family()::newestFirst));
+  }
+
+  private static FamilyCommand.ChangeShares checked(
+      String image, Optional<List<String>> add, Optional<List<String>> remove) {
+    FamilyCommand.ChangeShares change =
+        new FamilyCommand.ChangeShares(
+            image, accounts("addAccounts", add), accounts("removeAccounts", remove));
+    if (change.add().isEmpty() && change.remove().isEmpty()) {
+      throw RefusedException.invalid("addAccounts", "name an account here or in removeAccounts");
+    }
+    return change;
+  }
+
+  private static List<String> accounts(String field, Optional<List<String>> named) {
+    List<String> accounts = named.orElse(List.of());
+    if (accounts.size() > ImageRules.ACCOUNTS_PER_CALL) {
+      throw RefusedException.invalid(
+          field,
+          "at most %d accounts at once, not %d"
+              .formatted(ImageRules.ACCOUNTS_PER_CALL, accounts.size()));
+    }
+    return accounts;
+  }
+}

@@ -1,0 +1,85 @@
+package io.sealift.coordinator.state;
+
+import io.sealift.copy.AccountId;
+import io.sealift.copy.Right;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Derived index: the shares that cover an image, whether they name it, its version or its name.
+ * {@link ImageIndex#relation} decides from them who sees the image.
+ */
+public final class ShareIndex {
+  private record Subject(FamilyId family, Optional<Integer> number) {}
+
+  private final ClusterState state;
+  private final Map<Subject, List<FamilyShare>> shares = new HashMap<>();
+
+  ShareIndex(ClusterState state) {
+    this.state = state;
+  }
+
+  /** {@link ImageIndex} calls this, because it needs the shares before and after the change. */
+  void changed(@Nullable FamilyShare before, @Nullable FamilyShare after) {
+    if (before != null) {
+      Groups.remove(shares, new Subject(before.family(), before.number()), before);
+    }
+    if (after != null) {
+      List<FamilyShare> group =
+          shares.computeIfAbsent(
+              new Subject(after.family(), after.number()), any -> new ArrayList<>());
+      group.add(after);
+      group.sort(Comparator.comparing(FamilyShare::account));
+    }
+  }
+
+  /** Returns the shares of all versions of the name, and then those of this version. */
+  public Stream<FamilyShare> covering(VersionId version) {
+    return Stream.of(Optional.<Integer>empty(), Optional.of(version.number()))
+        .flatMap(
+            number ->
+                shares.getOrDefault(new Subject(version.family(), number), List.of()).stream());
+  }
+
+  /** Returns one share for each account that sees the image, or will see it when it is finished. */
+  public List<ImageProfile.Share> of(Image image) {
+    return of(image, ImageProfile.of(state, image.imageId()));
+  }
+
+  /** Does the same as if the image had this profile. */
+  public List<ImageProfile.Share> of(Image image, ImageProfile profile) {
+    if (shares.isEmpty()) {
+      return profile.shares();
+    }
+    Map<AccountId, ImageProfile.Share> all = new LinkedHashMap<>();
+    profile.shares().forEach(share -> all.put(share.account(), share));
+    covering(image.version())
+        .forEach(
+            share ->
+                all.putIfAbsent(
+                    share.account(), new ImageProfile.Share(share.account(), share.since())));
+    return List.copyOf(all.values());
+  }
+
+  /**
+   * Returns the rights that a ticket needs from shares. They are those of the widest share, because
+   * no narrower one can outlive it. The reader must see the image.
+   */
+  public Set<Right> rights(AccountId reader, Image image) {
+    return image.account().equals(reader)
+        ? Set.of()
+        : covering(image.version())
+            .filter(share -> share.account().equals(reader))
+            .findFirst()
+            .map(FamilyShare::rights)
+            .orElseGet(() -> Set.of(Right.share(image.imageId(), reader)));
+  }
+}
