@@ -163,6 +163,13 @@ public final class PageIndexes {
     try {
       filling.fill(empty.index(), unwanted);
       empty.isFilled().complete(true);
+      Duration took = Duration.ofNanos(System.nanoTime() - empty.sinceNanos());
+      if (took.compareTo(patience) > 0) {
+        LOGGER
+            .atInfo()
+            .addKeyValue("seconds", took.toSeconds())
+            .log("the older version is indexed; moved pages were sent meanwhile");
+      }
     } catch (FailureException e) {
       LOGGER.atInfo().addKeyValue("reason", e.getMessage()).log("the older version is not indexed");
     } finally {

@@ -86,7 +86,7 @@ class GreedyAccountTest {
     }
     BlockConnection last = stalled.get(stalled.size() - 1);
     assertThat(last.readHead(StopSignal.NONE).status()).isEqualTo(200);
-    assertThat(UserCalls.open(KEY, UserCalls.untilRefusal(last)).statusCode()).isEqualTo(503);
+    assertThat(UserCalls.open(KEY, UserCalls.untilRefusal(last)).statusCode()).isEqualTo(429);
     assertThat(cluster.download(cluster.north, OTHERS, 0).statusCode()).isEqualTo(200);
   }
 }

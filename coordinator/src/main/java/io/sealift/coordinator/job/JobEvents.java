@@ -129,7 +129,10 @@ record JobEvents(IdSource ids) {
     data.put("name", family.id().name());
     data.put("version", version.number());
     version.label().ifPresent(label -> data.put("label", label));
-    version.importedFrom().ifPresent(file -> data.put("checksum", file.checksum()));
+    version
+        .importedFrom()
+        .flatMap(ImportedFrom::checksum)
+        .ifPresent(sum -> data.put("checksum", sum));
     version
         .importedFrom()
         .flatMap(ImportedFrom::address)

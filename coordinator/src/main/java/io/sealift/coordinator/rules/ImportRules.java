@@ -173,7 +173,7 @@ public final class ImportRules {
   }
 
   private static void requireValid(ImportedFrom file) {
-    if (!CHECKSUM.matcher(file.checksum()).matches()) {
+    if (file.checksum().filter(sum -> !CHECKSUM.matcher(sum).matches()).isPresent()) {
       throw RefusedException.invalid(
           "importedFrom.checksum", "must be sha256: or sha512: and the digits in lower case");
     }

@@ -52,7 +52,7 @@ final class TestVersions {
             Optional.of(
                 new ImportedFrom(
                     Optional.of("https://images.example/web.qcow2"),
-                    "sha256:" + "0".repeat(64),
+                    Optional.of("sha256:" + "0".repeat(64)),
                     Optional.of("qcow2"))),
             true,
             Optional.of(TestEntities.AT),

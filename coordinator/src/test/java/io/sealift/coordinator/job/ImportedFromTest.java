@@ -25,7 +25,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ImportedFromTest {
   private static final String CHECKSUM = "sha256:" + "a".repeat(64);
   private static final ImportedFrom FILE =
-      new ImportedFrom(Optional.of("https://images.example/web.qcow2"), CHECKSUM, empty());
+      new ImportedFrom(
+          Optional.of("https://images.example/web.qcow2"), Optional.of(CHECKSUM), empty());
 
   private final TestFamily web = new TestFamily();
 
@@ -93,7 +94,7 @@ class ImportedFromTest {
         "https://host/secret\u001b"
       })
   void anAddressWithASecretIsRefusedAndNotRepeated(String address) {
-    ImportedFrom file = new ImportedFrom(Optional.of(address), CHECKSUM, empty());
+    ImportedFrom file = new ImportedFrom(Optional.of(address), Optional.of(CHECKSUM), empty());
 
     assertThat(web.refusal(new Command.SubmitImport(request("x86_64", file))))
         .contains("importedFrom.address")
@@ -107,7 +108,7 @@ class ImportedFromTest {
     assertThat(
             web.refusal(
                 new Command.SubmitImport(
-                    request("i386", new ImportedFrom(empty(), "md5:0", empty())))))
+                    request("i386", new ImportedFrom(empty(), Optional.of("md5:0"), empty())))))
         .contains("importedFrom.checksum");
   }
 }

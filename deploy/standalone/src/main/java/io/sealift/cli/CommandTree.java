@@ -22,6 +22,7 @@ import io.sealift.cli.context.ContextAction;
 import io.sealift.cli.context.ContextList;
 import io.sealift.cli.context.LoginCommand;
 import io.sealift.cli.context.StatusCommand;
+import io.sealift.cli.download.Address;
 import io.sealift.cli.help.CommandHelp;
 import io.sealift.cli.help.CompletionCommand;
 import io.sealift.cli.help.HelpCommand;
@@ -40,6 +41,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import picocli.CommandLine;
+import picocli.CommandLine.TypeConversionException;
 
 /** All commands, assembled by hand. A run creates only the commands that it needs. */
 final class CommandTree {
@@ -235,6 +237,9 @@ final class CommandTree {
   private static final class PathConverter implements CommandLine.ITypeConverter<Path> {
     @Override
     public Path convert(String text) {
+      if (Address.isUrl(text.strip())) {
+        throw new TypeConversionException("must be a local path, not a URL");
+      }
       if (text.isBlank()) {
         throw new CommandLine.TypeConversionException("must not be empty");
       }

@@ -120,7 +120,7 @@ class UrlImportTest extends WithTransfers {
           URL                                    | a URL needs --checksum
           URL --no-checksum --checksum x         | exclude each other
           URL --checksum md5:00                  | must be sha256:
-          URL --no-checksum --data-disk URL      | --data-disk: URLs are not supported
+          URL --no-checksum --data-disk URL      | must be a local path
           URL URL                                | Unmatched argument
           URL --size=URL                         | --size
           ftp://me:secret@host/a.raw             | only https:// and http://

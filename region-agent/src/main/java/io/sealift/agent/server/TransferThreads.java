@@ -39,6 +39,15 @@ final class TransferThreads implements AutoCloseable {
     startWaiting();
   }
 
+  /** Takes a transfer out of the queue. Returns false if it has started. */
+  synchronized boolean withdraw(AccountId account, Runnable transfer) {
+    boolean waited = waiting.remove(new Waiting(account, transfer));
+    if (waited) {
+      waitingPlaces.free(account);
+    }
+    return waited;
+  }
+
   private void startWaiting() {
     Iterator<Waiting> oldest = waiting.iterator();
     while (oldest.hasNext()) {

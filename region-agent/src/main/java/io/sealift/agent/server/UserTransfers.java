@@ -19,8 +19,10 @@ import io.sealift.ticket.TransferTicket;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -34,6 +36,12 @@ public final class UserTransfers implements AutoCloseable {
       Pattern.compile("/v1/uploads/(s-[a-z0-9]{1,32})/(\\d{1,9})/(a-[a-z0-9]{1,32})");
   private static final Pattern DOWNLOAD_FACTS =
       Pattern.compile("/v1/downloads/(s-[a-z0-9]{1,32})/(\\d{1,9})/(digest|map)");
+
+  /**
+   * A client takes a minute of silence for a broken connection. So it learns earlier that it must
+   * wait.
+   */
+  private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
   private final Vertx vertx;
   private final TicketGate gate;
@@ -189,21 +197,40 @@ public final class UserTransfers implements AutoCloseable {
   // Every exception must end the request. Otherwise the client would wait until its timeout.
   @SuppressWarnings("checkstyle:IllegalCatch")
   private void run(TransferTicket.OfUser ticket, Answers answers, Work work, Runnable end) {
+    Runnable busy =
+        () -> {
+          answers.refuse(new HttpRefusalException(429, "the agent is busy with other transfers"));
+          end.run();
+        };
+    // The timer would keep the buffers of a finished transfer.
+    AtomicLong timer = new AtomicLong();
+    Runnable transfer =
+        () ->
+            TraceScope.run(
+                answers.trace(),
+                () -> {
+                  vertx.cancelTimer(timer.get());
+                  try {
+                    work.run();
+                  } catch (Exception e) {
+                    answers.fail(e);
+                  } finally {
+                    end.run();
+                  }
+                });
+    timer.set(
+        vertx.setTimer(
+            MAX_WAIT.toMillis(),
+            late -> {
+              if (threads.withdraw(ticket.account(), transfer)) {
+                busy.run();
+              }
+            }));
     try {
-      TraceScope.over(task -> threads.execute(ticket.account(), task), answers.trace())
-          .execute(
-              () -> {
-                try {
-                  work.run();
-                } catch (Exception e) {
-                  answers.fail(e);
-                } finally {
-                  end.run();
-                }
-              });
+      threads.execute(ticket.account(), transfer);
     } catch (RejectedExecutionException e) {
-      answers.refuse(new HttpRefusalException(503, "too many transfers at once"));
-      end.run();
+      vertx.cancelTimer(timer.get());
+      busy.run();
     }
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.copy.AccountId;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
@@ -42,6 +43,24 @@ class TransferThreadsTest {
       assertThat(done.await(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
       released.release(accepted.get());
       assertThat(ended.tryAcquire(accepted.get(), PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
+    }
+  }
+
+  @Test
+  void aWithdrawnTransferNeverRuns() throws Exception {
+    Semaphore released = new Semaphore(0);
+    AtomicInteger runs = new AtomicInteger();
+    Runnable first = released::acquireUninterruptibly;
+    Runnable second = runs::incrementAndGet;
+    CountDownLatch third = new CountDownLatch(1);
+    try (TransferThreads threads = new TransferThreads(1)) {
+      List.of(first, second, third::countDown).forEach(each -> threads.execute(SLOW, each));
+
+      assertThat(threads.withdraw(SLOW, first)).isFalse();
+      assertThat(threads.withdraw(SLOW, second)).isTrue();
+      released.release();
+      assertThat(third.await(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
+      assertThat(runs).hasValue(0);
     }
   }
 }

@@ -51,8 +51,8 @@ export function Accounts() {
       <button type="button" class="primary" onClick=${() => setOpen({ action: 'create' })}><${Icon} name="plus" />${t('accounts.create')}</button><//>
     ${problem && html`<${Alert}>${failureText(problem)}<//>`}
     ${!found.value && !problem && html`<${Loading} />`}
-    ${found.value && html`<${Table} caption=${t('nav.accounts')} columns=${columns} rows=${found.value.accounts} rowKey=${(account) => account.accountId} />
-      <section><h2>${t('accounts.keys')}</h2>
+    ${found.value && html`<div class="section"><${Table} caption=${t('nav.accounts')} columns=${columns} rows=${found.value.accounts} rowKey=${(account) => account.accountId} /></div>
+      <section class="section"><h2>${t('accounts.keys')}</h2>
         <${Table} caption=${t('accounts.keys')} columns=${keyColumns(change, setOpen)} rowKey=${(key) => key.accessKeyId}
           rows=${found.value.accounts.flatMap(({ accountId, accessKeys }) => accessKeys.map((key) => ({ ...key, accountId })))} /></section>`}
     ${open && open.action === 'create' && html`<${Create} onClose=${close} onCreate=${(form) => create('/v1/accounts', { accountId: form.get('accountId').trim(), role: form.get('role') })} />`}

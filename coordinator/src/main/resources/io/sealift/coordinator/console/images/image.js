@@ -118,7 +118,7 @@ const Facts = ({ image, isOwn }) => html`<dl class="facts">
   ${image.architecture && html`<div><dt>${t('image.architecture')}</dt><dd>${image.architecture}</dd></div>`}
   ${image.bootMode && html`<div><dt>${t('image.bootMode')}</dt><dd>${image.bootMode}</dd></div>`}
   ${image.importedFrom?.address && html`<div class="whole-row"><dt>${t('image.address')}</dt><dd>${image.importedFrom.address}</dd></div>`}
-  ${image.importedFrom && html`<div class="whole-row"><dt>${t('image.checksum')}</dt><dd><code>${image.importedFrom.checksum}</code></dd></div>`}
+  ${image.importedFrom?.checksum && html`<div class="whole-row"><dt>${t('image.checksum')}</dt><dd><code>${image.importedFrom.checksum}</code></dd></div>`}
   ${image.resourceGroup && html`<div><dt>${t('group')}</dt><dd>${image.resourceGroup}</dd></div>`}
   ${image.description && html`<div><dt>${t('image.description')}</dt><dd>${image.description}</dd></div>`}
   ${Object.keys(image.tags).length > 0 && html`<div><dt>${t('images.tags')}</dt><dd><${Tags} tags=${image.tags} /></dd></div>`}

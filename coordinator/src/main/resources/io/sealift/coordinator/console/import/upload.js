@@ -14,11 +14,12 @@ const TRIES = 8;
 const COMPARING_TRIES = 2;
 // How many versions are searched for the one before an import.
 const NEAR = 10;
+const TOO_MANY = 429;
 const BUSY = 409;
 const BROKEN = 500;
 
 const pause = (tries = 1) => new Promise((resolve) => setTimeout(resolve, PAUSE * 2 ** (tries - 1)));
-const isPassing = ({ status }) => status === 0 || status >= BROKEN;
+const isPassing = ({ status }) => status === 0 || status === TOO_MANY || status >= BROKEN;
 const digest = async (bytes) => new Uint8Array(await crypto.subtle.digest('SHA-256', bytes));
 const hex = (bytes) => Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
 const encoded = (bytes) => btoa(String.fromCharCode(...bytes));
@@ -83,7 +84,7 @@ async function exchange(offer, segment, withProofs, sent, onShare, signal) {
 
 /** The failure of a transfer that did not end with "done". */
 function failureOf({ status, reason } = { status: BROKEN, reason: '' }) {
-  const general = status >= BROKEN ? 'UNAVAILABLE' : status === BUSY ? 'CONFLICT' : 'INVALID';
+  const general = isPassing({ status }) ? 'UNAVAILABLE' : status === BUSY ? 'CONFLICT' : 'INVALID';
   const { code = general, message = reason } = reason.startsWith('{') ? JSON.parse(reason) : {};
   return new ApiFailure(status, code, message);
 }

@@ -50,9 +50,18 @@ public final class ImageRepair extends FollowingCommand {
     if (from != null) {
       body.put("from", from);
     }
-    JsonNode accepted = client.post("/v1/images/%s/repair".formatted(imageId), body);
+
     ObjectNode result = StrictJson.mapper().createObjectNode().put("imageId", imageId);
     ArrayNode jobs = result.putArray("jobs");
+    if (found.path("status").asText().equals("AVAILABLE")) {
+      // The region's own repair may have been faster.
+      printout.result(result.put("repaired", false));
+      printout.line(
+          "%s has no known damage, or is already repaired; image verify checks it"
+              .formatted(imageId));
+      return ExitCode.DONE;
+    }
+    JsonNode accepted = client.post("/v1/images/%s/repair".formatted(imageId), body);
     ExitCode code = ExitCode.DONE;
     for (JsonNode jobId : accepted.path("jobIds")) {
       JsonNode ended = follow(client, jobId.asText());

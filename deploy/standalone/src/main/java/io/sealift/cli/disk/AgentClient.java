@@ -208,12 +208,14 @@ final class AgentClient {
     if (status == NO_SPACE) {
       return new RegionFullException(words);
     }
+    if (status == TOO_MANY) {
+      return new AgentBusyException(words);
+    }
     // After a conflict, a new offer shows whether the job was paused or cancelled.
     boolean passing =
         status == UNAUTHORIZED
             || status == REQUEST_TIMEOUT
             || status == CONFLICT
-            || status == TOO_MANY
             || status >= FIRST_SERVER_ERROR;
     return passing ? new IOException(words) : new TransferRefusedException(words);
   }

@@ -33,6 +33,11 @@ final class SegmentTransfers {
   /** A restart of an agent fails one or two attempts, which users need not see. */
   private static final int SILENT_ATTEMPTS = 2;
 
+  /** On a slow link, another transfer keeps its place at the agent for this long. */
+  private static final Duration BUSY_PATIENCE = Duration.ofHours(3);
+
+  private static final Duration SILENT_BUSY = Duration.ofSeconds(20);
+
   private final TransferOffer.Source offers;
   private final int connections;
   private final Duration patience;
@@ -132,7 +137,9 @@ final class SegmentTransfers {
   private boolean moveWithRetries(Piece piece, Mover mover)
       throws IOException, InterruptedException {
     Retries retries = new Retries(Backoff.CONNECTION);
-    for (int attempt = 1; ; attempt++) {
+    int attempt = 0;
+    int hopeless = 0;
+    while (true) {
       Session current = session();
       try {
         current.move(piece, mover);
@@ -141,8 +148,23 @@ final class SegmentTransfers {
         return true;
       } catch (LocalFileException | TransferRefusedException e) {
         throw e;
+      } catch (AgentBusyException e) {
+        if (hasStoodFor(BUSY_PATIENCE)) {
+          throw e;
+        }
+        // The other transfers may be this command's own.
+        retryReason = hasStoodFor(SILENT_BUSY) ? String.valueOf(e.getMessage()) : "";
       } catch (IOException e) {
-        throwIfFinal(attempt, e);
+        attempt++;
+        // A new offer contains the certificate of a restarted agent. If that one does not match
+        // either,
+        // retrying does not help. A full store needs a person.
+        hopeless += e instanceof SSLException || e instanceof RegionFullException ? 1 : 0;
+        if (hopeless == FEW_ATTEMPTS
+            || attempt == MAX_ATTEMPTS
+            || (attempt > 1 && hasStoodFor(patience))) {
+          throw e;
+        }
         if (attempt > SILENT_ATTEMPTS) {
           retryReason = Objects.requireNonNullElse(e.getMessage(), "no connection to the agent");
         }
@@ -152,17 +174,8 @@ final class SegmentTransfers {
     }
   }
 
-  /** Throws the problem again if another try does not help. */
-  private void throwIfFinal(int attempt, IOException problem) throws IOException {
-    // The first attempt may have waited long for the index of an older file.
-    boolean stuck = attempt > 1 && System.nanoTime() - lastSuccess.get() > patience.toNanos();
-    // A new offer contains the certificate of a restarted agent. If that one does not match either,
-    // retrying does not help. A full store needs a person.
-    boolean mayPass = !(problem instanceof SSLException || problem instanceof RegionFullException);
-    int attempts = mayPass ? MAX_ATTEMPTS : FEW_ATTEMPTS;
-    if (stuck || attempt >= attempts) {
-      throw problem;
-    }
+  private boolean hasStoodFor(Duration time) {
+    return System.nanoTime() - lastSuccess.get() > time.toNanos();
   }
 
   private synchronized Session session() {
@@ -178,7 +191,7 @@ final class SegmentTransfers {
     } catch (RestFailure e) {
       throw e;
     } catch (IOException e) {
-      if (System.nanoTime() - lastSuccess.get() > patience.toNanos()) {
+      if (hasStoodFor(patience)) {
         throw e;
       }
     }

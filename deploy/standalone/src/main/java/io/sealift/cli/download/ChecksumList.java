@@ -39,11 +39,15 @@ public final class ChecksumList {
    *     other
    */
   public static Checksum find(byte[] list, String name) throws CommandFailure {
+    String text = new String(list, StandardCharsets.UTF_8);
+    // As Alpine's NAME.sha512.
+    if (text.strip().matches(HEX)) {
+      return new Checksum(text.strip());
+    }
     Set<Checksum> exact = new HashSet<>();
     Set<Checksum> inDirectories = new HashSet<>();
     boolean hasEntries = false;
-    for (Iterator<String> lines = signedLines(new String(list, StandardCharsets.UTF_8)).iterator();
-        lines.hasNext(); ) {
+    for (Iterator<String> lines = signedLines(text).iterator(); lines.hasNext(); ) {
       Optional<Matcher> entry = entry(lines.next());
       if (entry.isPresent()) {
         hasEntries = true;

@@ -12,7 +12,9 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -141,7 +143,8 @@ public final class Download implements AutoCloseable {
       // With one known byte, the range is valid even if the file is whole.
       Map<String, String> headers =
           new HashMap<>(Map.of("Range", "bytes=%d-".formatted(part.size() - 1)));
-      if (!part.validator().isEmpty()) {
+      // Mirrors have different validators for one file. The checksum detects a changed one.
+      if (expected.isEmpty()) {
         headers.put("If-Range", part.validator());
       }
       try (WebResponse response = web.get(address, headers)) {
@@ -169,12 +172,11 @@ public final class Download implements AutoCloseable {
       return -1;
     }
     long total = Long.parseLong(range.group(2));
-    String validator = validator(response);
+
     boolean fits =
         Long.parseLong(range.group(1)) == part.size() - 1
             && (part.total() < 0 ? total >= part.size() : total == part.total())
-            && (validator.equals(part.validator())
-                || (validator.isEmpty() && expected.isPresent()));
+            && (expected.isPresent() || validator(response).equals(part.validator()));
     return fits ? total : -1;
   }
 
@@ -192,8 +194,18 @@ public final class Download implements AutoCloseable {
       throw refused(
           "the server does not tell the size, so a cut file would look whole; use --checksum");
     }
-    if (expected.isEmpty() && response.header("Content-Type").startsWith("text/html")) {
-      throw refused("the server sent a web page, not a disk; check the URL, or use --checksum");
+    if (expected.isEmpty()
+        && response
+            .header("Content-Type")
+            .matches("(?is)(text|application)/(.*\\+)?(html|json|xml)\\b.*")) {
+      throw refused(
+          "the server sent a web page or a message, not a disk; check the URL, or use --checksum");
+    }
+    // Some servers state the compression of a .gz file as its encoding.
+    if (!response.header("Content-Encoding").matches("(?i)|identity|aws-chunked|utf-?8")
+        && !address.fileName().matches("(?is).*\\.(gz|zst)")) {
+      throw refused(
+          "the server sends it with a Content-Encoding; download it with curl --compressed");
     }
     if (part.size() > 0) {
       notes.accept("download: the file has changed, or the server cannot continue; starting again");
@@ -253,6 +265,16 @@ public final class Download implements AutoCloseable {
 
   private CommandFailure refused(String reason) {
     return WebClient.failure(ExitCode.REFUSED, address, reason);
+  }
+
+  /** Remembers a fact about this file for later runs, until it is unused for a week. */
+  public void remember(String fact) throws IOException {
+    Files.setLastModifiedTime(
+        Files.createDirectories(directory.entry(fact)), FileTime.from(Instant.now()));
+  }
+
+  public boolean remembers(String fact) {
+    return Files.isDirectory(directory.entry(fact));
   }
 
   /** Whether this run has left bytes that the next run can use. */

@@ -13,7 +13,6 @@ import io.sealift.disk.image.InspectedImage;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -43,12 +42,6 @@ public final class InspectedFiles implements AutoCloseable {
   public static InspectedFiles open(
       List<Path> files, FileRules rules, Workspace workspace, Optional<PipedDisk> piped)
       throws IOException, InterruptedException, CommandFailure {
-    for (Path file : files) {
-      // First, because a conversion may take long.
-      if (!file.equals(PipedDisk.ARGUMENT) && Files.notExists(file)) {
-        throw new NoSuchFileException(file.toString());
-      }
-    }
     InspectedFiles source = new InspectedFiles(rules, workspace);
     try {
       for (Path file : files) {

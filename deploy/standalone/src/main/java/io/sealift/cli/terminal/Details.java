@@ -38,6 +38,8 @@ public record Details(Instant now) {
               JsonNode value = field.getValue();
               if (field.getKey().equals(KEY_NAME)) {
                 values.put("Key", value.asText());
+              } else if (field.getKey().equals("importedFrom")) {
+                value.forEachEntry((part, text) -> values.put(Wording.label(part), text.asText()));
               } else if (value.isArray() && value.path(0).isObject()) {
                 lists.put(Wording.label(field.getKey()), value);
               } else if (!isRepeated(object, field.getKey())) {

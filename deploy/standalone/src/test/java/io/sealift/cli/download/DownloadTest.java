@@ -86,6 +86,19 @@ class DownloadTest {
     assertThat(server.headers("range")).containsExactly("", "bytes=19999-");
   }
 
+  @Test
+  void withAChecksumAnotherMirrorContinues() throws Exception {
+    checksum = sumOf(DISK);
+    leaveHalf();
+    server.answer(
+        raw(
+            "206 Mirror\nETag: \"other\"\nContent-Range: bytes 19999-39999/40000",
+            Arrays.copyOfRange(DISK, HALF - 1, SIZE)));
+
+    assertThat(fetched()).isEqualTo(DISK);
+    assertThat(server.headers("if-range")).containsExactly("", "");
+  }
+
   static Stream<WebServer.Answer> answersThatDoNotContinue() {
     byte[] rest = Arrays.copyOfRange(OTHER, HALF - 1, SIZE);
     return Stream.of(
@@ -155,6 +168,8 @@ class DownloadTest {
         Arguments.of(empty("200 OK\nContent-Type: text/html; charset=utf-8"), "a web page"),
         Arguments.of(raw("200 OK\nContent-Length: 40001", DISK), "--max-download"),
         Arguments.of(raw("206 Unasked\nContent-Length: 40000", DISK), "status 206"),
+        Arguments.of(empty("200 OK\nContent-Type: application/json"), "not a disk"),
+        Arguments.of(empty("200 OK\nContent-Encoding: gzip"), "Content-Encoding"),
         Arguments.of(empty("404 No"), "not found"),
         Arguments.of(empty("401 No\nWWW-Authenticate: Basic realm=\"x\""), "access denied"),
         Arguments.of(empty("500 No"), "status 500"),

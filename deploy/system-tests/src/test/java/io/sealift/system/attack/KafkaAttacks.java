@@ -49,7 +49,9 @@ record KafkaAttacks(Scene scene, Properties client) {
   }
 
   void byStrangers(Tally tally) throws Exception {
-    tally.control("the file's properties", () -> isHeard(client));
+    Awaitility.await("the file's properties")
+        .atMost(ClusterClient.PATIENCE)
+        .until(() -> isHeard(client));
     Properties open = new Properties();
     open.put("bootstrap.servers", client.get("bootstrap.servers"));
     tally.attack("without a name", () -> isHeard(open));

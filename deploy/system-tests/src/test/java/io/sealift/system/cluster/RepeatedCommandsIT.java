@@ -9,9 +9,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpServer;
 import io.sealift.cli.Sealift;
+import io.sealift.cli.client.ClientSettings;
 import io.sealift.protocol.StrictJson;
 import io.sealift.signature.Hashes;
 import io.sealift.system.cluster.ClusterClient.Run;
+import io.sealift.system.process.Terminal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -23,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -223,8 +226,57 @@ class RepeatedCommandsIT {
       assertThat(
               json(line + " --platform Debian", address, sum.get(), work).path("version").asInt())
           .isEqualTo(3);
+
+      json(
+          "image import %s --no-checksum --temp-dir %s -r north -n manual --architecture arm64",
+          address, work);
+      assertThat(run("image show manual").out()).contains(address).doesNotContain("sha256");
+      downloads.set(0);
+      json(line + " -n manual", address, sum.get(), work);
+      json(line + " -n manual", address, sum.get(), work);
+      assertThat(downloads).hasValue(1);
     } finally {
       server.stop(0);
     }
+  }
+
+  private Terminal with(JsonNode key) {
+    return new Terminal(
+        work,
+        Map.of(
+            ClientSettings.ENDPOINT,
+            cluster.endpoint().toString(),
+            ClientSettings.ACCESS_KEY_ID,
+            key.path("accessKeyId").asText(),
+            ClientSettings.ACCESS_KEY_SECRET,
+            key.path("accessKeySecret").asText()));
+  }
+
+  @Test
+  void theWeeklyRoutineNeedsOnlyAPushKeyAndAPullKey() throws Exception {
+    String create = "account key-create administrator --image weekly --allow %s --region %s";
+    Terminal ci = with(json(create + " --expires 90d", "push", "north"));
+    String old = json(create + " --description pve1", "pull", "south").path("accessKeyId").asText();
+    Terminal host = with(json("account key-rotate administrator %s", old));
+    ci.here("image", "import", disk("weekly", 30).toString(), "--region=north");
+    json("image replicate weekly --to south");
+    Path second = disk("weekly", 31);
+    Path exported = work.resolve("weekly.raw");
+
+    ci.here("image", "import", second.toString(), "--region=north", "--wait");
+    JsonNode again = ci.here("image", "import", second.toString(), "--region=north", "--wait");
+    host.here("image", "export", "weekly", "--output=" + exported);
+
+    assertThat(again.path("upToDate").asBoolean()).isTrue();
+    assertThat(Files.mismatch(second, exported)).isEqualTo(-1);
+    assertThat(host.runHere("status").out()).contains("this key may only pull weekly in south");
+    assertThat(host.runHere("image", "list").out())
+        .contains("weekly")
+        .doesNotContainIgnoringCase("north");
+    assertThat(ci.runHere("image", "delete", "weekly:1").err())
+        .contains("may only push weekly in north");
+    assertThat(run("account list").out())
+        .containsPattern("push weekly in north +in (89|90) d.* last hour")
+        .containsPattern("pull weekly in south +never +last hour +pve1");
   }
 }

@@ -252,7 +252,7 @@ class OperatorsConsoleIT {
             user.page().locator("#made-secret").inputValue());
 
     user.button("I saved it").click();
-    assertThat(user.row("hasty").locator("[data-access-key]")).hasCount(2);
+    assertThat(user.page().locator("tr:has-text('hasty') [data-access-key]")).hasCount(2);
     assertThat(client.get("/v1/accounts").findValues("accessKeyId").size())
         .isEqualTo(user.page().locator("[data-access-key]").count());
     assertThat(accessKey(user, key.id())).containsText("Pull · web, db · " + NORTH);

@@ -4,9 +4,7 @@ import io.sealift.cli.download.Address;
 import io.sealift.cli.input.PipedDisk;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 
 /** The {@code FILE} of an import: a local file, standard input or a URL. */
@@ -29,17 +27,6 @@ sealed interface FileArgument {
     }
   }
 
-  /** Refuses URLs among the data disks. A {@link Path} has made one slash of the two. */
-  static void requireLocal(List<Path> dataDisks) throws CommandFailure {
-    if (dataDisks.stream()
-        .anyMatch(
-            disk ->
-                disk.toString().matches("(?s)\\p{Alpha}\\p{Alnum}+:/.*") && !Files.exists(disk))) {
-      throw new CommandFailure(
-          ExitCode.USAGE, "--data-disk: URLs are not supported; download the file first");
-    }
-  }
-
   /**
    * The name without a directory. Standard input has none, nor has a URL that ends with a slash.
    */
@@ -53,7 +40,9 @@ sealed interface FileArgument {
    */
   static FileArgument parse(String text, String label) throws CommandFailure {
     try {
-      return Address.isUrl(text) ? new Remote(Address.parse(text)) : new Local(Path.of(text));
+      return Address.isUrl(text.strip())
+          ? new Remote(Address.parse(text.strip()))
+          : new Local(Path.of(text));
     } catch (IllegalArgumentException e) {
       throw new CommandFailure(ExitCode.USAGE, label + ": " + e.getMessage(), e);
     }

@@ -7,10 +7,13 @@ import io.sealift.cli.input.InspectedFiles;
 import io.sealift.cli.input.PipedDisk;
 import io.sealift.cli.input.Workspace;
 import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.ProgressDisplay;
 import io.sealift.disk.image.ImageFormat;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,6 +63,20 @@ final class FileOptions {
       paramLabel = "DIR",
       description = "Directory for downloads, unpacked and converted disks, and standard input.")
   private @Nullable Path temporaryDirectory;
+
+  /** Refuses mistakes before a download or a conversion, which may take long. */
+  void check(FileArgument first) throws IOException, CommandFailure {
+    if (sizeBytes != null
+        && !first.equals(new FileArgument.Local(PipedDisk.ARGUMENT))
+        && !dataDisks.contains(PipedDisk.ARGUMENT)) {
+      throw new CommandFailure(ExitCode.USAGE, "--size: is only for standard input");
+    }
+    for (Path file : dataDisks) {
+      if (!file.equals(PipedDisk.ARGUMENT) && Files.notExists(file)) {
+        throw new NoSuchFileException(file.toString());
+      }
+    }
+  }
 
   List<Path> dataDisks() {
     return dataDisks;

@@ -96,7 +96,7 @@ public final class ImageImport extends FollowingCommand {
   protected ExitCode run(RestClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     FileArgument given = FileArgument.parse(argument, "FILE");
-    FileArgument.requireLocal(files.dataDisks());
+    files.check(given);
     try (ImportInput origin =
         sourceOptions.resolve(
             given, environment(), () -> files.downloads(environment()), this::note)) {
@@ -113,9 +113,11 @@ public final class ImageImport extends FollowingCommand {
         .ifPresent(described -> typed.set("importedFrom", described));
     if (origin.address().isPresent() && files.dataDisks().isEmpty() && requestToken == null) {
       ObjectNode request = options.resolved(client, typed, false, this::note);
-      Optional<NewestVersion.IsSame> same = NewestVersion.withSameFile(client, request);
+      Optional<NewestVersion.IsSame> same = NewestVersion.withSameFile(client, request, origin);
       if (same.isPresent()) {
-        return finish(client, printout, upToDate(client, printout, request, same.get()));
+        ObjectNode result = upToDate(client, printout, request, same.get());
+        origin.rememberEqual(typed, result);
+        return finish(client, printout, result);
       }
     } else if (!ImportState.exists(file, typed)) {
       // First, because it may refuse, and the disks may be large.
@@ -132,11 +134,14 @@ public final class ImageImport extends FollowingCommand {
     InspectedFiles source;
     try (ProgressDisplay display = progress()) {
       source = files.open(origin, input, display, this::note);
+    } catch (CommandFailure e) {
+      throw origin.named(e);
     }
     try (source) {
       origin.requireUnchanged();
       ObjectNode result = importDisks(client, printout, source, typed);
       origin.imported();
+      origin.rememberEqual(typed, result);
       return finish(client, printout, result);
     }
   }

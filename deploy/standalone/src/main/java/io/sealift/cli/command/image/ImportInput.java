@@ -1,5 +1,6 @@
 package io.sealift.cli.command.image;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.disk.DiskFile;
 import io.sealift.cli.download.Checksum;
@@ -18,6 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Where the first file of an import comes from. This is known before the file is read. */
 final class ImportInput implements AutoCloseable {
@@ -42,16 +45,15 @@ final class ImportInput implements AutoCloseable {
         : Optional.empty();
   }
 
-  /** The field {@code importedFrom} of the request. Only a file with a checksum has one. */
+  /** The field {@code importedFrom} of the request. A local file without a checksum has none. */
   Optional<ObjectNode> describe(Optional<ImageFormat> format, List<Path> dataDisks) {
     List<String> readAs = readAs(format, dataDisks);
-    return expected.map(
-        sum -> {
-          ObjectNode described =
-              StrictJson.mapper().createObjectNode().put("checksum", sum.toString());
-          address().ifPresent(url -> described.put("address", url));
-          return readAs.isEmpty() ? described : described.put("readAs", String.join(", ", readAs));
-        });
+    ObjectNode described = StrictJson.mapper().createObjectNode();
+    expected.ifPresent(sum -> described.put("checksum", sum.toString()));
+    address().ifPresent(url -> described.put("address", url));
+    return Optional.of(described)
+        .filter(known -> !known.isEmpty())
+        .map(known -> readAs.isEmpty() ? known : known.put("readAs", String.join(", ", readAs)));
   }
 
   /** What decides, beside its bytes, which disks the file gives. */
@@ -100,6 +102,38 @@ final class ImportInput implements AutoCloseable {
   /** Whether the next run can continue a download of this one. */
   boolean hasDownloaded() {
     return download.filter(Download::hasBytes).isPresent();
+  }
+
+  /**
+   * Remembers that this file equals an image which came from another one, so that the next run
+   * downloads nothing.
+   */
+  void rememberEqual(JsonNode request, JsonNode result) throws IOException {
+    if (download.isPresent() && result.path("upToDate").asBoolean()) {
+      download.get().remember(equality(request, result));
+    }
+  }
+
+  boolean isKnownAs(JsonNode request, JsonNode image) {
+    return download.filter(known -> known.remembers(equality(request, image))).isPresent();
+  }
+
+  private static String equality(JsonNode request, JsonNode image) {
+    return request.path("importedFrom") + " equals " + image.path("imageId");
+  }
+
+  /** Names a download by its URL. A command in the message keeps the path. */
+  CommandFailure named(CommandFailure failure) {
+    return address()
+        .map(
+            url ->
+                new CommandFailure(
+                    failure.exitCode(),
+                    String.valueOf(failure.getMessage())
+                        .replaceFirst(
+                            Pattern.quote(path().toString()), Matcher.quoteReplacement(url)),
+                    failure))
+        .orElse(failure);
   }
 
   /** Deletes a download after its import. */

@@ -86,7 +86,7 @@ record NewestVersion(
    * Returns the newest version if it came from a file with the request's checksum, and has a usable
    * copy. Reads no disk.
    */
-  static Optional<IsSame> withSameFile(RestClient client, JsonNode request)
+  static Optional<IsSame> withSameFile(RestClient client, JsonNode request, ImportInput origin)
       throws IOException, InterruptedException {
     JsonNode file = request.path("importedFrom");
     Optional<JsonNode> newest =
@@ -98,11 +98,15 @@ record NewestVersion(
             .filter(
                 version ->
                     file.has("checksum")
-                        && Stream.of("checksum", "readAs")
-                            .allMatch(
-                                field ->
-                                    file.path(field)
-                                        .equals(version.path("importedFrom").path(field))));
+                        && (version
+                                .path("regions")
+                                .valueStream()
+                                .anyMatch(copy -> origin.isKnownAs(request, copy))
+                            || Stream.of("checksum", "readAs")
+                                .allMatch(
+                                    field ->
+                                        file.path(field)
+                                            .equals(version.path("importedFrom").path(field)))));
     for (JsonNode copy : newest.map(version -> usableCopies(version, request)).orElse(List.of())) {
       Optional<JsonNode> image = image(client, copy);
       if (image.filter(found -> MachineOptions.fits(found, request)).isPresent()) {
