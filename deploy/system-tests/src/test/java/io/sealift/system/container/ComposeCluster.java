@@ -8,6 +8,7 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -276,6 +277,21 @@ final class ComposeCluster implements AutoCloseable {
     environment.put("SEALIFT_CERTIFICATES", option);
     new Docker(environment).call(line("run", "--rm", "-T", "init-certificates"));
     learnAuthorities();
+  }
+
+  /**
+   * Runs shell commands, which must end well, in a directory that stands for {@code
+   * deploy/compose}. They reach this cluster, but get no settings for the command line's container.
+   */
+  Docker.Ended shell(Path directory, String commands) throws IOException {
+    Files.copy(FILE, directory.resolve(FILE.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+    Docker.Ended ended =
+        new Docker(Map.of("COMPOSE_PROJECT_NAME", project))
+            .execute(List.of("bash", "-euxc", "cd \"$0\"\n" + commands, absolute(directory)));
+    if (ended.exitCode() != 0) {
+      throw new AssertionError(ended.out() + ended.err());
+    }
+    return ended;
   }
 
   /** Puts new containers in the place of a service's, as an operator does it. */
