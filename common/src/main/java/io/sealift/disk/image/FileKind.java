@@ -51,6 +51,14 @@ public enum FileKind {
       at(0, "LUKS\u00ba\u00be")),
   /** Describes a machine and names its disks, which are separate files. */
   OVF("an OVF description", "grep href %s", "", at(0, "<?xml ")),
+  /** An error page that a download has saved. */
+  HTML(
+      "a web page",
+      "curl --fail --location -o %s URL",
+      "",
+      at(0, "<!DOCTYPE "),
+      at(0, "<!doctype "),
+      at(0, "<html")),
   /** An archive. OVA files are tar archives, too. */
   TAR("tar", "tar xf %s", "", at(257, "ustar")),
   ZIP("zip", "unzip %s", "", at(0, "PK\u0003\u0004")),

@@ -75,7 +75,7 @@ final class Qcow2Inspection {
         "it has too many internal snapshots");
     refuseIf(
         head.getInt(60) != 0 && !file.holds(head.getLong(64), 1),
-        "its snapshot table is outside the file");
+        "its snapshot table is outside the file, which may be cut off");
     long features = 0;
     int headerBytes = V2_HEADER_BYTES;
     if (version == 3) {
@@ -156,14 +156,15 @@ final class Qcow2Inspection {
         (sizeBytes + bytesPerL1Entry() - 1) / bytesPerL1Entry() > l1Entries,
         "its L1 table is too small for the disk");
     refuseIf(
-        !aligned(l1Offset) || !file.holds(l1Offset, l1Bytes), "its L1 table is outside the file");
+        !aligned(l1Offset) || !file.holds(l1Offset, l1Bytes),
+        "its L1 table is outside the file, which may be cut off");
     long refcountBytes = Integer.toUnsignedLong(refcountClusters) * clusterBytes();
     refuseIf(
         refcountBytes < 1 || refcountBytes > MAX_REFCOUNT_TABLE_BYTES,
         "its refcount table is too large");
     refuseIf(
         !aligned(refcountOffset) || !file.holds(refcountOffset, 1),
-        "its refcount table is outside the file");
+        "its refcount table is outside the file, which may be cut off");
   }
 
   /** Reads every table once, so that a truncated file is refused and not read as zeros. */
@@ -178,7 +179,7 @@ final class Qcow2Inspection {
         if (table != 0) {
           refuseIf(
               !aligned(table) || !file.holds(table, clusterBytes()),
-              "an L2 table is outside the file");
+              "an L2 table is outside the file, which may be cut off");
           refuseIf(!seen.add(table), "two L1 entries share one L2 table");
           checkL2(table, (first + i) * bytesPerL1Entry());
         }
@@ -220,7 +221,7 @@ final class Qcow2Inspection {
     long lastSector = (offset / SECTOR_BYTES + furtherSectors) * SECTOR_BYTES;
     refuseIf(
         offset < clusterBytes() || Math.max(offset, lastSector) >= file.size(),
-        "a compressed cluster is outside the file");
+        "a compressed cluster is outside the file, which may be cut off");
   }
 
   private void checkCluster(long offset, long diskBytes) throws ImageRefusedException {
@@ -230,7 +231,7 @@ final class Qcow2Inspection {
     }
     refuseIf(
         offset != 0 && (!aligned(offset) || !file.holds(offset, length)),
-        "a cluster is outside the file");
+        "a cluster is outside the file, which may be cut off");
   }
 
   /** Cluster 0 is the header, so it cannot hold anything else. */

@@ -54,7 +54,9 @@ final class VdiInspection {
     long entries = Integer.toUnsignedLong(header.getInt(384));
     refuseIf(entries > MAX_ENTRIES, "its block table is too large");
     refuseIf(entries < blocks(), "its block table is too small for the disk");
-    refuseIf(!file.holds(tableOffset, entries * 4), "its block table is outside the file");
+    refuseIf(
+        !file.holds(tableOffset, entries * 4),
+        "its block table is outside the file, which may be cut off");
     refuseIf(
         tableOffset < SECTOR_BYTES
             || dataOffset < tableOffset + entries * 4
@@ -83,7 +85,9 @@ final class VdiInspection {
         if (entry != UNUSED && entry != ZEROS) {
           long at = Integer.toUnsignedLong(entry) * BLOCK_BYTES;
           long length = Math.min(BLOCK_BYTES, sizeBytes - (first + i) * BLOCK_BYTES);
-          refuseIf(!file.holds(dataOffset + at, length), "a block is outside the file");
+          refuseIf(
+              !file.holds(dataOffset + at, length),
+              "a block is outside the file, which may be cut off");
           used.claim(at, length);
         }
       }

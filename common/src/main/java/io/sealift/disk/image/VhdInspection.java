@@ -79,7 +79,9 @@ final class VhdInspection {
     refuseIf(
         blockBytes < SECTOR_BYTES || blockBytes > MAX_BLOCK_BYTES || Long.bitCount(blockBytes) != 1,
         "its block size is wrong");
-    refuseIf(!file.holds(tableOffset, entries * 4), "its block table is outside the file");
+    refuseIf(
+        !file.holds(tableOffset, entries * 4),
+        "its block table is outside the file, which may be cut off");
     refuseIf(
         (sizeBytes + blockBytes - 1) / blockBytes > entries,
         "its block table is too small for the disk");
@@ -100,7 +102,7 @@ final class VhdInspection {
         long at = Integer.toUnsignedLong(sector) * SECTOR_BYTES;
         refuseIf(
             sector != UNUSED && !file.holds(at, bitmapBytes + blockBytes),
-            "a block is outside the file");
+            "a block is outside the file, which may be cut off");
         named.plain(sector == UNUSED ? 0 : blockBytes);
       }
     }

@@ -197,7 +197,7 @@ final class VhdxInspection {
 
   private void claim(Part part, String name) throws ImageRefusedException {
     if (!file.holds(part.offset, part.length)) {
-      throw refusal(name + " is outside the file");
+      throw refusal(name + " is outside the file, which may be cut off");
     }
     used.claim(part.offset, part.length);
   }

@@ -88,9 +88,7 @@ final class VmdkDescriptor {
           "its descriptor is not text");
       text.append((char) (next & 0xff));
     }
-    refuseIf(
-        !text.toString().startsWith("# Disk Descriptor"),
-        "its descriptor is missing, as in a part of a larger disk");
+    refuseIf(text.toString().isBlank(), "its descriptor is missing, as in a part of a larger disk");
     return text.toString();
   }
 

@@ -102,10 +102,12 @@ final class VmdkInspection {
   private ByteBuffer footer(ByteBuffer header) throws IOException, ImageRefusedException {
     ByteBuffer footer =
         file.read(file.size() - FOOTER_FROM_END, SECTOR_BYTES, ByteOrder.LITTLE_ENDIAN);
+    refuseIf(
+        footer.getInt(0) != header.getInt(0), "its footer is missing; the file may be cut off");
     for (int i = 0; i < SECTOR_BYTES; i++) {
-      boolean directoryOffset = i >= 56 && i < 64;
-      refuseIf(
-          !directoryOffset && footer.get(i) != header.get(i), "its footer differs from its header");
+      // A stream knows the places of its directories and its overhead only at its end.
+      boolean mayDiffer = i >= 48 && i < 72;
+      refuseIf(!mayDiffer && footer.get(i) != header.get(i), "its footer differs from its header");
     }
     return footer;
   }
@@ -117,7 +119,7 @@ final class VmdkInspection {
         directorySector < 1
             || directorySector > file.size() / SECTOR_BYTES
             || !file.holds(directorySector * SECTOR_BYTES, tables * 4),
-        "its grain directory is outside the file");
+        "its grain directory is outside the file, which may be cut off");
     long perRead = ImageBytes.MAX_READ / 4;
     for (long first = 0; first < tables; first += perRead) {
       int count = (int) Math.min(perRead, tables - first);
@@ -145,7 +147,7 @@ final class VmdkInspection {
       long sectors = compressed ? 1 : Math.max(1, Math.min(grain, capacity - start - i * grain));
       refuseIf(
           sector > 1 && !file.holds(sector * SECTOR_BYTES, sectors * SECTOR_BYTES),
-          "a grain is outside the file");
+          "a grain is outside the file, which may be cut off");
       if (sector > 1 && compressed) {
         named.compressed(sector);
       } else if (sector > 1) {

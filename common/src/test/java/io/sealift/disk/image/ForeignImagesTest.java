@@ -114,6 +114,8 @@ class ForeignImagesTest {
     TestImages.patch(image, bytes.length - 1536, 8, TestImages.swap(1, 8));
     TestImages.patch(image, bytes.length - 1536 + 12, 4, TestImages.swap(FOOTER, 4));
     TestImages.patch(image, 56, 8, -1);
+    // Xen Orchestra also leaves the second directory to the footer.
+    TestImages.patch(image, 48, 8, 0);
 
     assertSameDisk(image, ImageFormat.VMDK);
   }

@@ -62,6 +62,17 @@ class ExportedFilesTest extends WithTransfers {
     assertThat(directory.resolve(name)).doesNotExist();
   }
 
+  @Test
+  void aReplacedFileDoesNotChangeItsFormatSilently() throws Exception {
+    Path file = directory.resolve("vm.img");
+    exported("m-t1", file, "--format=qcow2");
+    Files.createFile(directory.resolve("vm-disk1.img"));
+
+    assertEnded(exporting("m-t1", file, "--force"), 4, "choose with --format");
+    assertThat(exporting("m-t1", file, "--force", "--format=qcow2").err())
+        .contains("vm-disk1.img is left from another export");
+  }
+
   /** The block map of this disk has two pages. */
   @ParameterizedTest
   @ValueSource(ints = {0, 3})

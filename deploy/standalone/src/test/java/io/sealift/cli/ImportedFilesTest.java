@@ -2,9 +2,12 @@ package io.sealift.cli;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.sealift.cli.disk.ReplacedFile;
 import io.sealift.cli.disk.RunningVm;
+import io.sealift.disk.image.QemuImg;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -116,6 +119,27 @@ class ImportedFilesTest {
           raw + " is in use by a VM; stop the VM, or import a snapshot of the disk");
     }
     assertThat(coordinator.imports).isEmpty();
+  }
+
+  @Test
+  void theFormatOfTheSystemDiskDoesNotChangeADataDisk() throws Exception {
+    assumeTrue(QemuImg.available(), "qemu-img is not installed");
+    run("qemu-img", "convert", "-O", "qcow2", raw.toString(), raw + ".qcow2");
+
+    CliRun run = importing(raw.toString(), "--format", "raw", "--data-disk", raw + ".qcow2");
+
+    assertThat(agent.disk(FakeCoordinator.snapshotId(run.json().path("jobId").asText(), 1)))
+        .isEqualTo(bytes);
+  }
+
+  @Test
+  void theFileOfALoopDeviceIsNotReplaced() throws Exception {
+    String device = run("losetup", "-f", "--show", raw.toString());
+    try {
+      assertThatThrownBy(() -> ReplacedFile.check(raw)).hasMessageContaining("in use as " + device);
+    } finally {
+      run("losetup", "-d", device);
+    }
   }
 
   @Test

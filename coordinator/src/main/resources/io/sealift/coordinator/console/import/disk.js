@@ -9,7 +9,7 @@ import { openVmdk } from './vmdk.js';
 const OTHERS = [
   [0, 'COWD'], [0, '\xbe\xba\xfe\xca\0\0\0\0'], // snapshots of ESXi
   [0, 'vhdxfile'], [64, '\x7f\x10\xda\xbe'], [0, 'QED\0'], [0, 'WithoutFreeSpace'], [0, 'WithouFreSpacExt'],
-  [0, 'P*M\x18'], [0, 'VMA\0'], [0, ':\xff&\xed\x01\0'], [0, 'LUKS\xba\xbe'], [0, '<?xml '], [257, 'ustar'], [0, 'PK\x03\x04'],
+  [0, 'P*M\x18'], [0, 'VMA\0'], [0, ':\xff&\xed\x01\0'], [0, 'LUKS\xba\xbe'], [0, '<?xml '], [0, '<!DOCTYPE '], [0, '<!doctype '], [0, '<html'], [257, 'ustar'], [0, 'PK\x03\x04'],
   [0, '7z\xbc\xaf\'\x1c'], [0, 'Rar!\x1a\x07'], [0, '\x1f\x8b\x08'], [0, '\xfd7zXZ\0'], [0, '(\xb5/\xfd'], [4, '1AY&SY'], [0, '\x04"M\x18'],
 ];
 

@@ -6,6 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Objects;
+import java.util.Optional;
 
 /**
  * Reads how much was written to a block device, from the statistics of Linux. The modification time
@@ -14,6 +16,7 @@ import java.nio.file.StandardOpenOption;
  */
 final class BlockDevice {
   private static final Path STATISTICS = Path.of("/sys/dev/block");
+  private static final Path DEVICES = Path.of("/sys/block");
   private static final int WRITTEN = 6;
   private static final int DISCARDED = 13;
 
@@ -44,5 +47,22 @@ final class BlockDevice {
     long major = ((number >> 8) & 0xfff) | ((number >> 32) & ~0xfffL);
     long minor = (number & 0xff) | ((number >> 12) & ~0xffL);
     return major + ":" + minor;
+  }
+
+  /**
+   * Returns a loop device that uses this file. A VM on that device locks the device, not the file.
+   */
+  static Optional<Path> loopOf(Path file) throws IOException {
+    String name = file.toRealPath() + "\n";
+    for (String device : Objects.requireNonNullElse(DEVICES.toFile().list(), new String[0])) {
+      try {
+        if (Files.readString(DEVICES.resolve(device + "/loop/backing_file")).equals(name)) {
+          return Optional.of(Path.of("/dev", device));
+        }
+      } catch (IOException e) {
+        // It is no loop device, or was detached just now.
+      }
+    }
+    return Optional.empty();
   }
 }

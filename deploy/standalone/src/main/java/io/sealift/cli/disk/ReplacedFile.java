@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.util.Arrays;
+import java.util.Optional;
 
 /** Passes the owner, group, mode and access list of a file on to its replacement. Thread-safe. */
 public final class ReplacedFile {
@@ -35,6 +36,11 @@ public final class ReplacedFile {
    */
   public static void check(Path file) throws IOException, CommandFailure {
     VmLock.requireUnused(file);
+    Optional<Path> loop = BlockDevice.loopOf(file);
+    if (loop.isPresent()) {
+      throw new LocalFileException.InUse(
+          "%s is in use as %s; detach the device, or export to it".formatted(file, loop.get()));
+    }
     Path trial = Files.createTempFile(Directories.of(file), ".sealift", "");
     try {
       passRights(file, trial);

@@ -26,6 +26,18 @@ import java.util.Optional;
 public record FileRules(Optional<ImageFormat> format, boolean allowsTruncated) {
   private static final String AS_RAW = "--format raw if its bytes are the disk";
 
+  /**
+   * {@code --format} is usually meant for the system disk. So it does not count for a data disk
+   * whose name and content agree.
+   */
+  FileRules ofDataDisk(String shown, Optional<FileKind> kind) {
+    Optional<ImageFormat> named = ImageFormat.ofFileName(Compression.unpackedName(shown));
+    boolean agrees =
+        named.isPresent()
+            && named.equals(kind.isEmpty() ? Optional.of(ImageFormat.RAW) : kind.get().format());
+    return agrees || isNamedOva(shown) ? new FileRules(Optional.empty(), allowsTruncated) : this;
+  }
+
   /** Returns the compression to unpack. Standard input has no name, so its content decides. */
   Optional<Compression> compression(String shown, Optional<FileKind> kind) throws CommandFailure {
     Optional<Compression> content = kind.flatMap(Compression::of);
@@ -76,6 +88,10 @@ public record FileRules(Optional<ImageFormat> format, boolean allowsTruncated) {
               + " is one file of an OVF folder; pack all files there, and import the result: tar cf"
               + " ../vm.ova *");
     }
+    if (shown.matches("(?is).*\\.(lzma|lzo|lz|br|gpg|pgp|age)") && format.isEmpty()) {
+      throw refused(
+          "%s is packed or encrypted, by its name; unpack it, or add %s".formatted(shown, AS_RAW));
+    }
     if (kind.isPresent() && kind.get().format().isEmpty() && !isRaw()) {
       throw cannotImport(shown, kind.get());
     }
@@ -84,6 +100,10 @@ public record FileRules(Optional<ImageFormat> format, boolean allowsTruncated) {
     ImageFormat content = kind.flatMap(FileKind::format).orElse(ImageFormat.RAW);
     if (format.isPresent() || named == content) {
       return format.orElse(content);
+    }
+    if (shown.equals(PipedDisk.SHOWN)) {
+      throw refused(
+          "%s looks like %s; add --format %2$s, or %s".formatted(shown, content.label(), AS_RAW));
     }
     throw refused(
         content == ImageFormat.RAW

@@ -13,6 +13,7 @@ import io.sealift.disk.image.InspectedImage;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,6 +22,9 @@ import java.util.Optional;
 
 /** The inspected files of one import, as raw disks. Used by one thread. */
 public final class InspectedFiles implements AutoCloseable {
+  private static final int SECTOR_BYTES = 512;
+  private static final Path STANDARD_INPUT = Path.of("/dev/stdin");
+
   private final FileRules rules;
   private final Workspace workspace;
   private final List<DiskFile.Identity> identities = new ArrayList<>();
@@ -79,6 +83,10 @@ public final class InspectedFiles implements AutoCloseable {
     String shown = piped.isPresent() ? PipedDisk.SHOWN : file.toString();
     try {
       if (piped.isPresent()) {
+        // The shell may have opened a file for it.
+        if (Files.isReadable(STANDARD_INPUT)) {
+          VmLock.requireUnwritten(STANDARD_INPUT);
+        }
         add(piped.get().saveIn(workspace), shown);
         return;
       }
@@ -122,12 +130,18 @@ public final class InspectedFiles implements AutoCloseable {
       workspace.release(file.path());
       kind = new ImageInspector().otherThanRaw(source);
     }
-    if (rules.isOva(shown, kind)) {
+    FileRules own = raw.isEmpty() ? rules : rules.ofDataDisk(shown, kind);
+    if (own.isOva(shown, kind)) {
       OvaArchive ova = new OvaArchive(source, workspace);
       bootMode = raw.isEmpty() ? ova.bootMode() : bootMode;
       return ova.disks(rules);
     }
-    InspectedImage image = rules.inspect(source, rules.formatOf(shown, kind));
+    InspectedImage image = rules.inspect(source, own.formatOf(shown, kind));
+    if (image.sizeBytes() % SECTOR_BYTES != 0 && own.format().isEmpty() && !name.endsWith(".raw")) {
+      workspace.note(
+          "warning: %s does not end with a whole sector, so it may be cut off or no disk"
+              .formatted(name));
+    }
     return List.of(new RawDisk(workspace.raw(image, name, image.sizeBytes()), image.sizeBytes()));
   }
 

@@ -38,6 +38,7 @@ final class OvaArchive {
   private final Workspace workspace;
   private final Map<String, DiskSource> files;
   private final OvfDescription description;
+  private final boolean hasManifest;
 
   /** The disks in order, each with the names of its chunks or of its one file. */
   private final Map<VirtualDisk, List<String>> disks = new LinkedHashMap<>();
@@ -45,7 +46,7 @@ final class OvaArchive {
   /** Reads the description, and checks the files against it and the manifest. Parses no disk. */
   OvaArchive(DiskSource archive, Workspace workspace) throws IOException, ImageRefusedException {
     this.workspace = workspace;
-    files = TarIndex.read(archive);
+    files = withoutFolder(TarIndex.read(archive));
     description =
         new OvfDescription(
             text(".ovf")
@@ -54,6 +55,8 @@ final class OvaArchive {
                         new ImageRefusedException(
                             "it has no OVF file; unpack the archive with tar, and import the disk's"
                                 + " file")));
+    Optional<byte[]> manifest = text(".mf");
+    hasManifest = manifest.isPresent();
     for (VirtualDisk disk : description.disks()) {
       try {
         disks.put(disk, disk.file().isEmpty() ? List.of() : members(disk.file().get()));
@@ -61,10 +64,25 @@ final class OvaArchive {
         throw about(disk, e);
       }
     }
-    Optional<byte[]> manifest = text(".mf");
+
     if (manifest.isPresent()) {
       check(OvaManifest.parse(manifest.get()).sums());
     }
+  }
+
+  /** {@code tar cf vm.ova vm/} puts all files into one folder. */
+  private static Map<String, DiskSource> withoutFolder(Map<String, DiskSource> all) {
+    String folder =
+        all.keySet().stream()
+            .findFirst()
+            .map(name -> name.substring(0, name.lastIndexOf('/') + 1))
+            .orElse("");
+    if (!all.keySet().stream().allMatch(name -> name.startsWith(folder))) {
+      return all;
+    }
+    Map<String, DiskSource> inside = new LinkedHashMap<>();
+    all.forEach((name, file) -> inside.put(name.substring(folder.length()), file));
+    return inside;
   }
 
   Optional<String> bootMode() {
@@ -97,6 +115,13 @@ final class OvaArchive {
       each.getValue().forEach(others::remove);
     }
     shown.forEach(workspace::note);
+    if (!hasManifest) {
+      workspace.note("warning: the OVA has no manifest, so its disks are not checked");
+    }
+    if (description.isAttachedLater(disks.keySet().iterator().next())) {
+      workspace.note(
+          "warning: disk 0 becomes the system disk, but the machine attaches another one first");
+    }
     others.removeIf(name -> name.matches("(?i).*\\.(ovf|mf|cert)"));
     if (!others.isEmpty()) {
       workspace.note(
@@ -141,9 +166,12 @@ final class OvaArchive {
         file.sizeBytes().isEmpty() && file.isChunked(),
         "the OVF file states no size, so a chunk may be missing");
     long size = JoinedParts.sizeBytes(sources(names));
+    // govc and Packer state wrong sizes. A manifest proves that a file is whole, but not that all
+    // chunks are there.
     refuseIf(
-        file.sizeBytes().orElse(size) != size,
-        "the archive has %d bytes of it, but the OVF file states %d; get the file again",
+        file.sizeBytes().orElse(size) != size && (file.isChunked() || !hasManifest),
+        "the archive has %d bytes of it, but the OVF file states %d; get the file again, or unpack"
+            + " it with tar",
         size,
         file.sizeBytes().orElse(size));
     return names;
@@ -216,7 +244,7 @@ final class OvaArchive {
   }
 
   /** The file's name decides, then the description, and only then the content. */
-  private static ImageFormat format(VirtualDisk disk, DiskSource source)
+  private ImageFormat format(VirtualDisk disk, DiskSource source)
       throws IOException, ImageRefusedException {
     Optional<FileKind> kind = new ImageInspector().otherThanRaw(source);
     Optional<ImageFormat> format =
@@ -230,6 +258,11 @@ final class OvaArchive {
           "it is no raw disk, but looks like %s",
           kind.map(FileKind::label).orElse(""));
       refuseIf(format.isEmpty(), "its format is unknown");
+      refuseIf(
+          source.sizeBytes() < disk.capacityBytes()
+              && disk.file().flatMap(FileReference::sizeBytes).isEmpty()
+              && !hasManifest,
+          "it is shorter than its capacity, and nothing proves that it is whole");
     }
     return format.orElse(ImageFormat.RAW);
   }

@@ -7,10 +7,13 @@ import io.sealift.disk.image.ImageFormat;
 import io.sealift.disk.image.ImageRefusedException;
 import io.sealift.protocol.ForeignText;
 import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -23,6 +26,9 @@ final class OvfDescription {
       Pattern.compile("(|kilo|mega|giga|tera)bytes?(?:\\*(2|10)\\^([0-9]{1,2}))?");
   private static final List<String> PREFIXES = List.of("", "kilo", "mega", "giga", "tera");
   private static final Pattern DISK_RESOURCE = Pattern.compile("(?:ovf:)?/disk/(.+)");
+
+  /** The resource types "disk drive" and "logical disk". */
+  private static final Set<String> HARD_DISKS = Set.of("17", "31");
 
   /** As many as an image can have. */
   private static final int MAX_DISKS = 17;
@@ -93,16 +99,53 @@ final class OvfDescription {
         throw new ImageRefusedException("disk %s: %s".formatted(id, e.getMessage()));
       }
     }
-    for (XmlElement resource : named("HostResource").toList()) {
-      Matcher used = DISK_RESOURCE.matcher(resource.text().toString().strip());
-      if (used.matches()) {
-        refuseIf(
-            !disks.containsKey(used.group(1)),
-            "disk %s: the machine uses it, but the OVF file does not describe it",
-            used.group(1));
-      }
+    for (Map<String, String> item : items()) {
+      String resource = item.getOrDefault("HostResource", "");
+      boolean isFile =
+          HARD_DISKS.contains(item.getOrDefault("ResourceType", "")) && resource.contains("/file/");
+      refuseIf(
+          isFile || diskOf(item).filter(id -> !disks.containsKey(id)).isPresent(),
+          "disk %s: the machine uses it, but the OVF file does not describe it",
+          diskOf(item).orElse(resource));
     }
     return List.copyOf(disks.values());
+  }
+
+  /** Whether another disk has the first place at the controller of this one. */
+  boolean isAttachedLater(VirtualDisk disk) {
+    List<Map<String, String>> drives =
+        items().stream().filter(item -> diskOf(item).isPresent()).toList();
+    return drives.stream()
+        .filter(own -> diskOf(own).equals(Optional.of(disk.id())))
+        .findFirst()
+        .filter(own -> !"0".equals(own.get("AddressOnParent")))
+        .filter(
+            own ->
+                drives.stream()
+                    .anyMatch(
+                        other ->
+                            "0".equals(other.get("AddressOnParent"))
+                                && Objects.equals(own.get("Parent"), other.get("Parent"))))
+        .isPresent();
+  }
+
+  /** The devices of the machine, each with the texts of its elements. */
+  private List<Map<String, String>> items() {
+    List<Map<String, String>> items = new ArrayList<>();
+    for (XmlElement element : elements) {
+      if (element.name().endsWith("Item")) {
+        items.add(new HashMap<>());
+      } else if (element.parent().endsWith("Item")) {
+        items.get(items.size() - 1).put(element.name(), element.text().toString().strip());
+      }
+    }
+    return items;
+  }
+
+  private static Optional<String> diskOf(Map<String, String> item) {
+    return Optional.of(DISK_RESOURCE.matcher(item.getOrDefault("HostResource", "")))
+        .filter(Matcher::matches)
+        .map(found -> found.group(1));
   }
 
   /** Returns {@code BIOS} or {@code UEFI}, if the extensions of VMware or VirtualBox state it. */

@@ -106,7 +106,7 @@ public final class Workspace implements AutoCloseable {
       throw e;
     } catch (IOException | RuntimeException e) {
       throw new ImageRefusedException(
-          "its %s data is cut off or damaged (%s); get the file again"
+          "its %s data is cut off or damaged (%s); get the file again, or unpack it yourself if %1$s accepts it"
               .formatted(
                   compression.label(),
                   Objects.requireNonNullElse(e.getMessage(), "it ends too early")));

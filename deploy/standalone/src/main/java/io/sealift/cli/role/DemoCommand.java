@@ -120,7 +120,10 @@ public final class DemoCommand implements Callable<Integer> {
         Optional.ofNullable(image).stream().toList(),
         new FileRules(stated(), false),
         new Workspace(
-            temporary, Workspace.DEFAULT_UNPACKED_BYTES, ProgressDisplay.SILENT, note -> {}),
+            temporary,
+            Workspace.DEFAULT_UNPACKED_BYTES,
+            ProgressDisplay.SILENT,
+            spec.commandLine().getErr()::println),
         Optional.empty());
   }
 

@@ -107,7 +107,9 @@ public final class WebServer implements AutoCloseable {
   public static Answer cut(byte[] content, int end) {
     String tag = "\"%d\"".formatted(Arrays.hashCode(content));
     return (request, client) -> {
-      boolean isRange = request.header("if-range").equals(tag);
+      boolean isRange =
+          !request.header("range").isEmpty()
+              && List.of("", tag).contains(request.header("if-range"));
       int start = isRange ? Integer.parseInt(request.header("range").replaceAll("\\D", "")) : 0;
       String status =
           isRange

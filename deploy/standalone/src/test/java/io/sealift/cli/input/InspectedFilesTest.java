@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -88,6 +89,8 @@ class InspectedFilesTest {
           fileRef="f2"      | fileRef="f3"                    | disk d3: the OVF file has 0 files
           "d3"              | "d3" ovf:parentRef="d1"         | disk d3: it contains only changes
           "d3"              | "d1"                            | disk d1: the OVF file describes it twice
+          disk/d1           | file/f1                         | disk ovf:/file/f1: the machine uses it
+          capacity="4"      | capacity="5"                    | data.raw.gz: it is shorter than
           disk/d1           | disk/d4                         | disk d4: the machine uses it
           <VirtualSystem>   | <VirtualSystem/><VirtualSystem> | several machines
           <Envelope         | <!DOCTYPE a SYSTEM "file:///etc/passwd"><Envelope | DOCTYPE
@@ -97,6 +100,29 @@ class InspectedFilesTest {
     files.put("vm.ovf", TestArchives.OVF.replace(from, to).getBytes(UTF_8));
 
     assertRefused(TestArchives.tar(files), reason);
+  }
+
+  @Test
+  void aWrongSizeAFolderAndAnotherOrderAreAcceptedWithAManifest() throws Exception {
+    String first =
+        "<Item><HostResource>/disk/d3</HostResource><AddressOnParent>0</AddressOnParent></Item>";
+    files.put(
+        "vm.ovf",
+        TestArchives.OVF
+            .replace("ovf:compression", "ovf:size='9' ovf:compression")
+            .replace("<Item>", first + "<Item>")
+            .getBytes(UTF_8));
+    files.put("vm.mf", TestArchives.manifest(files));
+    Map<String, byte[]> inFolder = new LinkedHashMap<>();
+    files.forEach((name, bytes) -> inFolder.put("vm/" + name, bytes));
+
+    assertThat(disks(TestArchives.tar(inFolder))).hasSize(3);
+    assertThat(notes).last().asString().contains("attaches another one first");
+  }
+
+  @Test
+  void anErrorPageIsNoDisk() {
+    assertRefused("<!DOCTYPE html>404".getBytes(UTF_8), "looks like a web page");
   }
 
   @Test

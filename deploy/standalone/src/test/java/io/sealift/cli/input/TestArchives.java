@@ -33,7 +33,7 @@ final class TestArchives {
         </DiskSection>
         <VirtualSystem>
           <Property ovf:key="swap" ovf:value="2"/>
-          <Item><HostResource>ovf:/disk/d1</HostResource></Item>
+          <Item><HostResource>ovf:/disk/d1</HostResource><ResourceType>17</ResourceType></Item>
           <vmw:Config vmw:key="firmware" vmw:value="efi"/>
         </VirtualSystem>
       </Envelope>

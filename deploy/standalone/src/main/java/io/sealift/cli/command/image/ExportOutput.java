@@ -5,7 +5,9 @@ import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.disk.image.DiskSource;
 import io.sealift.disk.image.ImageFormat;
+import io.sealift.disk.layout.Qcow2Layout;
 import io.sealift.file.Directories;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -84,7 +86,9 @@ final class ExportOutput {
   /** With its dot, or empty. */
   private String extension() {
     String name = String.valueOf(path.getFileName());
-    return name.contains(".") ? name.substring(name.lastIndexOf('.')) : "";
+    return name.matches("(?s).*\\.[A-Za-z]\\w*|.*\\.7z")
+        ? name.substring(name.lastIndexOf('.'))
+        : "";
   }
 
   /** Returns the name of the n-th file: {@code web.raw}, {@code web-disk1.raw}, and so on. */
@@ -136,6 +140,16 @@ final class ExportOutput {
         throw refusal("%s exists; --force replaces a file".formatted(file));
       }
       ReplacedFile.check(file);
+      if (format == null && ImageFormat.ofFileName(file.toString()).isEmpty() && isQcow2(file)) {
+        throw refusal(
+            "%s is a qcow2 file, but its name means raw; choose with --format".formatted(file));
+      }
+    }
+  }
+
+  private static boolean isQcow2(Path file) throws IOException {
+    try (DataInputStream start = new DataInputStream(Files.newInputStream(file))) {
+      return Files.size(file) >= Integer.BYTES && start.readInt() == Qcow2Layout.MAGIC;
     }
   }
 

@@ -103,6 +103,11 @@ public final class ImageExport extends ClientCommand {
       case STREAM -> toStream(downloads.get(0));
     }
     Duration elapsed = Duration.ofNanos(System.nanoTime() - started);
+    Path next = output.file(downloads.size());
+    if (kind == ExportOutput.Kind.FILES && disk == null && Files.exists(next)) {
+      note(
+          "warning: %s is left from another export; this version has no such disk".formatted(next));
+    }
     printout.result(result(found, downloads));
     Consumer<String> lines = isStream ? this::note : printout::line;
     for (int n = 0; n < downloads.size(); n++) {
