@@ -66,9 +66,7 @@ public final class TemporaryFile implements AutoCloseable {
   public static void requireSpace(Path file) throws IOException {
     long free = file.toFile().getUsableSpace();
     if (free < FREE_BYTES) {
-      throw new IOException(
-          "No space left: %d MiB are free, and %d MiB must stay free"
-              .formatted(free >> 20, FREE_BYTES >> 20));
+      throw new IOException("No space left: %d MiB must stay free".formatted(FREE_BYTES >> 20));
     }
   }
 

@@ -142,9 +142,9 @@ public abstract class ClientCommand implements Callable<Integer> {
     return display;
   }
 
-  /** Prints a line for people on standard error; nothing with --json. */
+  /** Prints a line for people on standard error; with --json, only a warning. */
   protected final void note(String line) {
-    if (!printout.asJson()) {
+    if (!printout.asJson() || line.startsWith("warning: ")) {
       display.note(
           () -> {
             err().println(ForeignText.printable(line));

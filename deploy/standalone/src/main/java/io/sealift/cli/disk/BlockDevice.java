@@ -65,4 +65,11 @@ final class BlockDevice {
     }
     return Optional.empty();
   }
+
+  /** Linux opens a read-only device for writing, and refuses only the writes. */
+  static boolean isReadOnly(Path device) throws IOException {
+    Path flag =
+        STATISTICS.resolve(majorAndMinor((long) Files.getAttribute(device, "unix:rdev")) + "/ro");
+    return Files.exists(flag) && Files.readString(flag).startsWith("1");
+  }
 }

@@ -37,6 +37,9 @@ public final class OutputDevice implements AutoCloseable {
    */
   public static OutputDevice open(Path path) throws IOException {
     VmLock.requireUnused(path);
+    if (BlockDevice.isReadOnly(path)) {
+      throw new LocalFileException("%s is read-only; choose another output".formatted(path));
+    }
     FileChannel channel = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
     try {
       return new OutputDevice(path, claim(path), channel);
