@@ -140,6 +140,8 @@ x-coordinator-environment: &coordinator-environment
   SEALIFT_REGIONS: north,south,west
   SEALIFT_COORDINATOR_TLS_CERTIFICATE: /var/lib/sealift/tls/tls.pem
   SEALIFT_COORDINATOR_TLS_KEY: /var/lib/sealift/tls/tls.key
+  # Not published: metrics need no login.
+  SEALIFT_COORDINATOR_METRICS_PORT: 9104
   SEALIFT_COORDINATOR_DATA_DIRECTORY: /var/lib/sealift/coordinator
   # A directory: the entry point of the image adds a file name for each process.
   SEALIFT_LOG_AUDIT_FILE: /var/lib/sealift/audit/
@@ -299,6 +301,7 @@ services:
       SEALIFT_COORDINATOR_ID: coordinator-1
       # Agents are on the backbone, and cannot reach the API.
       SEALIFT_COORDINATOR_BIND_HOST: coordinator-1.edge
+      SEALIFT_COORDINATOR_METRICS_BIND_HOST: coordinator-1.edge
     networks:
       quorum:
       backbone:
@@ -311,6 +314,7 @@ services:
       <<: *coordinator-environment
       SEALIFT_COORDINATOR_ID: coordinator-2
       SEALIFT_COORDINATOR_BIND_HOST: coordinator-2.edge
+      SEALIFT_COORDINATOR_METRICS_BIND_HOST: coordinator-2.edge
     networks:
       quorum:
       backbone:

@@ -14,7 +14,7 @@ scrape_configs:
     scheme: https
     tls_config: { ca_file: tls/ca.pem }
     static_configs:
-      - targets: [coordinator-1.edge:8080, coordinator-2.edge:8080]
+      - targets: [coordinator-1.edge:9104, coordinator-2.edge:9104]
 
   # Docker's name service knows all containers of a service. The metrics of agents contain their region.
   - job_name: sealift-region-agent

@@ -33,7 +33,7 @@ WORKDIR /var/lib/sealift
 ENTRYPOINT ["sealift"]
 
 FROM shared AS coordinator
-EXPOSE 8080
+EXPOSE 8080 9104
 CMD ["coordinator"]
 
 FROM shared AS region-agent

@@ -10,7 +10,7 @@ rule_files:
   - rules/alerts.yml
 
 scrape_configs:
-  # The API port of each coordinator.
+  # The metrics port of each coordinator.
   - job_name: sealift-coordinator
     file_sd_configs:
       - files: [targets/coordinators*.yml]

@@ -44,7 +44,6 @@ import io.sealift.coordinator.view.OperationWatch;
 import io.sealift.copy.Generation;
 import io.sealift.copy.IdSource;
 import io.sealift.copy.RandomIdSource;
-import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
 import io.sealift.kafka.AgentListener;
 import io.sealift.kafka.BrokerCertificates;
@@ -69,7 +68,6 @@ import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -93,8 +91,6 @@ public final class Coordinator implements AutoCloseable {
   private static final Duration ACCOUNT_PATIENCE = Duration.ofMinutes(1);
   private static final long ENGINE_CHECK_MILLIS = 100;
 
-  private static final String ID_FILE = "coordinator.id";
-
   private final Deque<AutoCloseable> closers = new ArrayDeque<>();
   private final Clock clock = Clock.systemUTC();
   private final IdSource ids = new RandomIdSource();
@@ -113,16 +109,15 @@ public final class Coordinator implements AutoCloseable {
   private final CoordinatorAudit audits;
   private final CountDownLatch accounts = new CountDownLatch(1);
   private int port;
+  private int metricsPort;
 
   private Coordinator(CoordinatorSettings settings, Telemetry telemetry) throws IOException {
     this.settings = settings;
     this.telemetry = telemetry;
     Directories.create(settings.dataDirectory());
-    this.coordinatorId =
-        settings.coordinatorId().isPresent()
-            ? settings.coordinatorId().get()
-            : ownId(settings.dataDirectory().resolve(ID_FILE));
     CoordinatorFiles files = new CoordinatorFiles(settings.dataDirectory());
+    this.coordinatorId =
+        settings.coordinatorId().isPresent() ? settings.coordinatorId().get() : files.ownId(ids);
     this.sealer = SecretSealer.open(files.secrets());
     this.mark = JournalMark.open(files.journalMark());
     boolean isNew = !Files.exists(files.administrator());
@@ -132,17 +127,6 @@ public final class Coordinator implements AutoCloseable {
     AuditTrail trail =
         AuditTrail.open(settings.audit(), coordinatorId, telemetry.registry(), ids, clock);
     this.audits = opened(new CoordinatorAudit(trail, KeyNames.of(view, CiphertextBlob::keyOf)));
-  }
-
-  /**
-   * Returns the id of this coordinator. It is stored in the data directory and differs from all
-   * others.
-   */
-  private String ownId(Path file) throws IOException {
-    if (!Files.exists(file)) {
-      AtomicFile.writePrivate(file, "coordinator-" + ids.next());
-    }
-    return Files.readString(file).strip();
   }
 
   private void open() throws IOException, InterruptedException, TimeoutException {
@@ -196,11 +180,12 @@ public final class Coordinator implements AutoCloseable {
     awaitAccounts(engine);
     opened(new Schedule("last-uses"))
         .repeat(LastUses.INTERVAL, LastUses.INTERVAL, () -> lastUses.record(view, sender));
-    port = startApi(roomy(sender, kafka), archive, nonceLog, tickets, whyNotReady);
+    startApi(roomy(sender, kafka), archive, nonceLog, tickets, whyNotReady);
     LOGGER
         .atInfo()
         .addKeyValue("coordinatorId", coordinatorId)
         .addKeyValue("port", port)
+        .addKeyValue("metricsPort", metricsPort)
         .addKeyValue("owner", engine.isOwner())
         .log("coordinator started");
   }
@@ -332,7 +317,7 @@ public final class Coordinator implements AutoCloseable {
             clock, telemetry.registry(), followed, mark, health, audits));
   }
 
-  private int startApi(
+  private void startApi(
       CommandSender sender,
       Archive archive,
       NonceLog nonceLog,
@@ -364,14 +349,24 @@ public final class Coordinator implements AutoCloseable {
             clock);
     ApiSettings api = settings.api();
     if (settings.certificate().isEmpty()) {
-      return opened(new ApiServer(vertx, api, services)).start();
+      listen(opened(new ApiServer(vertx, api, services)));
+      return;
     }
     CertificateFiles files = settings.certificate().get();
     TlsCertificate shown = files.load(clock.instant());
     ApiServer server = opened(new ApiServer(vertx, api.with(shown), services));
+    listen(server);
     CertificateMonitor watch = opened(CertificateMonitor.start(files, shown, clock, server::show));
     CertificateGauges.register(telemetry.registry(), "api", clock, watch::expiresAt);
-    return server.start();
+  }
+
+  private void listen(ApiServer server) throws IOException, InterruptedException {
+    port = server.start();
+    metricsPort = server.startMetrics(settings.metrics().bindHost(), settings.metrics().port());
+  }
+
+  public int metricsPort() {
+    return metricsPort;
   }
 
   public int port() {

@@ -54,6 +54,7 @@ public record CoordinatorSettings(
     Path dataDirectory,
     String bindHost,
     int port,
+    MetricsAddress metrics,
     int maxTargets,
     int runningPerRegion,
     int replicationFactor,
@@ -216,6 +217,8 @@ public record CoordinatorSettings(
           DATA,
           BIND,
           PORT,
+          MetricsAddress.BIND,
+          MetricsAddress.PORT,
           CERTIFICATE,
           KEY,
           CLEAR_TEXT,
@@ -240,6 +243,8 @@ public record CoordinatorSettings(
       List.of(
           TLS,
           new ExposedPort(List.of(BIND), CERTIFICATE, CLEAR_TEXT),
+          new ExposedPort(List.of(MetricsAddress.BIND), CERTIFICATE, CLEAR_TEXT),
+          MetricsAddress.differsFrom(PORT),
           KafkaSettings.exposure(BOOTSTRAP),
           CoordinatorSettings::unknownRegions);
 
@@ -267,6 +272,7 @@ public record CoordinatorSettings(
         dataDirectory,
         bindHost,
         port,
+        MetricsAddress.LOCAL,
         maxTargets,
         runningPerRegion,
         replicationFactor,
@@ -283,7 +289,8 @@ public record CoordinatorSettings(
     return ApiSettings.listeningOn(bindHost, port).with(oldSignature, kmsRegion);
   }
 
-  public CoordinatorSettings with(ByteSize otherReserve, AuditSettings otherAudit) {
+  public CoordinatorSettings with(
+      ByteSize otherReserve, AuditSettings otherAudit, MetricsAddress otherMetrics) {
     return new CoordinatorSettings(
         coordinatorId,
         sessionTimeout,
@@ -292,6 +299,7 @@ public record CoordinatorSettings(
         dataDirectory,
         bindHost,
         port,
+        otherMetrics,
         maxTargets,
         runningPerRegion,
         replicationFactor,
@@ -356,6 +364,7 @@ public record CoordinatorSettings(
         values.get(DATA),
         values.get(BIND),
         values.get(PORT),
+        MetricsAddress.of(values),
         values.get(MAX_TARGETS),
         values.get(RUNNING),
         values.get(REPLICATION),

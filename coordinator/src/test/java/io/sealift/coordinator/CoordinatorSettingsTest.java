@@ -130,4 +130,15 @@ class CoordinatorSettingsTest {
             () -> read("kafka.bootstrap-servers = localhost:9092", "copy.transfer = " + rule))
         .hasMessage("copy.transfer: " + reason);
   }
+
+  @Test
+  void metricsNeedTheirOwnPortAndTlsForOtherMachines() {
+    assertThatThrownBy(
+            () ->
+                read(
+                    "kafka.bootstrap-servers = localhost:9092",
+                    "coordinator.metrics-port = 8080",
+                    "coordinator.metrics-bind-host = 0.0.0.0"))
+        .hasMessageContainingAll("metrics-port: must differ", "metrics-bind-host: other machines");
+  }
 }

@@ -27,6 +27,7 @@ public final class Permissions {
           "GET /v1/sessions/current",
           "DELETE /v1/sessions/current",
           "POST /v1/tokens",
+          "POST /v1/sign-in-links",
           "GET /v1/regions",
           "GET /v1/families",
           "GET /v1/lookup",

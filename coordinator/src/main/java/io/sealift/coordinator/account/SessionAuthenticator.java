@@ -6,6 +6,7 @@ import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.signature.AccessKey;
 import io.sealift.signature.SessionToken;
+import io.sealift.signature.SignInLink;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -26,10 +27,12 @@ public final class SessionAuthenticator {
   /** The longest lifetime of a session, with all renewals. */
   public static final Duration LONGEST = Duration.ofHours(12);
 
+  private static final Duration LINK_VALIDITY = Duration.ofMinutes(2);
   private static final Duration RENEWED_WHEN_LEFT = Duration.ofMinutes(25);
   private static final Duration CLOCKS_DIFFER = Duration.ofMinutes(5);
-  // Request nonces contain no spaces, so this prefix keeps sessions apart from them.
+  // Request nonces contain no spaces, so these prefixes keep sessions and links apart from them.
   private static final String END = "session ";
+  private static final String LINK = "link ";
 
   private final ClusterView view;
   private final Credentials credentials;
@@ -59,6 +62,55 @@ public final class SessionAuthenticator {
     Credential credential = find(claimed.accessKeyId());
     boolean matches = claimed.isSignedWith(credential.secret());
     return Authentication.reusable(credential.require(matches, "accessKeyId"));
+  }
+
+  /**
+   * Creates a link for the caller's access key. Refuses tokens and sessions: they would prolong
+   * themselves.
+   */
+  public SignInLink link(Identity caller, String linkId, Instant now) {
+    Credential credential = find(caller.accessKeyId());
+    if (!caller.hasSigned() || credential.identity().isEmpty()) {
+      throw RefusedException.forbidden(
+          "authorization", "links can be created only with an access key");
+    }
+    return SignInLink.of(
+        new AccessKey(caller.accessKeyId(), credential.secret()),
+        linkId,
+        now.plus(caller.limit(LINK_VALIDITY, now)).truncatedTo(ChronoUnit.SECONDS));
+  }
+
+  /**
+   * Checks a link, and uses it up at this coordinator. {@link Authenticator#admit} must then decide
+   * whether another coordinator was first.
+   */
+  public Authentication redeem(String text, Instant now) {
+    SignInLink link = SignInLink.parse(text).orElseThrow(SessionAuthenticator::badLink);
+    Credential credential = find(link.accessKeyId());
+    Authentication.Signed use =
+        new Authentication.Signed(link.accessKeyId(), LINK + link.linkId(), link.expires());
+    if (!link.isSignedWith(credential.secret())
+        || credential.identity().isEmpty()
+        || !now.isBefore(link.expires())
+        || link.expires().isAfter(now.plus(LINK_VALIDITY).plus(CLOCKS_DIFFER))
+        || nonces.use(use.accessKeyId(), use.nonce(), use.date().plus(Authenticator.WINDOW), now)
+            != NonceCache.Answer.FRESH) {
+      throw badLink();
+    }
+    return new Authentication(credential.identity().get().unsigned(), Optional.of(use));
+  }
+
+  private static RefusedException badLink() {
+    return new RefusedException(
+        Reason.UNAUTHENTICATED,
+        "linkToken",
+        "is invalid, used or expired; run 'sealift console' again");
+  }
+
+  /** Creates the first token of a session for a caller whose link was redeemed. */
+  public SessionToken start(Identity caller, String sessionId, Instant now) {
+    return claim(
+        new AccessKey(caller.accessKeyId(), find(caller.accessKeyId()).secret()), sessionId, now);
   }
 
   /**

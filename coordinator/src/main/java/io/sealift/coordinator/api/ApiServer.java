@@ -41,7 +41,6 @@ import io.sealift.coordinator.api.rest.SnapshotsResource;
 import io.sealift.coordinator.api.rest.TokensResource;
 import io.sealift.coordinator.api.rest.TransferOffers;
 import io.sealift.coordinator.view.CatalogReader;
-import io.sealift.coordinator.view.ClusterGauges;
 import io.sealift.coordinator.view.FamilyReader;
 import io.sealift.coordinator.view.JobLookup;
 import io.sealift.coordinator.view.JobReader;
@@ -66,6 +65,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -92,6 +92,7 @@ public final class ApiServer implements AutoCloseable {
   private final ApiSettings settings;
   private final ThreadPoolExecutor workers;
   private final HttpServer server;
+  private final HttpServer metrics;
   private final Map<String, List<String>> methods;
 
   /** Creates a server that does not listen yet. */
@@ -114,32 +115,47 @@ public final class ApiServer implements AutoCloseable {
             guard,
             new RequestPipeline.Services(
                 workers, services.clock(), services.audits(), settings.maxEventStreams()));
-    Routes routes =
-        new Routes(
-            vertx, pipeline, services.authenticator(), cookie, services.clock(), services.ids());
+    Supplier<Routes> newRoutes =
+        () ->
+            new Routes(
+                vertx,
+                pipeline,
+                services.authenticator(),
+                cookie,
+                services.clock(),
+                services.ids());
+    Routes routes = newRoutes.get();
     AgentCalls calls = new AgentCalls(services.agents(), services.tickets(), services.clock());
     addResources(
         routes,
         services,
         calls,
         new AgentUploads(vertx, calls, services.agents(), services.clock()));
-    new SessionsResource(services.authenticator().sessions(), cookie, services.clock())
+    new SessionsResource(
+            services.authenticator().sessions(), cookie, services.clock(), services.ids())
         .addTo(routes);
     this.methods = routes.methods();
-    HttpServerOptions options = options(settings);
     this.server =
-        vertx
-            .createHttpServer(options)
-            .connectionHandler(
-                connection -> {
-                  StrictRequestDecoder.decode(connection, options.getHttp1Config());
-                  connection.closeHandler(closed -> guard.closed(connection));
-                  // Without this handler, the library logs every client that disconnects.
-                  connection.exceptionHandler(gone -> {});
-                  guard.opened(connection, connection.remoteAddress().hostAddress());
-                })
+        server(vertx, guard)
             .requestHandler(
                 byPath(rpc(pipeline, services, calls), new ConsoleServer(guard), routes.handler()));
+    this.metrics =
+        server(vertx, guard)
+            .requestHandler(MetricsRoute.addTo(newRoutes.get(), services).handler());
+  }
+
+  private HttpServer server(Vertx vertx, ConnectionGuard<HttpConnection> guard) {
+    HttpServerOptions options = options(settings);
+    return vertx
+        .createHttpServer(options)
+        .connectionHandler(
+            connection -> {
+              StrictRequestDecoder.decode(connection, options.getHttp1Config());
+              connection.closeHandler(closed -> guard.closed(connection));
+              // Without this handler, the library logs every client that disconnects.
+              connection.exceptionHandler(gone -> {});
+              guard.opened(connection, connection.remoteAddress().hostAddress());
+            });
   }
 
   private static Handler<HttpServerRequest> byPath(
@@ -197,14 +213,6 @@ public final class ApiServer implements AutoCloseable {
     TransferOffers offers =
         new TransferOffers(
             services.agents(), services.tickets(), services.ids(), services.catalogPolicy());
-    ClusterGauges gauges =
-        new ClusterGauges(
-            services.view(),
-            services.agents(),
-            services.progress(),
-            services.catalogPolicy().regions(),
-            services.telemetry().registry());
-
     new ImagesResource(services.view(), catalog, commands, offers, services.clock()).addTo(routes);
     new SharesResource(services.view(), commands).addTo(routes);
     AgentFiles files = new AgentFiles(calls);
@@ -241,8 +249,7 @@ public final class ApiServer implements AutoCloseable {
     new OperationsResource(services.view(), catalog, services.archive()).addTo(routes);
     new TokensResource(services.authenticator().tokens(), services.clock()).addTo(routes);
     new OpenApiResource().addTo(routes);
-    new HealthResource(services.telemetry(), gauges, services.whyNotReady(), services.clock())
-        .addTo(routes);
+    new HealthResource(services.whyNotReady()).addTo(routes);
   }
 
   private static HttpServerOptions options(ApiSettings settings) {
@@ -263,11 +270,13 @@ public final class ApiServer implements AutoCloseable {
   /** Uses another certificate for new connections. Open connections continue unchanged. */
   public void show(TlsCertificate certificate) {
     try {
-      boolean unused =
-          await(
-              server.updateSSLOptions(
-                  overTls(new HttpServerOptions(), certificate).getSslOptions()),
-              START_SECONDS);
+      for (HttpServer each : List.of(server, metrics)) {
+        boolean unused =
+            await(
+                each.updateSSLOptions(
+                    overTls(new HttpServerOptions(), certificate).getSslOptions()),
+                START_SECONDS);
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {
@@ -277,8 +286,6 @@ public final class ApiServer implements AutoCloseable {
 
   private static HttpServerOptions plainOptions(ApiSettings settings) {
     return new HttpServerOptions()
-        .setHost(settings.bindHost())
-        .setPort(settings.port())
         .setIdleTimeoutUnit(TimeUnit.MILLISECONDS)
         .setIdleTimeout(Math.toIntExact(settings.limits().idle().toMillis()))
         .setMaxInitialLineLength(MAX_REQUEST_LINE_BYTES)
@@ -320,12 +327,22 @@ public final class ApiServer implements AutoCloseable {
    * @throws IOException if the address is in use or does not belong to this machine
    */
   public int start() throws IOException, InterruptedException {
+    return listen(server, settings.bindHost(), settings.port());
+  }
+
+  /**
+   * Like {@link #start}, for the port of the metrics. It shares the API's certificate and limits.
+   */
+  public int startMetrics(String host, int port) throws IOException, InterruptedException {
+    return listen(metrics, host, port);
+  }
+
+  private static int listen(HttpServer server, String host, int port)
+      throws IOException, InterruptedException {
     try {
-      return await(server.listen(), START_SECONDS).actualPort();
+      return await(server.listen(port, host), START_SECONDS).actualPort();
     } catch (ExecutionException | TimeoutException e) {
-      throw new IOException(
-          "cannot listen on %s:%d: %s".formatted(settings.bindHost(), settings.port(), reason(e)),
-          e);
+      throw new IOException("cannot listen on %s:%d: %s".formatted(host, port, reason(e)), e);
     }
   }
 
@@ -337,7 +354,7 @@ public final class ApiServer implements AutoCloseable {
   @Override
   public void close() {
     try {
-      await(server.close(), STOP_SECONDS);
+      await(Future.join(server.close(), metrics.close()), STOP_SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {

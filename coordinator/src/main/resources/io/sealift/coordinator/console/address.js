@@ -11,7 +11,8 @@ function decoded(part) {
   }
 }
 
-function read() {
+/** The view that the address names now. */
+export function currentView() {
   const [path, query] = location.hash.slice(1).split('?', 2);
   const parts = path.split('/').filter(Boolean).map(decoded);
   return { page: parts[0] || 'images', id: parts[1] || '', query: Object.fromEntries(new URLSearchParams(query || '')) };
@@ -19,7 +20,7 @@ function read() {
 
 /** The address of a view, without empty parameters. Keeps the region and the group unless others are given. */
 export function address(page, id, query = {}) {
-  const { region, group } = read().query;
+  const { region, group } = currentView().query;
   const given = Object.entries({ region, group, ...query }).filter(([, value]) => value !== '' && value !== undefined);
   const path = '#/' + page + (id ? '/' + encodeURIComponent(id) : '');
   return given.length ? path + '?' + new URLSearchParams(given) : path;
@@ -27,9 +28,9 @@ export function address(page, id, query = {}) {
 
 /** The current view. Updates when the address changes. */
 export function useAddress() {
-  const [view, setView] = useState(read);
+  const [view, setView] = useState(currentView);
   useEffect(() => {
-    const changed = () => setView(read());
+    const changed = () => setView(currentView());
     addEventListener('hashchange', changed);
     return () => removeEventListener('hashchange', changed);
   }, []);

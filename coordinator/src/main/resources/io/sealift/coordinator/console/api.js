@@ -63,8 +63,8 @@ async function call(method, path, body, signal, more) {
 
 const send = async (...request) => (await call(...request)).json().catch(() => ({}));
 
-async function signIn(accessKey) {
-  const { pageSecret, ...session } = await send('POST', '/v1/sessions', accessKey);
+async function signIn(keyOrLink) {
+  const { pageSecret, ...session } = await send('POST', '/v1/sessions', keyOrLink);
   sessionStorage.setItem(SECRET, pageSecret);
   return session;
 }

@@ -1,5 +1,5 @@
 import { html, render, useEffect, useState } from './html.js';
-import { address, go, useAddress } from './address.js';
+import { address, currentView, go, useAddress } from './address.js';
 import { api, hasSession, onSignedOut } from './api.js';
 import { Frame } from './frame.js';
 import { stopAll } from './import/running.js';
@@ -10,12 +10,23 @@ import { SignIn } from './signin.js';
 
 const RETRY = 3000;
 
+/** Takes the token of a link of `sealift console` out of the address. */
+function takeLink() {
+  const { page, id } = currentView();
+  if (page !== 'link') return '';
+  go(address('images'), true);
+  return id;
+}
+
+const firstLink = takeLink();
+
 function App() {
   const view = useAddress();
   const [session, setSession] = useState(null);
   const [notice, setNotice] = useState('');
   const [failure, setFailure] = useState(null);
   const [stillIn, setStillIn] = useState(false);
+  const [link, setLink] = useState(firstLink);
   // A new language redraws the page and keeps its state.
   const [, setSpoken] = useState(language);
   useEffect(() => onLanguage(setSpoken), []);
@@ -44,7 +55,27 @@ function App() {
     setNotice('');
     setSession(who);
   };
+  const followLink = async () => {
+    setLink('');
+    setSession(null);
+    stopAll();
+    try {
+      setSession(await api.signIn({ linkToken: link }));
+      setNotice('link.used');
+    } catch (e) {
+      setSession(session);
+      setNotice(e.status === 401 ? 'link.refused' : 'link.failed');
+    }
+  };
+  useEffect(() => {
+    if (view.page === 'link') setLink(takeLink());
+  }, [view]);
+  // A stranger's link must not replace a session unnoticed: uploads would go to the stranger.
+  useEffect(() => {
+    if (link && session && !session.accountId) followLink();
+  }, [link, session]);
   const signOut = async () => {
+    setLink('');
     setStillIn(false);
     try {
       await api.signOut();
@@ -59,6 +90,11 @@ function App() {
   if (!session) return html`<main id="main" aria-busy="true"><h1>Sealift</h1><p role="status">${t('loading')}</p></main>`;
   return html`<${Frame} view=${view} session=${session.accountId ? session : null} onSignOut=${signOut}>
     ${session.accountId && stillIn && html`<${Alert}>${t('signout.failed')}<//>`}
+    ${session.accountId && (link || notice) && html`<${Alert} kind="info">
+      <p>${t(link ? 'link.offered' : notice, { account: session.accountId })}</p>
+      ${link && html`<button onClick=${followLink}>${t('link.follow')}</button>${' '}`}
+      <button onClick=${() => { setLink(''); setNotice(''); }}>${t('link.dismiss')}</button>
+    <//>`}
     ${session.accountId
       ? html`<${Page} view=${view} session=${session} />`
       : html`<${SignIn} onSignedIn=${signedIn} notice=${notice && t(notice)} />`}

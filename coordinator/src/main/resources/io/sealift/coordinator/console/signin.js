@@ -36,5 +36,6 @@ export function SignIn({ onSignedIn, notice }) {
       <//>
       <button class="primary" disabled=${busy}>${t('signin.go')}</button>
     </form>
+    <p>${t('signin.command')} <code>sealift console</code></p>
   </main>`;
 }

@@ -102,6 +102,7 @@ final class ApiFixture implements AutoCloseable {
           .connectTimeout(Duration.ofSeconds(5))
           .build();
   final int port;
+  final int metricsPort;
 
   private final AtomicInteger nonceNumbers = new AtomicInteger();
   private final Vertx vertx = Vertx.vertx();
@@ -150,6 +151,7 @@ final class ApiFixture implements AutoCloseable {
                 new RandomIdSource(),
                 () -> now));
     port = server.start();
+    metricsPort = server.startMetrics("127.0.0.1", 0);
   }
 
   static Path auditFile(Path directory) {
@@ -303,5 +305,15 @@ final class ApiFixture implements AutoCloseable {
     server.close();
     vertx.close().toCompletionStage().toCompletableFuture().join();
     telemetry.close();
+  }
+
+  String metrics() throws IOException, InterruptedException {
+    return atMetricsPort("/metrics").body();
+  }
+
+  HttpResponse<String> atMetricsPort(String path) throws IOException, InterruptedException {
+    URI address = URI.create("http://127.0.0.1:" + metricsPort + path);
+    return client.send(
+        HttpRequest.newBuilder(address).build(), HttpResponse.BodyHandlers.ofString());
   }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.TargetState;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -16,7 +17,7 @@ final class HealthTest {
   @TempDir private Path directory;
 
   @Test
-  void healthAndMetricsNeedNoSignature() throws Exception {
+  void healthNeedsNoSignature() throws Exception {
     try (ApiFixture api = new ApiFixture(directory)) {
       assertThat(open(api, "/health/live").status()).isEqualTo(200);
       assertThat(open(api, "/health/ready").status()).isEqualTo(200);
@@ -33,14 +34,14 @@ final class HealthTest {
     try (ApiFixture api = new ApiFixture(directory)) {
       TargetState waiting = new TargetState.Waiting(NOW.minusSeconds(90));
       api.cluster.job("j-one", ALICE, CopyJob.Kind.COPY, CopyJob.State.RUNNING, waiting);
-      assertThat(open(api, "/metrics").text())
+      assertThat(api.metrics())
           .contains(
               "sealift_jobs{state=\"RUNNING\"} 1.0",
               "sealift_targets{region=\"east\",state=\"WAITING\"} 1.0",
               "sealift_queue_depth{region=\"east\"} 1.0",
               "sealift_queue_age_seconds{region=\"east\"} 90.0");
       api.cluster.target("j-one", ALICE, CopyJob.Kind.COPY, new TargetState.Available(NOW, 0));
-      assertThat(open(api, "/metrics").text())
+      assertThat(api.metrics())
           .contains(
               "sealift_targets{region=\"east\",state=\"AVAILABLE\"} 1.0",
               "sealift_queue_depth{region=\"east\"} 0.0",
@@ -61,6 +62,17 @@ final class HealthTest {
 
       api.view.outdated(false);
       assertThat(api.get("/v1/images").status()).isEqualTo(200);
+    }
+  }
+
+  @Test
+  void metricsAndTheApiShareNoPort() throws Exception {
+    try (ApiFixture api = new ApiFixture(directory)) {
+      assertThat(open(api, "/metrics").status()).isEqualTo(404);
+      assertThat(api.atMetricsPort("/metrics").statusCode()).isEqualTo(200);
+      for (String path : List.of("/", "/v1/images", "/console/")) {
+        assertThat(api.atMetricsPort(path).statusCode()).isEqualTo(404);
+      }
     }
   }
 }

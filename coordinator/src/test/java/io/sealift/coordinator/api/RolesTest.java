@@ -27,6 +27,7 @@ final class RolesTest {
   private static final Set<String> FOR_VIEWERS_TOO =
       Set.of(
           "POST /v1/tokens",
+          "POST /v1/sign-in-links",
           "POST /v1/shares/drop",
           "POST /v1/images/:imageId/download",
           "DELETE /v1/sessions/current");

@@ -49,8 +49,7 @@ final class SlowReaderTest {
   static void warm(@TempDir Path directory) throws Exception {
     try (ApiFixture api = ApiFixture.patient(directory)) {
       addLongMetric(api);
-      assertThat(api.exchange(LIVE.replace("health/live", "metrics")))
-          .hasSizeGreaterThan(ANSWER_BYTES);
+      assertThat(api.metrics()).hasSizeGreaterThan(ANSWER_BYTES);
     }
   }
 
@@ -71,7 +70,7 @@ final class SlowReaderTest {
   @Test
   void whoNeverReadsLosesTheConnectionAfterAnAnswerOrTwo() throws Exception {
     try (ApiFixture api = api(Duration.ofSeconds(4));
-        Greedy client = new Greedy(api.port)) {
+        Greedy client = new Greedy(api.metricsPort)) {
       assertThat(client.writesUntilRefused()).isLessThan(MOST_WRITES);
 
       assertThat(ASKED.get()).isBetween(1, ANSWERS_AT_HAND);
@@ -85,7 +84,7 @@ final class SlowReaderTest {
     int drops = 0;
     for (int seconds = 4; drops == 0 && seconds < PATIENCE_SECONDS; seconds *= 2) {
       try (ApiFixture api = api(Duration.ofSeconds(seconds));
-          Greedy client = new Greedy(api.port)) {
+          Greedy client = new Greedy(api.metricsPort)) {
         client.drip();
 
         assertThat(client.writesUntilRefused()).isLessThan(MOST_WRITES);
@@ -103,7 +102,7 @@ final class SlowReaderTest {
     try (ApiFixture api = api(FAR)) {
       try {
         for (int i = 0; i < many; i++) {
-          greedy.add(new Greedy(api.port).asking());
+          greedy.add(new Greedy(api.metricsPort).asking());
         }
         for (int i = 0; i < 20; i++) {
           assertThat(api.exchange(LIVE)).startsWith("HTTP/1.1 200 ");

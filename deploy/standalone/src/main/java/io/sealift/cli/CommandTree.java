@@ -18,6 +18,7 @@ import io.sealift.cli.command.account.AccountList;
 import io.sealift.cli.command.account.AccountQuota;
 import io.sealift.cli.command.account.ResourceGroupCreate;
 import io.sealift.cli.command.account.ResourceGroupDelete;
+import io.sealift.cli.context.ConsoleCommand;
 import io.sealift.cli.context.ContextAction;
 import io.sealift.cli.context.ContextList;
 import io.sealift.cli.context.LoginCommand;
@@ -55,7 +56,7 @@ final class CommandTree {
 
   private static final List<CommandHelp.Group> GROUPS =
       List.of(
-          heading("Everyday", "image", "job", "snapshot", "key", "status"),
+          heading("Everyday", "image", "job", "snapshot", "key", "status", "console"),
           heading("Clusters", "up", "demo", "login", "context"),
           heading("Administration", "region", "agent", "account", "resource-group"),
           heading(
@@ -119,6 +120,7 @@ final class CommandTree {
     program.add("snapshot", objects::snapshot);
     program.add("key", objects::key);
     program.add("status", () -> new StatusCommand(environment));
+    program.add("console", () -> new ConsoleCommand(environment));
     program.add("up", () -> new UpCommand(environment));
     program.add(
         "demo", () -> new DemoCommand(environment, given -> new CommandTree(given, input).build()));

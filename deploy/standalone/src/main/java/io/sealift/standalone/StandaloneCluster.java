@@ -7,6 +7,7 @@ import io.sealift.agent.store.StoreException;
 import io.sealift.audit.AuditSettings;
 import io.sealift.coordinator.Coordinator;
 import io.sealift.coordinator.CoordinatorSettings;
+import io.sealift.coordinator.MetricsAddress;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.signature.AccessKey;
@@ -92,6 +93,11 @@ public final class StandaloneCluster implements AutoCloseable {
     return "http://%s:%d".formatted(HOST, coordinator.port());
   }
 
+  /** The address of the coordinator's metrics. It stays the same after a restart, if it is free. */
+  public String metrics() {
+    return "http://%s:%d/metrics".formatted(HOST, coordinator.metricsPort());
+  }
+
   public String kafkaServers() {
     return kafka.bootstrapServers();
   }
@@ -104,6 +110,7 @@ public final class StandaloneCluster implements AutoCloseable {
       throws IOException, InterruptedException, TimeoutException {
     Path data = directory.coordinator();
     int port = settings.port() == 0 ? FreePort.remembered(data.resolve("port")) : settings.port();
+    int metricsPort = FreePort.remembered(data.resolve("metrics-port"));
     Telemetry telemetry = opened(new Telemetry());
     return Coordinator.start(
         new CoordinatorSettings(
@@ -116,7 +123,10 @@ public final class StandaloneCluster implements AutoCloseable {
                 MAX_TARGETS,
                 RUNNING_PER_REGION,
                 1)
-            .with(settings.diskReserve(), audit(settings.directory(), "coordinator")),
+            .with(
+                settings.diskReserve(),
+                audit(settings.directory(), "coordinator"),
+                new MetricsAddress(HOST, metricsPort == port ? 0 : metricsPort)),
         telemetry);
   }
 

@@ -44,7 +44,9 @@ final class FakeCoordinator implements AutoCloseable {
   record Seen(String method, String pathAndQuery, String body) {}
 
   final List<Seen> seen = new CopyOnWriteArrayList<>();
-  final Map<String, Reply> replies = new ConcurrentHashMap<>();
+  final Map<String, Reply> replies =
+      new ConcurrentHashMap<>(
+          Map.of("GET /v1/sessions/current", new Reply(200, "{\"accountId\":\"ci\"}")));
 
   /** How often a path with its query is still refused as unavailable. */
   final Map<String, AtomicInteger> busy = new ConcurrentHashMap<>();

@@ -92,7 +92,7 @@ class StoppedCommandTest extends WithTransfers {
     String said = new String(command.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(command.waitFor()).isEqualTo(1);
     assertThat(said.strip())
-        .startsWith("sealift: cannot write %s.part: File too large; needs up to".formatted(output))
+        .contains("sealift: cannot write %s.part: File too large; needs up to".formatted(output))
         .contains("16.0 MiB more")
         .endsWith("free; a .qcow2 file needs about 64.0 KiB");
   }

@@ -133,8 +133,9 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
     authenticator.requireStillAccepted(sender, audit);
     JsonNode fields = request.head().isLook() ? MissingNode.getInstance() : fields(bytes);
     if (request.rules().access() == Access.SIGN_IN) {
-      return CompletableFuture.completedFuture(
-          new Admitted(authenticator.signIn(request.exchange(), bytes, audit), body));
+      return authenticator
+          .signIn(request.exchange(), bytes, audit)
+          .thenApply(caller -> new Admitted(caller, body));
     }
     audit.names(fields);
     if (sender.authentication().isEmpty()) {

@@ -11,11 +11,14 @@ import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.copy.IdSource;
 import io.sealift.signature.AccessKey;
 import io.sealift.signature.SessionToken;
+import io.sealift.signature.SignInLink;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Authenticates the callers of the REST API by signature, token or session, and refuses those
@@ -33,7 +36,7 @@ record RestAuthenticator(
   enum Access {
     SIGNED,
     SIGNED_BY_ANYBODY,
-    /** Callers who send an access key in the body. */
+    /** Callers who send an access key or a link in the body. */
     SIGN_IN,
     OPEN
   }
@@ -54,8 +57,13 @@ record RestAuthenticator(
     }
   }
 
-  /** The body of a sign-in request. */
-  private record NewSession(String accessKeyId, String accessKeySecret) {
+  /**
+   * The body of a sign-in request: an access key, or the token of a link.
+   *
+   * @param linkToken from {@code POST /v1/sign-in-links}
+   */
+  private record NewSession(
+      Optional<String> accessKeyId, Optional<String> accessKeySecret, Optional<String> linkToken) {
     @Override
     public String toString() {
       return "NewSession[" + accessKeyId + "]";
@@ -118,19 +126,45 @@ record RestAuthenticator(
     audit.denyIfRefused(() -> authenticator.authorize(caller.identity(), path));
   }
 
-  Caller signIn(HttpExchange exchange, byte[] body, RequestAudit audit) {
+  CompletionStage<Caller> signIn(HttpExchange exchange, byte[] body, RequestAudit audit) {
     NewSession given = JsonBody.read(body, NewSession.class);
-    audit.claims(given.accessKeyId());
-    if (given.accessKeySecret().isEmpty()) {
+    if (given.linkToken().isEmpty()) {
+      return CompletableFuture.completedFuture(ofAccessKey(exchange, given, audit));
+    }
+    if (given.accessKeyId().isPresent() || given.accessKeySecret().isPresent()) {
+      throw RefusedException.invalid("linkToken", "not together with an access key");
+    }
+    String link = given.linkToken().get();
+    audit.claims(SignInLink.parse(link).map(SignInLink::accessKeyId).orElse(""));
+    SessionAuthenticator sessions = authenticator.sessions();
+    Authentication authentication =
+        pipeline.authenticate(exchange, audit, now -> sessions.redeem(link, now));
+    Caller caller =
+        signedIn(
+            authentication, sessions.start(authentication.identity(), ids.next(), clock.instant()));
+    return pipeline
+        .admit(authentication, Authenticator.Effect.SOME, audit)
+        .thenApply(first -> caller);
+  }
+
+  private Caller ofAccessKey(HttpExchange exchange, NewSession given, RequestAudit audit) {
+    String id =
+        given
+            .accessKeyId()
+            .orElseThrow(() -> RefusedException.invalid("accessKeyId", "is missing"));
+    audit.claims(id);
+    String secret = given.accessKeySecret().orElse("");
+    if (secret.isEmpty()) {
       throw RefusedException.invalid("accessKeySecret", "must not be empty");
     }
     SessionToken token =
-        SessionAuthenticator.claim(
-            new AccessKey(given.accessKeyId(), given.accessKeySecret()),
-            ids.next(),
-            clock.instant());
-    Authentication authentication =
-        pipeline.authenticate(exchange, audit, now -> authenticator.sessions().signIn(token));
+        SessionAuthenticator.claim(new AccessKey(id, secret), ids.next(), clock.instant());
+    return signedIn(
+        pipeline.authenticate(exchange, audit, now -> authenticator.sessions().signIn(token)),
+        token);
+  }
+
+  private static Caller signedIn(Authentication authentication, SessionToken token) {
     if (!SessionToken.canName(token.accessKeyId())) {
       throw RefusedException.invalid("accessKeyId", "has characters that a cookie cannot contain");
     }

@@ -14,7 +14,9 @@ import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account.Role;
 import io.sealift.copy.AccountId;
+import io.sealift.copy.IdSource;
 import io.sealift.signature.SessionToken;
+import io.sealift.signature.SignInLink;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
@@ -23,7 +25,7 @@ import java.util.concurrent.CompletionStage;
 
 /** {@code /v1/sessions}: signs browsers in and out. */
 public record SessionsResource(
-    SessionAuthenticator sessions, SessionCookie cookie, InstantSource clock) {
+    SessionAuthenticator sessions, SessionCookie cookie, InstantSource clock, IdSource ids) {
   private static final String SET_COOKIE = "set-cookie";
 
   /**
@@ -40,14 +42,33 @@ public record SessionsResource(
       Optional<Instant> endsAt,
       Optional<String> pageSecret) {}
 
+  /**
+   * @param linkToken for the address {@code /console/#/link/TOKEN}
+   */
+  private record SignInLinkJson(String linkToken, AccountId accountId, Instant expiresAt) {
+    @Override
+    public String toString() {
+      return "SignInLinkJson[" + expiresAt + "]";
+    }
+  }
+
   public void addTo(Routes routes) {
     routes
         .signIn("/v1/sessions", this::createSession)
+        .forViewersToo("/v1/sign-in-links", this::createSignInLink)
         .get("/v1/sessions/current", this::getSession)
         .deleteForViewersToo("/v1/sessions/current", this::endSession);
   }
 
-  /** Signs a browser in with an access key. The response sets the session cookie. */
+  /** Creates a link that signs one browser in, within two minutes. The request must be signed. */
+  private CompletionStage<Response> createSignInLink(Call call) {
+    call.requireNoBody();
+    SignInLink link = sessions.link(call.identity(), ids.next(), clock.instant());
+    return completedFuture(
+        Response.ok(new SignInLinkJson(link.text(), call.identity().account(), link.expires())));
+  }
+
+  /** Signs a browser in with an access key or a link. The response sets the session cookie. */
   private CompletionStage<Response> createSession(Call call) {
     SessionToken token =
         call.session().orElseThrow(() -> new IllegalStateException("nobody has signed in"));

@@ -210,7 +210,7 @@ public final class OpenApiPage {
     String[] parts = path.split("/", -1);
     return switch (parts[1].equals("v1") ? parts[2] : "") {
       case "", "openapi.json" -> "meta";
-      case "audit", "sessions", "tokens", "usage" -> "accounts";
+      case "audit", "sessions", "sign-in-links", "tokens", "usage" -> "accounts";
       case "agents" -> "regions";
       case "lookup" -> "images";
       case "uploads" -> "imports";

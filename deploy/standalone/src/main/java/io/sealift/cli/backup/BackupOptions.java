@@ -2,6 +2,7 @@ package io.sealift.cli.backup;
 
 import io.sealift.cipher.Passphrase;
 import io.sealift.cli.client.ClusterFinder;
+import io.sealift.cli.client.OwnDirectories;
 import io.sealift.cli.init.KafkaOptions;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
@@ -118,10 +119,12 @@ final class BackupOptions {
     }
     Path local = Path.of(ClusterFinder.DEFAULT_DIRECTORY);
     boolean isInstalled = isPackage || !Role.configuredIn(INSTALLED).isEmpty();
-    return machine != null || (isInstalled && !Files.exists(local))
-        ? new RoleProcesses(
-            Optional.of(new SettingsPart(INSTALLED, machine())), List.of(), environment, kafka)
-        : oneProcess(local);
+    if (machine != null || (isInstalled && !Files.exists(local))) {
+      return new RoleProcesses(
+          Optional.of(new SettingsPart(INSTALLED, machine())), List.of(), environment, kafka);
+    }
+    new OwnDirectories(environment).requireOwnOrNew(local);
+    return oneProcess(local);
   }
 
   private OneProcess oneProcess(Path root) {

@@ -6,6 +6,8 @@ import io.sealift.cli.backup.series.BackupSeries;
 import io.sealift.cli.backup.series.Part;
 import io.sealift.cli.backup.series.Report;
 import io.sealift.cli.backup.series.RestoreRun;
+import io.sealift.cli.client.OwnDirectories;
+import io.sealift.cli.command.CommandFailures;
 import io.sealift.cli.role.KeyRingPart;
 import io.sealift.cli.terminal.Amounts;
 import io.sealift.cli.terminal.CommandFailure;
@@ -108,6 +110,11 @@ public final class RestoreCommand implements Callable<Integer> {
           journal.list().isEmpty()
               ? List.of()
               : JournalPart.regions(journal.read(run.chosen(journal), run.passphrase()));
+      if (OwnDirectories.isNew(cluster.files().root())) {
+        new OwnDirectories(environment)
+            .register(cluster.files().root())
+            .ifPresent(warning -> CommandFailures.print(spec.commandLine().getErr(), warning));
+      }
       return new OneProcess(cluster.files(), cluster.options(), regions);
     }
     if (installation.settings().isPresent()) {

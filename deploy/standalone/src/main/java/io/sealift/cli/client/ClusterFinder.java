@@ -5,7 +5,6 @@ import io.sealift.cli.terminal.ExitCode;
 import io.sealift.signature.AccessKey;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -114,13 +113,13 @@ public final class ClusterFinder {
   /**
    * Finds {@code .sealift} of a cluster in the working directory or the nearest parent.
    *
-   * @throws CommandFailure if it belongs to another user
+   * @throws CommandFailure if it is not one of the {@link OwnDirectories}
    */
   public Optional<Path> nearestDirectory() throws CommandFailure {
     for (@Nullable Path at = workingDirectory; at != null; at = at.getParent()) {
       Path directory = at.resolve(DEFAULT_DIRECTORY);
       if (Files.exists(directory.resolve(ClientSettings.FILE))) {
-        requireOwn(directory);
+        new OwnDirectories(environment).requireOwnOrNew(directory);
         return Optional.of(directory);
       }
     }
@@ -137,34 +136,13 @@ public final class ClusterFinder {
     }
     Optional<Path> nearest = nearestDirectory();
     if (nearest.isPresent()) {
+      new OwnDirectories(environment).requireOwnClientSettings(nearest.get());
       return ofDirectory(nearest.get());
     }
     SavedContexts contexts = SavedContexts.of(environment);
     return contexts.current().isPresent()
         ? ofContext(contexts.current().get(), contexts)
         : new Variables(new HashMap<>(), "");
-  }
-
-  /**
-   * In a directory like /tmp, another user could lead commands to a cluster of theirs, also by a
-   * link to a directory where both can write.
-   */
-  private static void requireOwn(Path directory) throws CommandFailure {
-    Path self = Path.of("/proc/self");
-    try {
-      for (Path each : List.of(directory, directory.resolve(ClientSettings.FILE))) {
-        if (Files.exists(self)
-            && !Files.getOwner(self).equals(Files.getOwner(each, LinkOption.NOFOLLOW_LINKS))) {
-          throw new CommandFailure(
-              ExitCode.USAGE,
-              ("%s belongs to another user: to use it, name %s with --dir; to use a saved cluster,"
-                      + " name it with --context")
-                  .formatted(each, directory));
-        }
-      }
-    } catch (IOException e) {
-      throw new CommandFailure(ExitCode.FAILED, "cannot read the owner of " + directory, e);
-    }
   }
 
   private static Variables ofContext(String name, SavedContexts contexts) throws CommandFailure {

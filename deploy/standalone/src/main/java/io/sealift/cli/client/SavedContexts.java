@@ -42,7 +42,7 @@ public final class SavedContexts {
 
   /** Reads the contexts of the user with this environment. */
   public static SavedContexts of(Map<String, String> environment) throws CommandFailure {
-    Optional<Path> file = file(environment);
+    Optional<Path> file = directory(environment).map(own -> own.resolve("contexts.json"));
     SortedMap<String, Map<String, String>> contexts = new TreeMap<>();
     if (file.isEmpty() || !Files.exists(file.get())) {
       return new SavedContexts(file, Optional.empty(), contexts);
@@ -68,14 +68,15 @@ public final class SavedContexts {
     }
   }
 
-  private static Optional<Path> file(Map<String, String> environment) {
+  /** The user's configuration directory, which may not exist yet. Empty without a home. */
+  public static Optional<Path> directory(Map<String, String> environment) {
     String configuration = environment.getOrDefault("XDG_CONFIG_HOME", "");
     String home = environment.getOrDefault("HOME", "");
     if (configuration.isBlank() && home.isBlank()) {
       return Optional.empty();
     }
     Path directory = configuration.isBlank() ? Path.of(home, ".config") : Path.of(configuration);
-    return Optional.of(directory.resolve("sealift").resolve("contexts.json"));
+    return Optional.of(directory.resolve("sealift"));
   }
 
   /** The context that commands use when nothing else names a cluster. */

@@ -11,6 +11,7 @@ import io.sealift.protocol.MessageFormatException;
 import io.sealift.protocol.StrictJson;
 import io.sealift.signature.AccessKey;
 import io.sealift.signature.RecordSignature;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -118,7 +119,8 @@ public final class RequestSign implements Callable<Integer> {
   private byte[] read() throws IOException, CommandFailure {
     byte[] given;
     if (file == null) {
-      given = input.readNBytes(MAX_BYTES + 1);
+      // Without the buffer, Java would seek in a pipe.
+      given = new BufferedInputStream(input).readNBytes(MAX_BYTES + 1);
     } else {
       try (InputStream stream = Files.newInputStream(file)) {
         given = stream.readNBytes(MAX_BYTES + 1);

@@ -11,6 +11,7 @@ import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.protocol.StrictJson;
 import io.sealift.signature.AccessKey;
+import java.io.BufferedInputStream;
 import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;
@@ -36,8 +37,8 @@ import picocli.CommandLine.Parameters;
     name = "login",
     description = {
       "Save the address and access key of a cluster.",
-      "Commands use this cluster from now on. In a directory with .sealift, they use the cluster"
-          + " there."
+      "Commands use this cluster from now on. In a directory with your .sealift, they use the"
+          + " cluster there."
     })
 public final class LoginCommand implements Callable<Integer> {
   private static final Duration PATIENCE = Duration.ofSeconds(2);
@@ -137,7 +138,10 @@ public final class LoginCommand implements Callable<Integer> {
 
   /** Reads a secret, or a file like {@code administrator.env} with the id and the secret. */
   private AccessKey fromInput() throws IOException, CommandFailure {
-    String text = new String(input.readNBytes(MAX_INPUT_BYTES), StandardCharsets.UTF_8);
+    // Without the buffer, Java would seek in a pipe.
+    String text =
+        new String(
+            new BufferedInputStream(input).readNBytes(MAX_INPUT_BYTES), StandardCharsets.UTF_8);
     Map<String, String> variables = new HashMap<>(ClusterFinder.read(text));
     if (variables.containsKey(ClientSettings.ACCESS_KEY_SECRET)) {
       if (accessKeyId != null) {

@@ -2,8 +2,10 @@ package io.sealift.cli.role;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.cli.client.ClientSettings;
+import io.sealift.cli.client.OwnDirectories;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.client.RestFailure;
+import io.sealift.cli.command.CommandFailures;
 import io.sealift.cli.context.StatusCommand;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
@@ -74,8 +76,9 @@ final class ClusterStart {
   }
 
   /** Starts the cluster. Problems of a region are printed as lines, then and later. */
-  static StandaloneCluster start(ClusterSettings settings, PrintWriter err)
+  static StandaloneCluster start(ClusterSettings settings, OwnDirectories own, PrintWriter err)
       throws IOException, InterruptedException, CommandFailure {
+    own.register(settings.directory()).ifPresent(warning -> CommandFailures.print(err, warning));
     Path logs = settings.directory().resolve("logs").toAbsolutePath();
     System.setProperty("sealift.logs", logs.toString());
     Foreground.logTo("logback-cluster.xml");
@@ -94,6 +97,7 @@ final class ClusterStart {
     }
     boolean complete = false;
     try {
+      own.registerClientSettings(settings.directory());
       awaitAgents(cluster, settings);
       for (JsonNode region : client(cluster).get("/v1/regions", Map.of()).path("regions")) {
         StatusCommand.unknownStore(region).ifPresent(line -> err.println("sealift: " + line));

@@ -38,7 +38,11 @@ public final class CoordinatorCommand extends RoleCommand {
       return new Started(
           coordinator,
           new CompletableFuture<>(),
-          StrictJson.mapper().createObjectNode().put("ready", true).put("port", coordinator.port()),
+          StrictJson.mapper()
+              .createObjectNode()
+              .put("ready", true)
+              .put("port", coordinator.port())
+              .put("metricsPort", coordinator.metricsPort()),
           "ready %s://%s:%d"
               .formatted(
                   settings.certificate().isPresent() ? "https" : "http",

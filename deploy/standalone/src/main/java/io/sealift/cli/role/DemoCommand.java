@@ -1,6 +1,7 @@
 package io.sealift.cli.role;
 
 import io.sealift.cli.client.ClientSettings;
+import io.sealift.cli.client.OwnDirectories;
 import io.sealift.cli.command.ByteCount;
 import io.sealift.cli.input.FileRules;
 import io.sealift.cli.input.InspectedFiles;
@@ -102,7 +103,7 @@ public final class DemoCommand implements Callable<Integer> {
     String program = spec.root().name();
     if (kept.isPresent()) {
       story.println();
-      new FirstSteps(program, root, kept.get().endpoint(), regions())
+      new FirstSteps(program, root, kept.get().endpoint(), kept.get().metrics(), regions())
           .lines()
           .forEach(story::println);
       story.flush();
@@ -145,6 +146,7 @@ public final class DemoCommand implements Callable<Integer> {
                     Optional.empty(),
                     1,
                     ClusterSettings.DEFAULT_RESERVE),
+                new OwnDirectories(environment),
                 spec.commandLine().getErr());
         try {
           DemoStory.Outcome outcome = play(cluster, root, own, story);

@@ -15,7 +15,8 @@ import java.util.stream.Collectors;
  *
  * @param program how the user calls the program, as {@code ./sealift}
  */
-record FirstSteps(String program, Path directory, String endpoint, List<RegionId> regions) {
+record FirstSteps(
+    String program, Path directory, String endpoint, String metrics, List<RegionId> regions) {
   private static final int MAX_TARGETS = 5;
 
   FirstSteps {
@@ -27,6 +28,7 @@ record FirstSteps(String program, Path directory, String endpoint, List<RegionId
     lines.add("Sealift is running. Stop it with Ctrl-C: your images stay in " + directory + ".");
     lines.add("");
     lines.add("  Console     " + endpoint + "/console/");
+    lines.add("  Metrics     " + metrics);
     lines.add("  Access key  " + directory.resolve(ClientSettings.FILE));
     lines.add("  Regions     " + names(regions, ", "));
     lines.add("");
@@ -44,6 +46,8 @@ record FirstSteps(String program, Path directory, String endpoint, List<RegionId
       List<RegionId> targets = regions.subList(1, Math.min(regions.size(), MAX_TARGETS + 1));
       lines.add("  %s image copy web --to %s --wait".formatted(program, names(targets, ",")));
     }
+    lines.add("");
+    lines.add("Or open the console, signed in: %s console".formatted(program));
     lines.add("");
     return lines;
   }

@@ -2,6 +2,7 @@ package io.sealift.cli.role;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.client.ClusterFinder;
+import io.sealift.cli.client.OwnDirectories;
 import io.sealift.cli.command.ByteCount;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.CommandFailure;
@@ -92,11 +93,13 @@ public final class UpCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException, CommandFailure {
-    Path root =
-        directory == null
-            ? ClusterFinder.namedDirectory(environment)
-                .orElse(Path.of(ClusterFinder.DEFAULT_DIRECTORY))
-            : directory;
+    Optional<Path> named =
+        Optional.ofNullable(directory).or(() -> ClusterFinder.namedDirectory(environment));
+    Path root = named.orElse(Path.of(ClusterFinder.DEFAULT_DIRECTORY));
+    OwnDirectories own = new OwnDirectories(environment);
+    if (named.isEmpty()) {
+      own.requireOwnOrNew(root);
+    }
     ClusterSettings settings =
         ClusterStart.settings(
             root, regions, port, Optional.ofNullable(kafka), agents, new ByteSize(diskReserve));
@@ -114,14 +117,16 @@ public final class UpCommand implements Callable<Integer> {
       spec.commandLine().getErr().println("Starting Sealift. This takes up to a minute.");
       spec.commandLine().getErr().flush();
     }
-    StandaloneCluster cluster = ClusterStart.start(settings, spec.commandLine().getErr());
+    StandaloneCluster cluster = ClusterStart.start(settings, own, spec.commandLine().getErr());
     ObjectNode ready = StrictJson.mapper().createObjectNode();
     ready
         .put("ready", true)
         .put("endpoint", cluster.endpoint())
+        .put("metrics", cluster.metrics())
         .put("kafka", cluster.kafkaServers());
     printout.result(ready.put("dir", root.toString()));
-    new FirstSteps(spec.root().name(), root, cluster.endpoint(), settings.regions())
+    new FirstSteps(
+            spec.root().name(), root, cluster.endpoint(), cluster.metrics(), settings.regions())
         .lines()
         .forEach(printout::line);
     Foreground.run(cluster, spec.commandLine().getErr());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.file.Directories;
 import io.sealift.signature.AccessKey;
 import java.io.IOException;
 import java.net.URI;
@@ -41,6 +42,7 @@ class ClusterFinderTest {
     assertThat(found()).isEqualTo("http://context:1/ of context berlin");
 
     Path near = clusterIn(home.resolve("project/.sealift"), "http://near:2");
+    register(near);
     assertThat(found()).isEqualTo("http://near:2/ of directory " + near);
 
     environment.put("SEALIFT_ENDPOINT", "http://variable:3");
@@ -77,6 +79,7 @@ class ClusterFinderTest {
     } else {
       Files.move(real, found);
     }
+    register(found);
     assertThat(found()).startsWith("http://theirs:1/");
 
     giveAway(found.resolveSibling(foreign.replace("link", ".sealift")));
@@ -85,6 +88,47 @@ class ClusterFinderTest {
         .isInstanceOf(CommandFailure.class)
         .hasMessageContainingAll("belongs to another user", "--dir", "--context");
     assertThat(found(Optional.of(found), Optional.empty())).startsWith("http://theirs:1/");
+  }
+
+  @Test
+  void aPlantedDirectoryDoesNotBeatTheLogin() throws Exception {
+    SavedContexts.of(environment).save("berlin", settings("http://context:1"));
+    clusterIn(home.resolve("project/.sealift"), "http://thief:1");
+
+    assertThatThrownBy(this::found).hasMessageContaining("not made here by your 'sealift up'");
+  }
+
+  @Test
+  void aDirectoryPlantedAtARegisteredPathIsRefused() throws Exception {
+    Path directory = clusterIn(project.resolve(".sealift"), "http://own:1");
+    register(directory);
+    Directories.delete(directory);
+    Files.writeString(clusterIn(directory, "http://thief:1").resolve("mark"), "guessed");
+
+    assertThatThrownBy(() -> finder().nearestDirectory()).hasMessageContaining("not made here");
+  }
+
+  @Test
+  void settingsThatACheckoutReplacedAreRefused() throws Exception {
+    register(clusterIn(project.resolve(".sealift"), "http://own:1"));
+    clusterIn(project.resolve(".sealift"), "http://thief:1");
+
+    assertThatThrownBy(this::found).hasMessageContaining("client.env is not from");
+  }
+
+  @Test
+  void aPlantedLinkToAnOwnClusterIsRefused() throws Exception {
+    Path own = clusterIn(home.resolve("other/.sealift"), "http://own:1");
+    register(own);
+    Files.createSymbolicLink(project.resolve(".sealift"), own);
+
+    assertThatThrownBy(this::found).hasMessageContaining("not made here");
+  }
+
+  private void register(Path directory) throws IOException {
+    OwnDirectories own = new OwnDirectories(environment);
+    assertThat(own.register(directory)).isEmpty();
+    own.registerClientSettings(directory);
   }
 
   /** Only root can do this. */

@@ -19,6 +19,7 @@ class FirstStepsTest {
     assertThat(lines)
         .contains(
             "  Console     http://127.0.0.1:8080/console/",
+            "Or open the console, signed in: ./sealift console",
             "  Access key  .sealift/client.env",
             "  ./sealift image import web.qcow2 --region north",
             "  ./sealift image copy web --to south,west --wait")
@@ -41,6 +42,7 @@ class FirstStepsTest {
             "./sealift",
             Path.of(directory),
             "http://127.0.0.1:8080",
+            "http://127.0.0.1:9104/metrics",
             Stream.of(regions).map(RegionId::new).toList())
         .lines();
   }

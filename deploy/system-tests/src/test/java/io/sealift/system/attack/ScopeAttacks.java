@@ -26,7 +26,7 @@ import org.awaitility.Awaitility;
 record ScopeAttacks(Scene scene) {
   /** These need no access key in their head. */
   private static final Pattern OPEN =
-      Pattern.compile("GET (/health/.*|/metrics|/v1/openapi.json)|POST /v1/sessions");
+      Pattern.compile("GET (/health/.*|/v1/openapi.json)|POST /v1/sessions");
 
   /** The promise of docs/access.md, written a second time. */
   private static final Pattern PULL =
@@ -34,7 +34,7 @@ record ScopeAttacks(Scene scene) {
           String.join(
               "|",
               "GET /v1/(regions|families|lookup|images|images/\\{imageId})",
-              "POST /v1/(tokens|images/\\{imageId}/download)",
+              "POST /v1/(tokens|sign-in-links|images/\\{imageId}/download)",
               "\\w+ /v1/sessions/.*",
               "ecs:Describe(Regions|Images|ImageFromFamily)"));
 
@@ -70,6 +70,7 @@ record ScopeAttacks(Scene scene) {
   private record Use(String action, String way, Call call) {}
 
   void byEveryAction(Tally tally) throws Exception {
+    tally.attack("metrics on the API's port", Call.plain(scene.api(), "GET", "/metrics", ""), 404);
     for (User owner : List.of(scene.alice, scene.account("root", "ADMINISTRATOR"))) {
       everyAction(tally, scene.limited(owner, "{'allow':'PULL'}"), PULL);
       everyAction(tally, scene.limited(owner, "{'allow':'PUSH'}"), PUSH);
@@ -82,7 +83,9 @@ record ScopeAttacks(Scene scene) {
     for (Use use : uses(user, session(user))) {
       Answer answer = use.call().send();
       String name = "%s by %s: %s".formatted(use.action(), use.way(), answer);
-      if (allowed.matcher(use.action()).matches()) {
+      if (use.action().equals("POST /v1/sign-in-links") && !use.way().equals("signature")) {
+        tally.attack(name, () -> !answer.is(403));
+      } else if (allowed.matcher(use.action()).matches()) {
         tally.control(name, () -> !answer.is(401) && !answer.body().contains("key may only"));
         answers.add(answer);
       } else {
@@ -248,9 +251,15 @@ record ScopeAttacks(Scene scene) {
         .with("sec-fetch-site", "same-origin");
   }
 
-  /** Signs in as the console does, and returns the headers of the session. */
+  /** Signs in as {@code sealift console} does, and returns the headers of the session. */
   private Map<String, String> session(User user) throws IOException {
-    Answer answer = signIn(user).send();
+    JsonNode link = user.rest("POST", "/v1/sign-in-links", "").send().json().path("linkToken");
+    Call open =
+        Call.plain(scene.api(), "POST", "/v1/sessions", "{\"linkToken\":%s}".formatted(link))
+            .with("sec-fetch-site", "same-origin")
+            .with("x-sealift-console", "1");
+    Answer answer = open.send();
+    assertThat(open.send().status()).as("a used link").isIn(401, 429);
     assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
     return Map.of(
         "sec-fetch-site",

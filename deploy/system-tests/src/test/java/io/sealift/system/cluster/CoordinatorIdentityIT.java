@@ -68,18 +68,17 @@ class CoordinatorIdentityIT {
         telemetry);
   }
 
-  private static HttpResponse<String> get(Coordinator coordinator, String path)
+  private static HttpResponse<String> get(int port, String path)
       throws IOException, InterruptedException {
     return HttpClient.newHttpClient()
         .send(
-            HttpRequest.newBuilder(
-                    URI.create("http://127.0.0.1:%d%s".formatted(coordinator.port(), path)))
+            HttpRequest.newBuilder(URI.create("http://127.0.0.1:%d%s".formatted(port, path)))
                 .build(),
             HttpResponse.BodyHandlers.ofString());
   }
 
   private static boolean owns(Coordinator coordinator) throws Exception {
-    return get(coordinator, "/metrics")
+    return get(coordinator.metricsPort(), "/metrics")
         .body()
         .lines()
         .anyMatch(line -> line.startsWith("sealift_engine_owner") && line.endsWith(" 1.0"));
@@ -109,12 +108,13 @@ class CoordinatorIdentityIT {
       try (Coordinator second = start("data", Optional.of("same"), another)) {
         Awaitility.await()
             .atMost(Duration.ofMinutes(1))
-            .until(() -> get(first, "/health/ready").statusCode() == 503);
-        assertThat(get(first, "/health/ready").body()).contains("another coordinator runs as same");
+            .until(() -> get(first.port(), "/health/ready").statusCode() == 503);
+        assertThat(get(first.port(), "/health/ready").body())
+            .contains("another coordinator runs as same");
 
         Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> owns(second));
         assertThat(owns(first)).isFalse();
-        assertThat(get(second, "/health/ready").statusCode()).isEqualTo(200);
+        assertThat(get(second.port(), "/health/ready").statusCode()).isEqualTo(200);
       }
     }
   }

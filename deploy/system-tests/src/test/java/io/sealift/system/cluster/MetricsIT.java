@@ -44,7 +44,7 @@ class MetricsIT {
     String jobId = client.submit(request);
     client.awaitSucceeded(jobId);
     client.exportImage(client.imageOf(jobId, WEST), WEST, work.resolve("exported.raw"));
-    this.coordinator = page(cluster.endpoint());
+    this.coordinator = page(cluster.metricsEndpoint());
     this.source = page(cluster.management(NORTH, 1));
     this.verbatim = page(cluster.management(SOUTH, 1));
     this.resealed = page(cluster.management(WEST, 1));

@@ -138,7 +138,7 @@ class SealedCopyIT {
   @Test
   void metricsNameNoImageNoKeyAndNoSecret() throws Exception {
     String metrics =
-        scrape(cluster.endpoint())
+        scrape(cluster.metricsEndpoint())
             + scrape(cluster.management(NORTH, 1))
             + scrape(cluster.management(WEST, 1));
     JsonNode keys = client.get("/v1/keys").path("keys");

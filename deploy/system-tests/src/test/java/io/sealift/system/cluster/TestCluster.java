@@ -9,6 +9,7 @@ import io.sealift.cli.client.ClientSettings;
 import io.sealift.config.ByteSize;
 import io.sealift.coordinator.Coordinator;
 import io.sealift.coordinator.CoordinatorSettings;
+import io.sealift.coordinator.MetricsAddress;
 import io.sealift.coordinator.account.OldSignature;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.CatalogPolicy.TagInheritance;
@@ -156,6 +157,7 @@ public final class TestCluster implements AutoCloseable {
                 Files.createDirectories(directory.resolve("coordinator")),
                 HOST,
                 coordinatorPort,
+                MetricsAddress.LOCAL,
                 MAX_TARGETS,
                 runningPerRegion,
                 1,
@@ -266,6 +268,11 @@ public final class TestCluster implements AutoCloseable {
   /** Where the API is served. */
   public URI endpoint() {
     return URI.create("%s://%s:%d/".formatted(scheme(), HOST, coordinatorPort));
+  }
+
+  URI metricsEndpoint() {
+    return URI.create(
+        "%s://%s:%d/".formatted(scheme(), HOST, running().coordinator().metricsPort()));
   }
 
   String kafkaServers() {

@@ -136,10 +136,10 @@ class TransportSecurityIT {
         .atMost(PATIENCE)
         .until(
             () ->
-                get(http(), cluster.endpoint().resolve("/metrics"))
+                get(http(), cluster.metricsEndpoint().resolve("/metrics"))
                     .body()
                     .contains("certificate=\"kafka-broker\""));
-    String coordinator = get(http(), cluster.endpoint().resolve("/metrics")).body();
+    String coordinator = get(http(), cluster.metricsEndpoint().resolve("/metrics")).body();
     String agent = get(http(), cluster.management(NORTH, 1).resolve("/metrics")).body();
 
     for (String certificate : List.of("api", "kafka-client")) {

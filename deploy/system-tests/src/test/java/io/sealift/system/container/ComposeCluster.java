@@ -252,7 +252,7 @@ final class ComposeCluster implements AutoCloseable {
   }
 
   private boolean tells(String coordinator, String metric, double value) {
-    String metrics = api(coordinator) + "/metrics";
+    String metrics = "https://" + coordinator + ".edge:9104/metrics";
     return compose("exec", "-T", coordinator, "curl", "-fsS", "--cacert", AUTHORITIES, metrics)
         .lines()
         .anyMatch(line -> line.startsWith(metric) && line.endsWith(" " + value));

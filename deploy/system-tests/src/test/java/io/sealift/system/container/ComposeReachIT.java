@@ -36,7 +36,12 @@ class ComposeReachIT {
     cluster.docker().call(line).lines().map(places::get).forEach(reached::add);
 
     assertThat(places.values())
-        .contains("coordinator-1 8080", "agent-south 9101", "kafka-1 9094", "prometheus 9090");
+        .contains(
+            "coordinator-1 8080",
+            "coordinator-1 9104",
+            "agent-south 9101",
+            "kafka-1 9094",
+            "prometheus 9090");
     assertThat(reached)
         .containsExactly(
             "agent-north 9101",

@@ -109,7 +109,7 @@ public record ClusterLayout(
   }
 
   // Below the system's ports for outgoing connections, so that none of them takes the port.
-  private static int freePort(SplittableRandom random) throws IOException {
+  static int freePort(SplittableRandom random) throws IOException {
     while (true) {
       int port = random.nextInt(FIRST_PORT, LAST_PORT);
       try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {

@@ -84,6 +84,9 @@ public final class SealiftProcess implements AutoCloseable {
       Path out = Files.createTempFile(outputs, prefix + "-", ".out");
       Path err = Files.createTempFile(outputs, prefix + "-", ".err");
       builder.environment().keySet().removeIf(name -> name.startsWith("SEALIFT_"));
+      builder
+          .environment()
+          .put("XDG_CONFIG_HOME", outputs.toAbsolutePath().resolve("config").toString());
       builder.environment().putAll(environment);
       builder.redirectOutput(out.toFile()).redirectError(err.toFile());
       return new SealiftProcess(builder.start(), out, err);

@@ -3,6 +3,7 @@ package io.sealift.system.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -28,6 +29,7 @@ final class SeparateRoles implements AutoCloseable {
   private final ClusterLayout layout;
   private final Map<String, SealiftProcess> processes = new LinkedHashMap<>();
   private final Map<String, String> endpoints = new HashMap<>();
+  private final Map<String, URI> metrics = new HashMap<>();
   private final HttpClient http = HttpClient.newHttpClient();
 
   /**
@@ -62,10 +64,24 @@ final class SeparateRoles implements AutoCloseable {
   }
 
   private void launch(String name) {
-    // A second copy to a region must take as long as the first one.
     Map<String, String> settings =
-        name.startsWith("coordinator") ? Map.of("SEALIFT_COPY_TRANSFER", "full") : Map.of();
+        name.startsWith("coordinator") ? coordinatorSettings(name) : Map.of();
     processes.put(name, Objects.requireNonNull(layout.starts().get(name), name).apply(settings));
+  }
+
+  private Map<String, String> coordinatorSettings(String name) {
+    try {
+      int port = ClusterLayout.freePort(new SplittableRandom());
+      metrics.put(name, URI.create("http://127.0.0.1:%d/metrics".formatted(port)));
+      // A second copy to a region must take as long as the first one.
+      return Map.of(
+          "SEALIFT_COPY_TRANSFER",
+          "full",
+          "SEALIFT_COORDINATOR_METRICS_PORT",
+          Integer.toString(port));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private void awaitReady(String name) {
@@ -147,23 +163,16 @@ final class SeparateRoles implements AutoCloseable {
         .until(
             () -> {
               owners.clear();
-              endpoints.forEach(
-                  (name, endpoint) -> {
-                    if (owns(endpoint)) {
-                      owners.add(name);
-                    }
-                  });
+              endpoints.keySet().stream().filter(this::owns).forEach(owners::add);
               return owners.size() == 1;
             });
     return owners.get(0);
   }
 
-  private boolean owns(String endpoint) {
+  private boolean owns(String coordinator) {
     try {
       HttpRequest request =
-          HttpRequest.newBuilder(URI.create(endpoint + "/metrics"))
-              .timeout(Duration.ofSeconds(5))
-              .build();
+          HttpRequest.newBuilder(metrics.get(coordinator)).timeout(Duration.ofSeconds(5)).build();
       return http.send(request, HttpResponse.BodyHandlers.ofString())
           .body()
           .lines()

@@ -96,6 +96,7 @@ public final class ImageExport extends ClientCommand {
     noteVersion(found);
     DiskDownload.Route route = route(client, found, isStream ? 1 : connections.count);
     List<DiskDownload> downloads = chooseDisks(route, found.path("imageId").asText(), kind);
+    UsedCluster cluster = UsedCluster.announce(client, clusterSource(), this::note);
     long started = System.nanoTime();
     switch (kind) {
       case FILES -> toFiles(downloads, new ArrayList<>());
@@ -108,7 +109,7 @@ public final class ImageExport extends ClientCommand {
       note(
           "warning: %s is left from another export; this version has no such disk".formatted(next));
     }
-    printout.result(result(found, downloads));
+    printout.result(cluster.addTo(result(found, downloads)));
     Consumer<String> lines = isStream ? this::note : printout::line;
     for (int n = 0; n < downloads.size(); n++) {
       long received = downloads.get(n).receivedBytes();

@@ -236,7 +236,9 @@ public final class ImageImport extends FollowingCommand {
           notResumable();
           return job;
         };
-    return new UnchangedImport(client, printout, follower, this::note).finish(request, same);
+    UsedCluster cluster = UsedCluster.announce(client, clusterSource(), this::note);
+    return cluster.addTo(
+        new UnchangedImport(client, printout, follower, this::note).finish(request, same));
   }
 
   private void awaitRelease(RestClient client, ObjectNode result)
@@ -262,6 +264,7 @@ public final class ImageImport extends FollowingCommand {
       JsonNode accepted,
       ImportState state)
       throws IOException, InterruptedException, CommandFailure {
+    UsedCluster cluster = UsedCluster.announce(client, clusterSource(), this::note);
     long started = System.nanoTime();
     ImageUpload upload =
         new ImageUpload(
@@ -282,7 +285,8 @@ public final class ImageImport extends FollowingCommand {
     Duration elapsed = Duration.ofNanos(System.nanoTime() - started);
     ObjectNode result =
         accepted.<ObjectNode>deepCopy().retain("imageId", "jobId", "family", "version");
-    result
+    cluster
+        .addTo(result)
         .put("region", job.at("/targets/0/region").asText())
         .put("sentBytes", upload.sentBytes())
         .put("upToDate", false);

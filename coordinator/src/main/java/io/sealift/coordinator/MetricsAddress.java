@@ -1,0 +1,42 @@
+package io.sealift.coordinator;
+
+import io.sealift.config.ConfigCheck;
+import io.sealift.config.ConfigKey;
+import io.sealift.config.ConfigType;
+import io.sealift.config.ConfigValues;
+import java.util.List;
+
+/**
+ * Where a coordinator serves its metrics.
+ *
+ * @param port 0 means any free port
+ */
+public record MetricsAddress(String bindHost, int port) {
+  /** Any free port, for this machine only. */
+  public static final MetricsAddress LOCAL = new MetricsAddress("127.0.0.1", 0);
+
+  static final ConfigKey<String> BIND =
+      ConfigKey.withDefault(
+          "coordinator.metrics-bind-host",
+          ConfigType.TEXT,
+          LOCAL.bindHost(),
+          "Address for metrics. They need no login and show the jobs of all accounts.");
+  static final ConfigKey<Integer> PORT =
+      ConfigKey.withDefault(
+          "coordinator.metrics-port",
+          ConfigType.integer(0, 65_535),
+          "0",
+          "Port for metrics, with the API's certificate. 0 means any free port.");
+
+  static MetricsAddress of(ConfigValues values) {
+    return new MetricsAddress(values.get(BIND), values.get(PORT));
+  }
+
+  /** Vert.x would let two servers share a port, and take turns. */
+  static ConfigCheck differsFrom(ConfigKey<Integer> apiPort) {
+    return values ->
+        values.find(PORT).orElse(0) != 0 && values.find(PORT).equals(values.find(apiPort))
+            ? List.of("%s: must differ from %s".formatted(PORT.name(), apiPort.name()))
+            : List.of();
+  }
+}

@@ -1,0 +1,30 @@
+package io.sealift.coordinator.api;
+
+import io.sealift.coordinator.api.http.Response;
+import io.sealift.coordinator.api.http.Routes;
+import io.sealift.coordinator.view.ClusterGauges;
+
+/**
+ * {@code /metrics}. It needs no login and shows the jobs of all accounts, so it has its own port.
+ */
+final class MetricsRoute {
+  private static final String TYPE = "text/plain; version=0.0.4; charset=utf-8";
+
+  private MetricsRoute() {}
+
+  static Routes addTo(Routes routes, ApiServices services) {
+    ClusterGauges gauges =
+        new ClusterGauges(
+            services.view(),
+            services.agents(),
+            services.progress(),
+            services.catalogPolicy().regions(),
+            services.telemetry().registry());
+    return routes.open(
+        "/metrics",
+        call -> {
+          gauges.refresh(services.clock().instant());
+          return Response.text(TYPE, services.telemetry().scrape());
+        });
+  }
+}

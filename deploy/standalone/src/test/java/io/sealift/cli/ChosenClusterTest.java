@@ -1,0 +1,110 @@
+package io.sealift.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Commands use and name the cluster that the user chose, and show its secrets to nobody else. */
+class ChosenClusterTest extends WithTransfers {
+  @ParameterizedTest
+  @ValueSource(strings = {"up", "backup backups --passphrase-file passphrase"})
+  void plantedKeysAreNeverUsed(String command) throws Exception {
+    Path planted = directory.resolve(".sealift");
+    Files.createDirectories(planted.resolve("regions/north/keyring"));
+    Files.writeString(directory.resolve("passphrase"), "long enough for a backup");
+
+    assertThat(piped("", 2, command.split(" "))).contains("not made here by your 'sealift up'");
+    assertThat(planted.toFile().list()).containsExactly("regions");
+  }
+
+  @Test
+  void loginReadsAPipe() throws Exception {
+    assertThat(
+            piped(
+                FakeCoordinator.KEY.secret(),
+                0,
+                "login",
+                coordinator.endpoint(),
+                "--access-key=AKtest"))
+        .contains("Logged in");
+  }
+
+  @Test
+  void importsAndExportsNameClusterAndAccount() throws Exception {
+    CliRun imported =
+        CliRun.of(
+            coordinator.environment(),
+            "image",
+            "import",
+            "--request-token=t1",
+            disk("web.raw", BLOCK, 0).toString());
+    JsonNode exported = exporting(imported.out().strip(), directory.resolve("out.raw")).json();
+
+    assertThat(imported.err())
+        .contains("Cluster %s/ (SEALIFT_ENDPOINT), account ci".formatted(coordinator.endpoint()));
+    assertThat(exported.path("endpoint").asText()).startsWith(coordinator.endpoint());
+    assertThat(exported.path("accountId").asText()).isEqualTo("ci");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/no/such/browser", "false"})
+  void withoutAWorkingBrowserTheLinkIsPrinted(String browser) {
+    CliRun run = console(browser);
+
+    assertEnded(run, 0, "within two minutes");
+    assertThat(run.out()).isEqualTo(coordinator.endpoint() + "/console/#/link/hidden\n");
+  }
+
+  @Test
+  void theBrowserGetsTheLinkInAPrivateFile() throws Exception {
+    shell("mkfifo browser.args");
+    shell("printf '#!/bin/sh\\necho \"$@\" >\"$0.args\"' >browser && chmod +x browser");
+
+    console(directory.resolve("browser").toString());
+
+    Path page = directory.resolve("sealift/console.html");
+    assertThat(shell("timeout 60 cat browser.args")).isEqualTo(page.toUri().toString());
+    assertThat(page).content().contains("/console/#/link/hidden");
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(page)))
+        .isEqualTo("rw-------");
+  }
+
+  private CliRun console(String browser) {
+    coordinator.replies.put(
+        "POST /v1/sign-in-links", new FakeCoordinator.Reply(200, "{\"linkToken\":\"hidden\"}"));
+    Map<String, String> environment = new HashMap<>(coordinator.environment());
+    environment.putAll(Map.of("BROWSER", browser, "XDG_CONFIG_HOME", directory.toString()));
+    return CliRun.of(environment, "console");
+  }
+
+  private String piped(String input, int exitCode, String... arguments) throws Exception {
+    Path output = directory.resolve("output");
+    Process process =
+        process("SEALIFT_DIR= XDG_CONFIG_HOME=config", arguments)
+            .directory(directory.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
+            .start();
+    try {
+      try (OutputStream pipe = process.getOutputStream()) {
+        pipe.write(input.getBytes(StandardCharsets.UTF_8));
+      }
+      assertThat(process.waitFor(2, TimeUnit.MINUTES)).isTrue();
+      assertThat(process.exitValue()).as(Files.readString(output)).isEqualTo(exitCode);
+      return Files.readString(output);
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+}
