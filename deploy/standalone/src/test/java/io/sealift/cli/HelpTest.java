@@ -103,7 +103,7 @@ class HelpTest {
     for (String word : line.strip().split(" +", -1)) {
       if (command.getSubcommands().containsKey(word)) {
         command = command.getSubcommands().get(word);
-      } else if (word.startsWith("-")
+      } else if (word.matches("-.+")
           ? command.getCommandSpec().findOption(word.replaceFirst("=.*", "")) == null
           : !command.getSubcommands().isEmpty()) {
         return false;

@@ -45,6 +45,7 @@ class ComposeDashboardsIT {
     String imageId = user.importImage("north", disk);
     user.awaitSuccess(user.copy(imageId, 0, "south=alias/acs/ecs"));
     copyWithoutItsKey(user);
+    user.json("account", "key-create", "administrator", "--allow", "pull", "--expires", "90d");
     user.json("account", "quota", "administrator", "1T", "--region", "south");
     String jobId = user.copy(imageId, RATE, "south=alias/acs/ecs", "west");
 
