@@ -22,7 +22,7 @@ source "alicloud-ecs" "web" {
   image_copy_names   = ["web_south", "web_west"]
 
   # ECS cannot share an image with the service key.
-  image_encrypted     = !var.shared
+  image_encrypted     = var.shared ? null : true
   image_share_account = var.shared ? ["partner"] : []
 
   tags = {
