@@ -1,5 +1,6 @@
 package io.sealift.ticket;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
@@ -66,6 +67,7 @@ public sealed interface TransferTicket {
    * prepared}, and reports them for the task in {@code head}.
    *
    * @param base an older version in the region. Its blocks need not be uploaded again
+   * @param roomBytes what was left of the account's quota in the region; empty without a quota
    */
   record Upload(
       AccountId account,
@@ -73,6 +75,7 @@ public sealed interface TransferTicket {
       SnapshotGeometry geometry,
       PreparedSnapshot prepared,
       Optional<SnapshotId> base,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> roomBytes,
       Set<Right> rights,
       Instant expires)
       implements OfUser {

@@ -67,6 +67,7 @@ class TicketTest {
             new PreparedSnapshot(
                 SNAPSHOT, new SealId("c-1"), new WrappedKey(new KeyId("key-1"), 1, "AA==")),
             Optional.of(new SnapshotId("s-0")),
+            Optional.empty(),
             RIGHTS,
             EXPIRES),
         new TransferTicket.Download(ACCOUNT, NORTH, SNAPSHOT, RIGHTS, EXPIRES),

@@ -67,6 +67,7 @@ class GreedyAccountTest {
             GEOMETRY,
             prepared.get(disk),
             Optional.empty(),
+            Optional.empty(),
             Set.of(),
             Instant.now().plusSeconds(300)));
   }

@@ -138,7 +138,8 @@ final class TestCluster implements AutoCloseable {
 
   String uploadTicket(TestRegion region, SnapshotGeometry geometry, PreparedSnapshot prepared) {
     return signer.sign(
-        new TransferTicket.Upload(ACCOUNT, head(region), geometry, prepared, base, RIGHTS, soon()));
+        new TransferTicket.Upload(
+            ACCOUNT, head(region), geometry, prepared, base, Optional.empty(), RIGHTS, soon()));
   }
 
   Answer upload(

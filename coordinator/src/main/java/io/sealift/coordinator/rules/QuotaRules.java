@@ -38,6 +38,12 @@ public final class QuotaRules {
                         bytes == 0 ? "more" : ByteSize.rounded(bytes) + " more"));
   }
 
+  /** Returns the bytes that the account may still store; empty without a quota. */
+  public static Optional<Long> room(ClusterState state, AccountId account, RegionId region) {
+    return Quota.of(state, account, region)
+        .map(quota -> Math.max(0, quota.bytes() - state.usage().storedBytes(account, region)));
+  }
+
   /** Refuses a copy that does not fit. It reserves nothing: each segment is checked again. */
   public static void requireCopyFits(
       ClusterState state,

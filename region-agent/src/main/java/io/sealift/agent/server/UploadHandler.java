@@ -54,6 +54,7 @@ public final class UploadHandler {
   private final AttemptContext.Dependencies dependencies;
   private final AttemptMetrics metrics;
   private final IdSource ids;
+  private final UnreportedBytes unreported = new UnreportedBytes();
 
   /** The link from the user of each import. */
   private final LoadingCache<CopyJobId, LinkSpeed> links =
@@ -130,6 +131,7 @@ public final class UploadHandler {
       throws HttpRefusalException, FailureException {
     Blocks blocks = upload.source().blocks();
     AttemptId attempt = upload.context().attempt();
+    unreported.take(upload.ticket().account(), blocks.bytes(), upload.ticket().roomBytes());
     try (AttemptFile file = target.create(blocks.segment(), attempt);
         SealingWriter writer = target.writer(blocks, file, StageTimer.unreported())) {
       receive(upload, writer);
@@ -144,6 +146,8 @@ public final class UploadHandler {
       }
       file.complete();
       return receipt;
+    } finally {
+      unreported.free(upload.ticket().account(), blocks.bytes());
     }
   }
 

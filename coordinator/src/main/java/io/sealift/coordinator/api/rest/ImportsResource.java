@@ -15,6 +15,7 @@ import io.sealift.coordinator.command.Command.UploadedDisk;
 import io.sealift.coordinator.command.ImportRequest;
 import io.sealift.coordinator.job.OlderVersions;
 import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.rules.QuotaRules;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
@@ -179,6 +180,7 @@ public record ImportsResource(
             .orElseThrow(
                 () -> RefusedException.conflict("jobId", "the import is not prepared yet")),
         new OlderVersions(state).ofImport(target, position, snapshot),
+        QuotaRules.room(state, target.account(), target.region()),
         state.segments().of(id).values().stream()
             .map(receipt -> new SegmentFileName(receipt.segment(), receipt.attempt()))
             .toList());

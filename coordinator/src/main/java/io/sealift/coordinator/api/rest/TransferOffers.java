@@ -51,6 +51,7 @@ public record TransferOffers(
       SnapshotGeometry geometry,
       PreparedSnapshot prepared,
       Optional<SnapshotId> base,
+      Optional<Long> roomBytes,
       List<SegmentFileName> sealedSegments) {}
 
   /** A disk to download. Segments that are not in the list contain only zeros. */
@@ -139,6 +140,7 @@ public record TransferOffers(
                                 disk.geometry(),
                                 disk.prepared(),
                                 disk.base(),
+                                disk.roomBytes(),
                                 rights,
                                 expires)),
                         disk.base(),
