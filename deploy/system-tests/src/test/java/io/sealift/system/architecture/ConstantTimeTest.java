@@ -75,6 +75,7 @@ class ConstantTimeTest {
         .containsExactlyInAnyOrder(
             "Acs3Signature.matches",
             "BearerToken.isSignedWith",
+            "SignInLink.isSignedWith",
             "ChannelSource.matches",
             "Hashes.equal",
             "RecordSignature.equal",
