@@ -80,7 +80,7 @@ final class TestRegion implements AutoCloseable {
             Optional.of(
                 new RegionAgentSettings.ImportExport(
                     Files.createDirectories(directory.resolve("exchange")),
-                    Optional.of(new QemuImg()))),
+                    Optional.of(new QemuImg(warning -> {})))),
             new RegionAgentSettings.Management("127.0.0.1", Optional.empty()),
             AuditSettings.IN_LOG);
     StoreMarker marker = StoreMarker.open(settings.storeDirectory(), region, new RandomIdSource());

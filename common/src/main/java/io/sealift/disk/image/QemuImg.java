@@ -17,8 +17,6 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Converts disk images with {@code qemu-img}. The program reads only the file that {@link
@@ -27,7 +25,6 @@ import org.slf4j.LoggerFactory;
  * unless the new disk is as large as the inspected one. Safe for use by many threads.
  */
 public final class QemuImg {
-  private static final Logger LOGGER = LoggerFactory.getLogger(QemuImg.class);
   private static final String PROGRAM = "qemu-img";
   private static final String NOT_INSTALLED =
       "qemu-img is not installed; install the package qemu-utils (Debian, Ubuntu) or qemu-img";
@@ -48,11 +45,6 @@ public final class QemuImg {
 
   /** Receives a warning if there is no sandbox. If empty, the sandbox is required. */
   private final Optional<Consumer<String>> warnings;
-
-  /** Creates a converter that logs a warning if it runs without the sandbox. */
-  public QemuImg() {
-    this(line -> LOGGER.atWarn().addKeyValue("detail", line).log("conversion without a sandbox"));
-  }
 
   /**
    * Creates a converter for a user's own files.

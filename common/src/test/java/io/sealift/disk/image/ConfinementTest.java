@@ -67,7 +67,7 @@ class ConfinementTest {
     Path raw = images.rawDisk();
     Path image = images.converted(raw, ImageFormat.QCOW2, "compat=1.1");
     try (TemporaryFile file = TemporaryFile.create(directory)) {
-      new QemuImg()
+      new QemuImg(warning -> {})
           .convert(
               new ImageInspector().inspect(image, ImageFormat.QCOW2), ImageFormat.RAW, file.path());
 

@@ -86,7 +86,8 @@ class ImageInspectorTest {
     TestImages.qemuImg("convert", "-f", "raw", "-O", "qcow2", raw.toString(), hostile.toString());
     Path back = directory.resolve("json:{}.raw");
 
-    new QemuImg().convert(inspector.inspect(hostile, ImageFormat.QCOW2), ImageFormat.RAW, back);
+    new QemuImg(warning -> {})
+        .convert(inspector.inspect(hostile, ImageFormat.QCOW2), ImageFormat.RAW, back);
 
     assertThat(Files.mismatch(raw, back)).isEqualTo(-1);
     assertThat(directory.resolve("x")).doesNotExist();
@@ -105,7 +106,7 @@ class ImageInspectorTest {
     Path back = directory.resolve("back.raw");
     InspectedImage accepted =
         new InspectedImage(DiskSource.whole(overlay), format, TestImages.DISK_BYTES, false);
-    new QemuImg().convert(accepted, ImageFormat.RAW, back);
+    new QemuImg(warning -> {}).convert(accepted, ImageFormat.RAW, back);
 
     assertThat(Files.readAllBytes(back)).containsOnly(0);
   }
@@ -118,7 +119,7 @@ class ImageInspectorTest {
         new InspectedImage(
             DiskSource.whole(image), ImageFormat.QCOW2, TestImages.DISK_BYTES + 512, false);
 
-    assertThatThrownBy(() -> new QemuImg().convert(larger, ImageFormat.RAW, back))
+    assertThatThrownBy(() -> new QemuImg(warning -> {}).convert(larger, ImageFormat.RAW, back))
         .isInstanceOf(ConversionException.class)
         .hasMessageContaining("a disk of 8388608 bytes from one of 8389120");
     assertThat(back).doesNotExist();

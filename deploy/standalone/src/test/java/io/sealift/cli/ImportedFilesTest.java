@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.sealift.cli.disk.OutputDevice;
 import io.sealift.cli.disk.ReplacedFile;
 import io.sealift.cli.disk.RunningVm;
 import io.sealift.disk.image.QemuImg;
@@ -130,6 +131,23 @@ class ImportedFilesTest {
 
     assertThat(agent.disk(FakeCoordinator.snapshotId(run.json().path("jobId").asText(), 1)))
         .isEqualTo(bytes);
+  }
+
+  /** libvirt gives each VM its own /dev. */
+  @Test
+  @SuppressWarnings("try") // A VM only has to run.
+  void aVmIsFoundUnderAnotherNameOfItsDevice() throws Exception {
+    String device = run("losetup", "-f", "--show", raw.toString());
+    Path other = Path.of(device + "-of-a-vm");
+    run("cp", "-a", device, other.toString());
+    try (RunningVm vm = RunningVm.writing(other, "raw")) {
+      assertThat(importing(device).err()).contains("in use by a VM");
+      assertThatThrownBy(() -> OutputDevice.open(Path.of(device)))
+          .hasMessageContaining("in use by a VM");
+    } finally {
+      Files.delete(other);
+      run("losetup", "-d", device);
+    }
   }
 
   @Test

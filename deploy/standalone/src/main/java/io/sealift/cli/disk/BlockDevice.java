@@ -1,21 +1,21 @@
 package io.sealift.cli.disk;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/**
- * Reads how much was written to a block device, from the statistics of Linux. The modification time
- * is not enough: it belongs to the device's name, and writes through a file system or another name
- * do not change it.
- */
-final class BlockDevice {
+/** Facts about block devices, from the files of Linux in /sys and /proc. Thread-safe. */
+public final class BlockDevice {
   private static final Path STATISTICS = Path.of("/sys/dev/block");
+  static final Path MOUNTS = Path.of("/proc/self/mountinfo");
   private static final Path DEVICES = Path.of("/sys/block");
   private static final int WRITTEN = 6;
   private static final int DISCARDED = 13;
@@ -24,7 +24,8 @@ final class BlockDevice {
 
   /**
    * Returns how much was written to the device since it was attached. Returns a constant if sysfs
-   * is missing.
+   * is missing. The modification time is not enough: writes through a file system or another name
+   * do not change it.
    */
   static String written(Path device) throws IOException {
     try (FileChannel channel = FileChannel.open(device, StandardOpenOption.READ)) {
@@ -68,8 +69,39 @@ final class BlockDevice {
 
   /** Linux opens a read-only device for writing, and refuses only the writes. */
   static boolean isReadOnly(Path device) throws IOException {
-    Path flag =
-        STATISTICS.resolve(majorAndMinor((long) Files.getAttribute(device, "unix:rdev")) + "/ro");
+    Path flag = STATISTICS.resolve(number(device) + "/ro");
     return Files.exists(flag) && Files.readString(flag).startsWith("1");
+  }
+
+  /** Whether two device files name the same device, or a disk and one of its partitions. */
+  static boolean overlap(Path device, Path other) throws IOException {
+    return overlap(number(device), number(other));
+  }
+
+  private static boolean overlap(String one, String other) throws IOException {
+    if (!Files.exists(STATISTICS.resolve(one)) || !Files.exists(STATISTICS.resolve(other))) {
+      return one.equals(other);
+    }
+    Path first = STATISTICS.resolve(one).toRealPath();
+    Path second = STATISTICS.resolve(other).toRealPath();
+    return first.startsWith(second) || second.startsWith(first);
+  }
+
+  /**
+   * Whether the device or one of its partitions is mounted for writing. False if that is unknown.
+   */
+  public static boolean isMounted(Path device) throws IOException {
+    for (String mount :
+        Files.exists(MOUNTS) ? Files.readAllLines(MOUNTS, ISO_8859_1) : List.<String>of()) {
+      String[] fields = mount.split(" ", -1);
+      if (fields[5].startsWith("rw") && overlap(number(device), fields[2])) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static String number(Path device) throws IOException {
+    return majorAndMinor((long) Files.getAttribute(device, "unix:rdev"));
   }
 }

@@ -2,12 +2,14 @@ package io.sealift.cli.disk;
 
 import com.sun.jna.LastErrorException;
 import io.sealift.disk.image.DiskSource;
+import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -34,7 +36,7 @@ public final class VmLock {
   private static final int FLOCK_LENGTH = 16;
 
   private static final Path LOCKS = Path.of("/proc/locks");
-  private static final Path MOUNTS = Path.of("/proc/self/mountinfo");
+  private static final File PROCESSES = new File("/proc");
 
   /** {@link #LOCKS} has all locks of these file systems. It lacks those of other NFS clients. */
   private static final Set<String> LOCAL = Set.of("ext4", "xfs", "btrfs", "zfs", "tmpfs");
@@ -80,6 +82,9 @@ public final class VmLock {
     if (!Files.isReadable(disk)) {
       throw new AccessDeniedException(disk.toString());
     }
+    if (DiskSource.isBlockDevice(disk) && isLockedUnderAnotherName(disk, range)) {
+      return true;
+    }
     // The list saves the time to load the native library.
     if (DataExtents.isSmall(disk) && isLocal(disk) && !isListed(disk, range)) {
       return false;
@@ -91,13 +96,39 @@ public final class VmLock {
     }
   }
 
+  /**
+   * A lock belongs to one device file, and libvirt gives each VM its own /dev. So this looks at the
+   * open files of all processes. Only root sees those of other users.
+   */
+  private static boolean isLockedUnderAnotherName(Path device, Range range) {
+    for (File process : entries(PROCESSES)) {
+      for (File facts : entries(new File(process, "fdinfo"))) {
+        Path open = process.toPath().resolve("fd/" + facts.getName());
+        try {
+          if (hasLock(facts.toPath(), "\\d+", range)
+              && DiskSource.isBlockDevice(open)
+              && BlockDevice.overlap(device, open)) {
+            return true;
+          }
+        } catch (IOException e) {
+          // The process has closed the file, or belongs to another user.
+        }
+      }
+    }
+    return false;
+  }
+
+  private static File[] entries(File directory) {
+    return Objects.requireNonNullElse(directory.listFiles(), new File[0]);
+  }
+
   /** False if that is unknown, as in a chroot without a list of mounts. */
   private static boolean isLocal(Path file) {
     try {
       String device = BlockDevice.majorAndMinor((long) Files.getAttribute(file, "unix:dev"));
       Matcher mount =
           Pattern.compile("(?m)^\\d+ \\d+ " + device + " .* - (\\S+)")
-              .matcher(Files.readString(MOUNTS));
+              .matcher(Files.readString(BlockDevice.MOUNTS));
       return Files.isReadable(LOCKS) && mount.find() && LOCAL.contains(mount.group(1));
     } catch (IOException e) {
       return false;
@@ -106,9 +137,13 @@ public final class VmLock {
 
   /** Ignores the device's number, because btrfs shows another one there than for its files. */
   private static boolean isListed(Path disk, Range range) throws IOException {
+    return hasLock(LOCKS, String.valueOf(Files.getAttribute(disk, "unix:ino")), range);
+  }
+
+  private static boolean hasLock(Path list, String inodePattern, Range range) throws IOException {
     Matcher lock =
-        Pattern.compile(":" + Files.getAttribute(disk, "unix:ino") + " (\\d+) (\\d+)")
-            .matcher(Files.readString(LOCKS));
+        Pattern.compile("ADVISORY .*:" + inodePattern + " (\\d+) (\\d+)")
+            .matcher(Files.readString(list));
     while (lock.find()) {
       if (Long.parseLong(lock.group(1)) <= range.last()
           && Long.parseLong(lock.group(2)) >= range.first()) {

@@ -149,7 +149,8 @@ public final class Download implements AutoCloseable {
       }
       try (WebResponse response = web.get(address, headers)) {
         if (response.status() != HttpURLConnection.HTTP_PARTIAL
-            && response.status() != RANGE_NOT_SATISFIABLE) {
+            && response.status() != RANGE_NOT_SATISFIABLE
+            && response.header("Content-Range").isEmpty()) {
           return fromStart(response, part, display);
         }
         long total = continuedTotal(response, part);

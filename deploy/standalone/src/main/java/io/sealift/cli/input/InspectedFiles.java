@@ -1,5 +1,6 @@
 package io.sealift.cli.input;
 
+import io.sealift.cli.disk.BlockDevice;
 import io.sealift.cli.disk.DiskFile;
 import io.sealift.cli.disk.LocalFileException;
 import io.sealift.cli.disk.VmLock;
@@ -93,6 +94,11 @@ public final class InspectedFiles implements AutoCloseable {
       DiskFile.Identity identity = DiskFile.Identity.of(file);
       identities.add(identity);
       VmLock.requireUnwritten(file);
+      if (DiskSource.isBlockDevice(file) && BlockDevice.isMounted(file)) {
+        workspace.note(
+            "warning: %s is mounted, so the image may lack recent writes; unmount or freeze it"
+                .formatted(file));
+      }
       add(DiskSource.whole(file), shown);
       if (!DiskFile.Identity.of(file).equals(identity)) {
         throw new CommandFailure(ExitCode.REFUSED, "%s changed during the import".formatted(file));

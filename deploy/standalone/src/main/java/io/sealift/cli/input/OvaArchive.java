@@ -1,8 +1,8 @@
 package io.sealift.cli.input;
 
 import static io.sealift.disk.image.ImageRefusedException.refuseIf;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.sealift.cli.client.Urls;
 import io.sealift.cli.input.OvfDescription.FileReference;
 import io.sealift.cli.input.OvfDescription.VirtualDisk;
 import io.sealift.cli.terminal.Amounts;
@@ -15,7 +15,6 @@ import io.sealift.disk.image.ImageRefusedException;
 import io.sealift.disk.image.InspectedImage;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.URLDecoder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -189,7 +188,7 @@ final class OvaArchive {
 
   private static String decoded(String href) {
     try {
-      return URLDecoder.decode(href.replace("+", "%2B"), UTF_8);
+      return Urls.decoded(href);
     } catch (IllegalArgumentException e) {
       return href;
     }

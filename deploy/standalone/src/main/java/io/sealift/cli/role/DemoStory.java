@@ -63,6 +63,9 @@ final class DemoStory {
     Path exported = work.resolve("exported.raw");
 
     heading("Week 1: import version 1");
+    if (disks.size() > 1) {
+      say("The image has several disks. This demo compares and changes only the system disk.");
+    }
     importDisk(file, format);
 
     heading("A rule brings each version to all sites. West uses its own key");

@@ -104,6 +104,9 @@ class DownloadTest {
     return Stream.of(
         file(OTHER),
         empty("416 No"),
+        raw(
+            "200 Only the rest\nContent-Length: 20001\nContent-Range: bytes 19999-39999/40000",
+            rest),
         raw("206 Ignores If-Range\nETag: \"new\"\nContent-Range: bytes 19999-39999/40000", rest),
         raw("206 No validator\nContent-Range: bytes 19999-39999/40000", rest),
         raw("206 Other start\nContent-Range: bytes 0-20000/40000" + OLD_TAG, rest),

@@ -218,6 +218,8 @@ class RepeatedCommandsIT {
       json(line, address + "?token=secret", sum.get(), work);
       json("image rollback cron:2");
       assertThat(json(line, address, sum.get(), work).path("withdrawn").asBoolean()).isTrue();
+      json("image import %s -r north", disk("cron", 22));
+      assertThat(json(line, address, sum.get(), work).path("withdrawn").asBoolean()).isTrue();
       assertThat(downloads).hasValue(2);
 
       assertThat(run("image show cron:2").out())
@@ -225,7 +227,7 @@ class RepeatedCommandsIT {
           .doesNotContain("secret");
       assertThat(
               json(line + " --platform Debian", address, sum.get(), work).path("version").asInt())
-          .isEqualTo(3);
+          .isEqualTo(4);
 
       json(
           "image import %s --no-checksum --temp-dir %s -r north -n manual --architecture arm64",

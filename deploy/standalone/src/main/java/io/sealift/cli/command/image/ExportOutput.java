@@ -23,7 +23,7 @@ final class ExportOutput {
    * Extensions that promise a content which no export has, besides those of {@link ImageFormat}.
    */
   private static final Set<String> FOREIGN =
-      Set.of("ova ovf qcow qed vpc vma dmg tar tgz zip 7z gz xz zst bz2".split(" "));
+      Set.of("ova ovf qcow qed vpc vma dmg tar tgz zip 7z gz xz zst bz2 lz4 lzo lzma".split(" "));
 
   private static final Set<String> WRITTEN = Set.of("raw", "qcow2");
 

@@ -135,7 +135,7 @@ public final class ImageImport extends FollowingCommand {
     try (ProgressDisplay display = progress()) {
       source = files.open(origin, input, display, this::note);
     } catch (CommandFailure e) {
-      throw origin.named(e);
+      throw origin.refused(e);
     }
     try (source) {
       origin.requireUnchanged();

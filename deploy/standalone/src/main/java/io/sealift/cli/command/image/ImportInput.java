@@ -11,6 +11,7 @@ import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.ProgressDisplay;
 import io.sealift.disk.image.DiskSource;
 import io.sealift.disk.image.ImageFormat;
+import io.sealift.disk.image.ImageRefusedException;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -122,8 +123,17 @@ final class ImportInput implements AutoCloseable {
     return request.path("importedFrom") + " equals " + image.path("imageId");
   }
 
-  /** Names a download by its URL. A command in the message keeps the path. */
-  CommandFailure named(CommandFailure failure) {
+  /**
+   * Handles the refusal of the file. Names a download by its URL. A command in the message keeps
+   * the path.
+   */
+  CommandFailure refused(CommandFailure failure) throws IOException {
+    if (download.isPresent()
+        && expected.isEmpty()
+        && failure.getCause() instanceof ImageRefusedException) {
+      // It may have been damaged on its way, and the next run would use it again.
+      download.get().delete();
+    }
     return address()
         .map(
             url ->

@@ -83,18 +83,24 @@ record NewestVersion(
   }
 
   /**
-   * Returns the newest version if it came from a file with the request's checksum, and has a usable
-   * copy. Reads no disk.
+   * Returns the newest version, or a withdrawn one, if it came from a file with the request's
+   * checksum, and has a usable copy. Reads no disk.
    */
   static Optional<IsSame> withSameFile(RestClient client, JsonNode request, ImportInput origin)
       throws IOException, InterruptedException {
     JsonNode file = request.path("importedFrom");
-    Optional<JsonNode> newest =
+    List<JsonNode> versions =
         Families.own(client, request.path("name").asText(), VERSIONS)
             .path("versions")
             .valueStream()
             .filter(NewestVersion::isImported)
-            .findFirst()
+            .toList();
+    Optional<JsonNode> newest =
+        versions.stream()
+            .filter(
+                version ->
+                    version.equals(versions.get(0))
+                        || version.path("state").asText().equals("WITHDRAWN"))
             .filter(
                 version ->
                     file.has("checksum")
@@ -106,7 +112,8 @@ record NewestVersion(
                                 .allMatch(
                                     field ->
                                         file.path(field)
-                                            .equals(version.path("importedFrom").path(field)))));
+                                            .equals(version.path("importedFrom").path(field)))))
+            .findFirst();
     for (JsonNode copy : newest.map(version -> usableCopies(version, request)).orElse(List.of())) {
       Optional<JsonNode> image = image(client, copy);
       if (image.filter(found -> MachineOptions.fits(found, request)).isPresent()) {
