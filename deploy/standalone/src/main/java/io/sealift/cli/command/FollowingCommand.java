@@ -8,7 +8,6 @@ import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.ProgressDisplay;
 import io.sealift.cli.terminal.Wording;
-import io.sealift.config.ConfigType;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,7 +19,6 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.TypeConversionException;
 
 /** A command that can follow a job to its end. */
 public abstract class FollowingCommand extends ClientCommand {
@@ -36,13 +34,7 @@ public abstract class FollowingCommand extends ClientCommand {
   static final class Timeout implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String text) {
-      try {
-        return ConfigType.duration(Duration.ofSeconds(1), Duration.ofDays(366))
-            .parser()
-            .apply(text);
-      } catch (IllegalArgumentException e) {
-        throw new TypeConversionException("must be 1s to 366d with a unit s, m, h or d");
-      }
+      return TimeArgument.parse(text, 1, 366);
     }
   }
 

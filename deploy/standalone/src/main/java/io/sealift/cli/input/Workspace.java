@@ -1,5 +1,6 @@
 package io.sealift.cli.input;
 
+import io.sealift.cli.disk.DiskFile;
 import io.sealift.cli.terminal.Amounts;
 import io.sealift.cli.terminal.ProgressDisplay;
 import io.sealift.disk.image.DiskSource;
@@ -20,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.apache.commons.io.function.IOSupplier;
 
@@ -164,13 +166,35 @@ public final class Workspace implements AutoCloseable {
     } else {
       raw = newFile();
       ProgressDisplay shown = displayFor(source.sizeBytes());
-      converter.convert(image, ImageFormat.RAW, raw, () -> shown.report(name, "converting", 0, 0));
-      shown.report(name, "converted", source.sizeBytes(), source.sizeBytes());
+      AtomicLong written = new AtomicLong();
+      converter.convert(
+          image,
+          ImageFormat.RAW,
+          raw,
+          () -> {
+            written.set(endOfData(raw, written.get(), image.sizeBytes()));
+            shown.report(name, "converting", written.get(), image.sizeBytes());
+          });
+      shown.report(name, "converting", image.sizeBytes(), image.sizeBytes());
     }
     if (source.offset() == 0) {
       release(source.path());
     }
     return resized(raw, sizeBytes);
+  }
+
+  /** Returns how far qemu-img is. It sets the file's size first, and then writes in order. */
+  private static long endOfData(Path raw, long known, long sizeBytes) throws IOException {
+    if (Files.size(raw) < sizeBytes) {
+      return known;
+    }
+    long end = known;
+    try (DiskFile file = DiskFile.open(raw, sizeBytes)) {
+      for (long next = file.nextData(end); next < sizeBytes; next = file.nextData(end)) {
+        end = Math.min(sizeBytes, file.endOfData(next));
+      }
+    }
+    return end;
   }
 
   /** Returns a disk of zeros. */

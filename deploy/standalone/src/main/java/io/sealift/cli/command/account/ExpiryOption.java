@@ -1,12 +1,11 @@
 package io.sealift.cli.command.account;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.config.ConfigType;
+import io.sealift.cli.command.TimeArgument;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.TypeConversionException;
 
 /** {@code --expires} of a new access key. */
 final class ExpiryOption {
@@ -20,13 +19,7 @@ final class ExpiryOption {
   static final class Lifetime implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String text) {
-      try {
-        return ConfigType.duration(Duration.ofSeconds(1), Duration.ofDays(3650))
-            .parser()
-            .apply(text);
-      } catch (IllegalArgumentException e) {
-        throw new TypeConversionException("must be 1s to 3650d with a unit s, m, h or d");
-      }
+      return TimeArgument.parse(text, 1, 3650);
     }
   }
 

@@ -7,13 +7,12 @@ import io.sealift.cli.client.RestClient;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.KeyChoice;
 import io.sealift.cli.command.RegionAndKey;
+import io.sealift.cli.command.TimeArgument;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
-import io.sealift.config.ConfigType;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,7 +25,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.TypeConversionException;
 
 /** {@code image replicate}: sets, changes, shows or stops the replication rule of a name. */
 @Command(
@@ -96,16 +94,7 @@ public final class ImageReplicate extends ClientCommand {
   static final class Grace implements ITypeConverter<Long> {
     @Override
     public Long convert(String text) {
-      try {
-        return text.equals("0")
-            ? 0
-            : ConfigType.duration(Duration.ZERO, Duration.ofDays(366))
-                .parser()
-                .apply(text)
-                .toSeconds();
-      } catch (IllegalArgumentException e) {
-        throw new TypeConversionException("must be 0s to 366d with a unit s, m, h or d");
-      }
+      return text.equals("0") ? 0 : TimeArgument.parse(text, 0, 366).toSeconds();
     }
   }
 
