@@ -3,6 +3,7 @@ package io.sealift.coordinator.account;
 import io.sealift.coordinator.command.ImportRequest;
 import io.sealift.coordinator.refusal.Reason;
 import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.rules.FieldRules;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
@@ -114,6 +115,10 @@ public final class Permissions {
 
   /** The older version must be in the scope, too: an import shows which blocks that version has. */
   public static void requireImport(ClusterState state, Identity caller, ImportRequest request) {
+    if (caller.scope().isEmpty()) {
+      return;
+    }
+    FieldRules.name("name", request.name());
     requireRegion(caller, request.region());
     require(
         caller,

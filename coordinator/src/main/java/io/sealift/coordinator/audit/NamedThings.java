@@ -64,6 +64,8 @@ final class NamedThings {
       if (IMAGE_OR_SNAPSHOT.matcher(value).matches()) {
         put(resources, value);
       }
+    } else if (ACCOUNTS.contains(name)) {
+      addFact(name.startsWith("add") ? "share" : "unshare", value);
     } else if (isResource(name)) {
       put(resources, value);
     }
@@ -75,15 +77,13 @@ final class NamedThings {
     imageIds.forEach(id -> put(resources, id));
   }
 
-  void addQuota(long bytes) {
-    put(resources, "quota:" + bytes);
+  void addFact(String kind, Object value) {
+    put(resources, kind + ":" + value);
   }
 
   private static boolean isResource(String name) {
     boolean isId = name.endsWith("id") || name.endsWith("ids");
-    return (isId && !NOT_RESOURCES.contains(name))
-        || name.equals("aliasname")
-        || ACCOUNTS.contains(name);
+    return (isId && !NOT_RESOURCES.contains(name)) || name.equals("aliasname");
   }
 
   /** Adds the ids in an object and in the objects that it contains. */

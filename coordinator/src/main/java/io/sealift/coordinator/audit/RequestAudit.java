@@ -69,8 +69,9 @@ public final class RequestAudit {
     names("accountId", other.map(AccountId::value).orElse("*"));
   }
 
-  public void setsQuota(long bytes) {
-    things.addQuota(bytes);
+  /** Adds a value that the request sets, as {@code quota:1024}. It must be no name of an image. */
+  public void sets(String kind, Object value) {
+    things.addFact(kind, value);
   }
 
   public RequestAudit of(TraceParent its) {

@@ -67,7 +67,7 @@ public final class FieldRules {
     return regions.stream().map(RegionId::value).sorted().collect(Collectors.joining(", "));
   }
 
-  static void name(String field, String value) {
+  public static void name(String field, String value) {
     name(Reason.MALFORMED_NAME, field, value);
   }
 

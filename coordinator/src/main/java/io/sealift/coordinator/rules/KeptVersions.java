@@ -5,6 +5,7 @@ import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Version.Standing;
 import io.sealift.coordinator.state.VersionId;
@@ -73,6 +74,8 @@ public record KeptVersions(List<VersionId> wanted, Set<VersionId> expired) {
           .state()
           .references()
           .copiesOf(image.imageId())
+          // Otherwise a receiver could keep every version for ever.
+          .filter(copy -> !(copy.state() instanceof TargetState.Paused))
           .findFirst()
           .map(copy -> "account %s copies it".formatted(copy.account()));
     } catch (RefusedException e) {

@@ -2,6 +2,7 @@ package io.sealift.coordinator.view;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.coordinator.rules.KeptVersions;
+import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.FamilyVersions;
@@ -95,7 +96,27 @@ public record RestoreJson(
       RegionId region, boolean compared, Optional<OperationJson> operation) {}
 
   /** An access key that was enabled in the backup. */
-  public record SuspendedAccessKey(String accessKeyId, AccountId accountId, Account.Role role) {}
+  @JsonInclude(JsonInclude.Include.NON_ABSENT)
+  public record SuspendedAccessKey(
+      String accessKeyId,
+      AccountId accountId,
+      Account.Role role,
+      Optional<AccessScope> scope,
+      Optional<Instant> expiresAt,
+      Optional<String> description) {
+
+    static SuspendedAccessKey of(Account account, String id) {
+      Optional<Account.StoredAccessKey> key =
+          account.accessKeys().stream().filter(one -> one.id().equals(id)).findAny();
+      return new SuspendedAccessKey(
+          id,
+          account.accountId(),
+          account.role(),
+          key.flatMap(Account.StoredAccessKey::scope),
+          key.flatMap(Account.StoredAccessKey::expiresAt),
+          key.flatMap(Account.StoredAccessKey::description));
+    }
+  }
 
   /**
    * A share in the backup.
@@ -144,10 +165,7 @@ public record RestoreJson(
       } else {
         state
             .account(right.account())
-            .ifPresent(
-                account ->
-                    accessKeys.add(
-                        new SuspendedAccessKey(right.name(), account.accountId(), account.role())));
+            .ifPresent(account -> accessKeys.add(SuspendedAccessKey.of(account, right.name())));
       }
     }
     accessKeys.sort(Comparator.comparing(SuspendedAccessKey::accountId));

@@ -12,8 +12,8 @@ import java.util.Optional;
  * the copies in other regions. A key that pushes sees their states without any ids, because it
  * waits for releases.
  */
-record ScopedFamilies(AccessScope scope) {
-  boolean shows(FamilyVersions family) {
+public record ScopedFamilies(AccessScope scope) {
+  public boolean shows(FamilyVersions family) {
     return scope.covers(family.viewer(), family.id())
         && family
             .newestFirst()

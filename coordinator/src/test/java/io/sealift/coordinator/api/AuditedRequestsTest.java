@@ -255,7 +255,7 @@ final class AuditedRequestsTest {
 
     String made = reply.json().path("accessKeyId").asText();
     assertThat(onlyRecord().at("/what/resources").toString())
-        .contains("\"bob\"", "\"" + made + "\"");
+        .contains("\"bob\"", "\"" + made + "\"", "allow:ALL");
     assertThat(api.audits.lines().get(0))
         .doesNotContain(reply.json().path("accessKeySecret").asText());
   }

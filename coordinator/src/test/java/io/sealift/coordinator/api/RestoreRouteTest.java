@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.state.AccessScope;
+import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Suspended;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -59,6 +62,23 @@ final class RestoreRouteTest {
     assertThat(restore.path("accessKeys"))
         .hasToString(
             "[{\"accessKeyId\":\"ak-old\",\"accountId\":\"alice\",\"role\":\"OPERATOR\"}]");
+  }
+
+  @Test
+  void aSuspendedKeyShowsItsScopeExpiryAndDescription() throws Exception {
+    AccountId hosts = new AccountId("hosts");
+    AccessScope pull = new AccessScope(AccessScope.Allow.PULL, List.of(), List.of("web"));
+    var key =
+        new Account.StoredAccessKey(
+            "ak-host", "sealed", false, Optional.of(pull), Optional.of(NOW), Optional.of("pve1"));
+    api.cluster.put(new Account(hosts, Account.Role.ADMINISTRATOR, List.of(key), NOW));
+    api.cluster.put(new Suspended.AccessKey(hosts, key.id()));
+
+    JsonNode shown = restore().at("/accessKeys/0");
+
+    assertThat(shown.at("/scope/allow").asText()).isEqualTo("PULL");
+    assertThat(shown.path("expiresAt").asText()).isEqualTo(NOW.toString());
+    assertThat(shown.path("description").asText()).isEqualTo("pve1");
   }
 
   @Test

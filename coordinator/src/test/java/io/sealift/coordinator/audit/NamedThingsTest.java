@@ -33,7 +33,7 @@ class NamedThingsTest {
     assertThat(things.keys())
         .extracting(key -> key.region().orElse(""))
         .containsExactly("south", "");
-    assertThat(things.resources()).containsExactly("s-1", "m-1", "alias/new", "bob");
+    assertThat(things.resources()).containsExactly("s-1", "m-1", "alias/new", "share:bob");
   }
 
   @ParameterizedTest

@@ -13,7 +13,9 @@ import io.sealift.coordinator.command.FamilyCommand;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ImageIndex;
 import io.sealift.coordinator.view.RestoreJson;
+import io.sealift.copy.CopyJobId;
 import io.sealift.copy.RegionId;
+import io.sealift.protocol.CopyRequest;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -93,6 +95,22 @@ class FamilySharesTest {
     web.run(unshare("web:2"));
     web.pass(Replicator.PAUSE);
     assertThat(web.availableIn(SOUTH)).containsExactly(3);
+  }
+
+  @Test
+  void aReceiverKeepsAVersionWhileItsCopyRunsButNotWhileItIsPaused() {
+    share("web");
+    web.slow.add(NORTH);
+    CopyRequest copy = web.copy("acme/web:1", TestImages.named(NORTH, "old", empty()));
+    CopyJobId job = cluster.accepted(BOLD, new Command.SubmitCopy(copy));
+    replicate(1);
+    web.pass(Replicator.PAUSE);
+    assertThat(web.availableIn(NORTH)).containsExactly(1, 2);
+
+    cluster.done(BOLD, new Command.ControlJob(job, empty(), Command.Action.PAUSE));
+    web.pass(Replicator.PAUSE);
+
+    assertThat(web.availableIn(NORTH)).containsExactly(2);
   }
 
   @Test

@@ -156,6 +156,11 @@ public record AccountsResource(
       throw RefusedException.invalid("expiresInSeconds", "must be at least 1");
     }
     Permissions.requireNoLater(call.identity(), expiresAt);
+    call.audit().sets("allow", body.allow().map(AccessScope.Allow::name).orElse("ALL"));
+    body.regions()
+        .orElse(List.of())
+        .forEach(region -> call.audit().names("region", region.value()));
+    expiresAt.ifPresent(at -> call.audit().sets("expires", at));
     String account = call.id(ACCOUNT, text -> text);
     AccessKeyMint.Minted minted = mint.mint();
     return commands.send(

@@ -33,6 +33,7 @@ import io.sealift.coordinator.view.FamilyQuery;
 import io.sealift.coordinator.view.FamilyReader;
 import io.sealift.coordinator.view.ImageJson;
 import io.sealift.coordinator.view.ListPage;
+import io.sealift.coordinator.view.ScopedFamilies;
 import io.sealift.copy.RegionId;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -345,7 +346,10 @@ public record FamiliesResource(
     return ImageReference.find(state, caller.account(), text)
         .filter(
             found ->
-                caller.covers(found.family().id())
+                caller
+                        .scope()
+                        .map(scope -> new ScopedFamilies(scope).shows(found.family()))
+                        .orElse(true)
                     && found.image().map(caller::covers).orElse(true))
         .orElseThrow(() -> AccountResources.noImage(text));
   }

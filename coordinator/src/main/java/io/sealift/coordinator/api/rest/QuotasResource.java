@@ -56,7 +56,7 @@ public record QuotasResource(ClusterView view, Commands commands) {
   private CompletionStage<Response> setQuota(Call call) {
     call.requireAdministrator();
     long bytes = call.body(QuotaRequest.class).quotaBytes();
-    call.audit().setsQuota(bytes);
+    call.audit().sets("quota", bytes);
     AccountId account = call.id("accountId", AccountId::new);
     RegionId region = call.id("region", RegionId::new);
     return commands.send(

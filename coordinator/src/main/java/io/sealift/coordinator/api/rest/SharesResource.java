@@ -100,7 +100,11 @@ public record SharesResource(ClusterView view, Commands commands) {
                 : reference
                     .named(text)
                     .map(id -> Stream.of(reference.version()))
-                    .orElseGet(reference.family()::newestFirst));
+                    .orElseGet(
+                        () -> {
+                          call.audit().sets("version", "all");
+                          return reference.family().newestFirst();
+                        }));
   }
 
   private static FamilyCommand.ChangeShares checked(

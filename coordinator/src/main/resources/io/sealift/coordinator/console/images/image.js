@@ -71,11 +71,11 @@ export function Image({ view, session, mayChange: mayChangeOwn }) {
     <${Said} said=${said} />
     ${failure && html`<${Alert}>${failureText(failure)}<//>`}
     ${image.statusReason && html`<${Alert}>${t('unusable.' + image.status)}${image.status === 'DAMAGED' && html` <${Detail} text=${image.statusReason} />`}<//>`}
-    <div class="card"><${Facts} image=${image} isOwn=${isOwn} /></div>
+    <div class="card"><${Facts} image=${image} isOwn=${isOwn && !session.scope} /></div>
     ${isOwn && html`<${Copies} imageId=${image.imageId} />`}
     <section class="section disks"><h2>${t('image.disks')}</h2>
       <${Table} caption=${t('image.disks')} columns=${DISKS()} rows=${image.disks} rowKey=${(disk) => disk.snapshotId} /></section>
-    ${isOwn && html`<${ImageSharing} image=${image} mayChange=${mayChange} onChanged=${found.again} />`}
+    ${isOwn && !session.scope && html`<${ImageSharing} image=${image} mayChange=${mayChange} onChanged=${found.again} />`}
     ${isAvailable && html`<${Export} image=${image} mayChange=${mayChange} onExport=${write} />`}
     ${dialog === 'copy' && html`<${CopyDialog} sources=${[{ ...image, isShared: !isOwn }]} onClose=${close} onSubmitted=${(done) => {
       close();

@@ -40,7 +40,7 @@ export function RegionImages({ view, session, mayChange, narrow }) {
     <${Said} said=${said} />
     ${found.failure && html`<${Alert}>${failureText(found.failure)}<//>`}
     <div class="filters"><${Search} label=${t('images.search')} value=${search} onSearch=${(text) => narrow({ search: text, offset: '' })} />
-      <${RegionChoice} view=${view} narrow=${narrow} /><${GroupChoice} chosen=${group} narrow=${narrow} /></div>
+      <${RegionChoice} view=${view} narrow=${narrow} />${!session.scope && html`<${GroupChoice} chosen=${group} narrow=${narrow} />`}</div>
     ${!value && !found.failure && html`<${Loading} />`}
     ${value && value.images.length === 0 && html`<${NoImages} isOwn isFiltered=${search || group} region=${region} session=${session} />`}
     ${value && value.images.length > 0 && html`<${Table} caption=${t('nav.images')} rows=${value.images} busy=${found.busy} rowKey=${(image) => image.imageId}

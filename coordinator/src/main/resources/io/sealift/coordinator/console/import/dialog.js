@@ -49,12 +49,13 @@ export function ImportDialog({ dropped, region, name, onClose }) {
   };
   useEffect(() => {
     if (dropped) choose(dropped);
-    Promise.all([api.get('/v1/regions'), api.get('/v1/keys')]).then(([{ regions }, { keys }]) => {
-      setPlaces({ regions: regions.map((each) => each.region).sort(), keys: ownKeys(keys) });
+    Promise.all([api.get('/v1/regions'), api.get('/v1/keys'), api.get('/v1/sessions/current')]).then(([{ regions }, { keys }, { scope }]) => {
+      setPlaces({ regions: (scope?.regions.length ? scope.regions : regions.map((each) => each.region)).sort(), keys: ownKeys(keys) });
+      if (scope?.images.length === 1) setTyped((given) => given ?? scope.images[0]);
     }, () => setProblem('error.UNREACHABLE'));
   }, []);
   if (!places) return html`<${Dialog} title=${t('import')} onClose=${onClose}><div>${problem ? html`<${Alert}>${t(problem)}<//>` : html`<${Loading} />`}</div><//>`;
-  const to = target || history.home || places.regions[0];
+  const to = [target, history.home].find((each) => places.regions.includes(each)) || places.regions[0];
   if (!chosen || !crypto.subtle) {
     return html`<${Dialog} title=${t('import')} onClose=${onClose}><div>
       ${problem && html`<${Alert}>${t(problem)}<//>`}

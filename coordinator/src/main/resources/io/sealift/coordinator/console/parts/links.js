@@ -10,7 +10,7 @@ const requests = new Map();
 /** The object if it exists. Links that appear together and have the same target share one request. */
 function find(path) {
   if (!requests.has(path)) {
-    const answer = api.get(path).catch((failure) => !isMissing(failure) && {});
+    const answer = api.get(path).catch((failure) => !isMissing(failure) && failure.status !== 403 && {});
     requests.set(path, answer.finally(() => requests.delete(path)));
   }
   return requests.get(path);

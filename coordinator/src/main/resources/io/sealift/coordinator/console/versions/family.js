@@ -49,7 +49,7 @@ export function Family({ view, session, mayChange, narrow }) {
     <${Uploads} onImported=${found.again} />
     ${found.failure && html`<${Alert}>${failureText(found.failure)}<//>`}
     <${Next} family=${family} act=${isOwner && act} />
-    ${isOwn && html`<${Rule} family=${family} act=${isOwner && act} />`}
+    ${isOwn && session.scope?.allow !== 'PULL' && html`<${Rule} family=${family} act=${isOwner && act} />`}
     <section class="section versions"><h2>${t('versions')}</h2>
       <${Table} caption=${t('versions')} rows=${family.versions.map((version) => ({ family, version }))} rowKey=${({ version }) => referenceOf(family, version)}
         columns=${columnsFor({ family, opened, isOwn, act: mayChange && act, onOpen: (version) => narrow({ version }) })}

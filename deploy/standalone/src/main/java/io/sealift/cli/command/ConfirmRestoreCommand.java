@@ -6,14 +6,15 @@ import io.sealift.cli.client.RestClient;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
+import io.sealift.cli.terminal.Wording;
 import io.sealift.protocol.StrictJson;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -151,6 +152,16 @@ public final class ConfirmRestoreCommand extends ClientCommand {
         : versions.valueStream().map(JsonNode::asText).collect(Collectors.joining(", "));
   }
 
+  private static String gives(JsonNode key) {
+    return (key.has("scope")
+            ? Wording.scope(key.get("scope"))
+            : "role " + Wording.constant(key.path("role").asText()))
+        + (key.has("expiresAt")
+            ? ", expiry: " + Wording.expiry(key.get("expiresAt"), Instant.now())
+            : "")
+        + (key.has("description") ? " (%s)".formatted(key.get("description").asText()) : "");
+  }
+
   private static List<List<String>> rights(JsonNode restore) {
     List<List<String>> rows = new ArrayList<>();
     for (JsonNode key : restore.path("accessKeys")) {
@@ -159,7 +170,7 @@ public final class ConfirmRestoreCommand extends ClientCommand {
               "access key",
               key.path("accessKeyId").asText(),
               key.path("accountId").asText(),
-              "role " + key.path("role").asText().toLowerCase(Locale.ROOT)));
+              gives(key)));
     }
     for (JsonNode share : restore.path("shares")) {
       rows.add(

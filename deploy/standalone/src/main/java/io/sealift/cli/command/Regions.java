@@ -1,5 +1,6 @@
 package io.sealift.cli.command;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
@@ -23,7 +24,10 @@ public final class Regions {
     return all;
   }
 
-  /** The region that the user named with {@code --region}, or the only one that there is. */
+  /**
+   * The region that the user named with {@code --region}, or the only one that the access key can
+   * use.
+   */
   public static String choose(RestClient client, Optional<String> named)
       throws IOException, InterruptedException, CommandFailure {
     if (named.isPresent()) {
@@ -31,6 +35,16 @@ public final class Regions {
       return named.get();
     }
     List<String> all = all(client);
+    if (all.size() > 1) {
+      List<String> scope =
+          client
+              .get("/v1/sessions/current", Map.of())
+              .at("/scope/regions")
+              .valueStream()
+              .map(JsonNode::asText)
+              .toList();
+      all = scope.isEmpty() ? all : scope;
+    }
     if (all.size() != 1) {
       throw new CommandFailure(
           ExitCode.USAGE, "--region: name one of the regions: " + String.join(", ", all));

@@ -5,9 +5,11 @@ import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Opens a secret address in the user's browser. Other users can read the arguments of a process. So
@@ -29,12 +31,20 @@ record UserBrowser(Map<String, String> environment) {
         "<!doctype html><meta http-equiv=\"refresh\" content=\"0;url=%s\">\n"
             .formatted(address.toASCIIString()));
     ProcessBuilder browser =
-        new ProcessBuilder(program.get(), page.toUri().toString())
+        new ProcessBuilder(
+                Stream.concat(words(program.get()), Stream.of(page.toUri().toString())).toList())
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .redirectErrorStream(true);
     browser.environment().keySet().removeIf(name -> name.startsWith("SEALIFT_"));
     browser.start().getOutputStream().close();
     return true;
+  }
+
+  /** {@code BROWSER} is a file's name, or a command with options. */
+  private static Stream<String> words(String program) {
+    return Files.exists(Path.of(program))
+        ? Stream.of(program)
+        : Stream.of(program.strip().split(" +"));
   }
 
   private Optional<String> program() {

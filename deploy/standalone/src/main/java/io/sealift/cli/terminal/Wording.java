@@ -41,9 +41,16 @@ public final class Wording {
     return CONSTANTS.getOrDefault(constant, words) + note;
   }
 
-  /** The name of an image with its version, as {@code web:7}. For a snapshot, only its name. */
+  /**
+   * The name of an image with its version, as {@code web:7} or {@code OWNER/web:7}. For a snapshot,
+   * only its name.
+   */
   public static String version(JsonNode object) {
     String name = object.path("family").asText(object.path("name").asText("-"));
+    // Only the owner sees the key of an image.
+    if (object.has("imageId") && object.has("owner") && !object.has("keyName")) {
+      name = object.get("owner").asText() + "/" + name;
+    }
     return object.has("version") ? name + ":" + object.path("version").asText() : name;
   }
 

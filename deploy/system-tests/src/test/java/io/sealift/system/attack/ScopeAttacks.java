@@ -122,11 +122,20 @@ record ScopeAttacks(Scene scene) {
                 scene.alice, "{'allow':'PULL','regions':['{region}'],'images':['{name}']}"))) {
       tally.control(call.target(), () -> call.send().is(200));
     }
+    scene.importImage(scene.alice, "local");
+    User remote = scene.limited(scene.alice, "{'allow':'PULL','regions':['{other}']}");
+    Answer lookup =
+        remote
+            .rest("GET", "/v1/lookup?image=" + scene.name("name").replace("shared", "local"), "")
+            .send();
+    tally.attack(
+        "a name of another region: " + lookup, () -> !lookup.body().contains("there is no image"));
     User another = scene.limited(scene.alice, "{'allow':'PUSH','images':['another']}");
     tally.attack(
         "an older version outside the scope",
         importing(another, "another", ",'baseId':'{image}'"),
         403);
+    tally.attack("a name that is none", importing(another, "{alice}/another", ""), 400);
     String job = importing(another, "another", "").send().json().path("jobId").asText();
     tally.control(
         "the end of its own import",

@@ -260,7 +260,7 @@ class RepeatedCommandsIT {
     Terminal ci = with(json(create + " --expires 90d", "push", "north"));
     String old = json(create + " --description pve1", "pull", "south").path("accessKeyId").asText();
     Terminal host = with(json("account key-rotate administrator %s", old));
-    ci.here("image", "import", disk("weekly", 30).toString(), "--region=north");
+    ci.here("image", "import", disk("weekly", 30).toString());
     json("image replicate weekly --to south");
     Path second = disk("weekly", 31);
     Path exported = work.resolve("weekly.raw");

@@ -60,6 +60,11 @@ public final class AccessKeyRotate extends ClientCommand {
                     new CommandFailure(
                         ExitCode.NOT_FOUND,
                         "the account %s has no access key %s".formatted(accountId, accessKeyId)));
+    if (!old.path("enabled").asBoolean()) {
+      note(
+          "warning: %s was already disabled; if you replaced it before, delete that key"
+              .formatted(accessKeyId));
+    }
     ObjectNode request = old.deepCopy().retain("description");
     old.path("scope").forEachEntry(request::set);
     request.removeIf(value -> value.isArray() && value.isEmpty());
