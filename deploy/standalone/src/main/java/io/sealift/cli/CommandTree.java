@@ -101,6 +101,8 @@ final class CommandTree {
     CommandLine root = program().build(words);
     CommandHelp.complete(root, GROUPS);
     CommandFailures failures = new CommandFailures();
+    // Otherwise a file named @x, found by a wildcard, could add options.
+    root.setExpandAtFiles(false);
     root.setExecutionExceptionHandler(failures);
     root.setParameterExceptionHandler(failures);
     root.setCaseInsensitiveEnumValuesAllowed(true);

@@ -29,6 +29,15 @@ class ChosenClusterTest extends WithTransfers {
   }
 
   @Test
+  void aFileAddsNoOptions() throws Exception {
+    Path options = Files.writeString(directory.resolve("options"), "--help");
+
+    CliRun run = CliRun.of(coordinator.environment(), "account", "list", "ci", "@" + options);
+
+    assertEnded(run, 2, "@");
+  }
+
+  @Test
   void loginReadsAPipe() throws Exception {
     assertThat(
             piped(

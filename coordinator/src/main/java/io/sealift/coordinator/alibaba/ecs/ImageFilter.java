@@ -38,6 +38,9 @@ final class ImageFilter {
   private final Set<Stage> stages = EnumSet.allOf(Stage.class);
   private final List<BiPredicate<ClusterState, Image>> tests = new ArrayList<>();
 
+  /** The name or family that is searched without naming an owner. */
+  private Optional<String> bareName = Optional.empty();
+
   private ImageFilter(AccountId viewer, RegionId region, List<String> ids) {
     this.viewer = viewer;
     this.region = region;
@@ -73,8 +76,19 @@ final class ImageFilter {
           .sorted(ImageIndex.NEWEST_FIRST)
           .toList();
     }
-    List<Image> seen = state.images().seenBy(viewer, region, relations, stages);
+    List<Image> seen = state.images().seenBy(viewer, region, searched(state), stages);
     return tests.isEmpty() ? seen : seen.stream().filter(image -> passes(state, image)).toList();
+  }
+
+  /** Anybody can share an image, so it must not answer a search for a name of the viewer. */
+  private Set<Relation> searched(ClusterState state) {
+    return bareName
+            .filter(
+                part ->
+                    state.families().of(viewer).stream().anyMatch(own -> own.name().contains(part)))
+            .isPresent()
+        ? Set.of(Relation.OWN)
+        : relations;
   }
 
   private boolean isSeen(ClusterState state, Image image) {
@@ -116,6 +130,8 @@ final class ImageFilter {
       } else if (alias.get().equals("others") && !asksForPublic) {
         relations.add(Relation.SHARED);
       }
+    } else {
+      bareName = given.text("ImageFamily").or(() -> given.text("ImageName"));
     }
     ownerId.ifPresent(
         number ->

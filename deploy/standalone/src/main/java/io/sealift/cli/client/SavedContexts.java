@@ -112,6 +112,12 @@ public final class SavedContexts {
         : endpoint.getAuthority();
   }
 
+  /** Returns the id of a context's access key, if there is such a context. */
+  public Optional<String> accessKeyId(String name) {
+    return Optional.ofNullable(contexts.get(name))
+        .map(saved -> saved.get(ClientSettings.ACCESS_KEY_ID));
+  }
+
   /** Adds or replaces a context, and makes it the current one. */
   public void save(String name, ClientSettings settings) throws IOException, CommandFailure {
     Map<String, String> variables = new TreeMap<>();

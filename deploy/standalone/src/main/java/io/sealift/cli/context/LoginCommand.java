@@ -9,6 +9,7 @@ import io.sealift.cli.client.SavedContexts;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
+import io.sealift.cli.terminal.Wording;
 import io.sealift.protocol.StrictJson;
 import io.sealift.signature.AccessKey;
 import java.io.BufferedInputStream;
@@ -94,6 +95,8 @@ public final class LoginCommand implements Callable<Integer> {
             .withProxyOf(environment)
             .get("/v1/sessions/current", Map.of());
     String name = context == null ? contexts.nameFor(settings) : context;
+    Optional<String> replaced =
+        contexts.accessKeyId(name).filter(id -> !id.equals(settings.accessKey().id()));
     contexts.save(name, settings);
     String account = session.path("accountId").asText();
     printout.result(
@@ -105,6 +108,14 @@ public final class LoginCommand implements Callable<Integer> {
             .put("role", session.path("role").asText()));
     printout.line(
         "Logged in to %s as %s. Saved as context '%s'.".formatted(endpoint, account, name));
+    if (session.has("scope")) {
+      printout.line("This access key can only %s.".formatted(Wording.scope(session.get("scope"))));
+    }
+    replaced.ifPresent(
+        id ->
+            printout.line(
+                "It replaces access key %s. With --context, you can save several keys."
+                    .formatted(id)));
     return ExitCode.DONE.value();
   }
 

@@ -1,5 +1,7 @@
 package io.sealift.system.attack;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.sealift.system.cluster.ClusterClient;
 import java.util.List;
 
@@ -89,6 +91,19 @@ record NameAttacks(Scene scene) {
                   scene.map("RegionId={region} ImageFamily=" + name)))) {
         Answer answer = call.send();
         tally.attack("Alice gets Bob's image: " + answer, () -> answer.body().contains(planted));
+      }
+      for (String filter : List.of("ImageName=", "ImageFamily=")) {
+        Answer answer =
+            scene
+                .alice
+                .rpc("ecs", "DescribeImages", scene.map("RegionId={region} " + filter + name))
+                .send();
+        if (ending.equals("planted")) {
+          // As in ECS, a name that Alice does not use finds shared images.
+          assertThat(answer.body()).contains(planted);
+        } else {
+          tally.attack("Alice finds Bob's image: " + answer, () -> answer.body().contains(planted));
+        }
       }
       if (ending.equals("planted")) {
         String copy =
