@@ -175,6 +175,12 @@ public final class MetricNames {
 
   @Metric(
       kind = GAUGE,
+      tags = "account, region",
+      meaning = "Images that other accounts share with the account; absent if there are none.")
+  public static final String SHARED_IMAGES = "sealift.shared.images";
+
+  @Metric(
+      kind = GAUGE,
       tags = "region, problem",
       meaning = "1 while the key ring of the region is `outdated` or `missing`, otherwise 0.")
   public static final String KEY_RING_PROBLEM = "sealift.key.ring.problem";

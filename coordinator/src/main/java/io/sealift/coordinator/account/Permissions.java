@@ -17,8 +17,8 @@ import java.util.function.Predicate;
 
 /**
  * Decides what an access key with a scope or an expiry may do, for all interfaces. An action that
- * is not listed here is refused. So a new action is closed to these keys until somebody adds it.
- * Actions have the names of the audit log.
+ * is not listed here is refused. So a new action is closed to these keys until it is added. Actions
+ * have the names of the audit log.
  */
 public final class Permissions {
   /** Each list among these actions must leave out what {@link Identity#covers} does not. */

@@ -74,7 +74,7 @@ public record KeptVersions(List<VersionId> wanted, Set<VersionId> expired) {
           .state()
           .references()
           .copiesOf(image.imageId())
-          // Otherwise a receiver could keep every version for ever.
+          // Otherwise a receiver could keep every version forever.
           .filter(copy -> !(copy.state() instanceof TargetState.Paused))
           .findFirst()
           .map(copy -> "account %s copies it".formatted(copy.account()));

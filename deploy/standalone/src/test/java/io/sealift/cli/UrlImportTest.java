@@ -124,6 +124,7 @@ class UrlImportTest extends WithTransfers {
           URL URL                                | Unmatched argument
           URL --size=URL                         | --size
           ftp://me:secret@host/a.raw             | only https:// and http://
+          https://me:12/secret@host/a.raw        | ambiguous
           https://me:secret@/a.raw?secret        | malformed
           https://host/?secret --no-checksum     | --name: is needed
           """)

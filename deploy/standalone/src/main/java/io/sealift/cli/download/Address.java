@@ -18,6 +18,10 @@ public final class Address {
   private static final Pattern SCHEME = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]+://");
   private static final Pattern URL =
       Pattern.compile("(?is)(https?://)(?:([^/?#]*)@)?([^?#]*)(\\?[^#]*)?(?:#.*)?");
+
+  /** A password with a slash, or a port and a path with an at sign. */
+  private static final String UNCLEAR = "://[^/?#@:]*:[^/?#@]*/[^?#]*@";
+
   private static final int MAX_PORT = 65_535;
 
   private final URI target;
@@ -42,6 +46,14 @@ public final class Address {
    *     repeat it
    */
   public static Address parse(String text) {
+    if (text.matches("(?s)\\w+" + UNCLEAR + ".*")) {
+      throw new IllegalArgumentException(
+          "the URL is ambiguous; write / in a password as %2F, and @ in a path as %40");
+    }
+    return read(text);
+  }
+
+  private static Address read(String text) {
     Matcher parts = URL.matcher(text);
     if (!parts.matches()) {
       throw new IllegalArgumentException("only https:// and http:// URLs are supported");
@@ -63,7 +75,7 @@ public final class Address {
   /** Replaces the credentials and the query of a URL in an argument by placeholders. */
   public static String withoutSecrets(String argument) {
     return argument
-        .replaceFirst("://[^/?#]*@", "://USER:PASSWORD@")
+        .replaceFirst(UNCLEAR + "|://[^/?#]*@", "://USER:PASSWORD@")
         .replaceFirst("(?s)(://[^?#]*)[?#].*", "$1?QUERY");
   }
 
@@ -108,7 +120,7 @@ public final class Address {
               + (location.startsWith("?") ? path : path.substring(0, path.lastIndexOf('/') + 1))
               + location;
     }
-    Address next = parse(absolute);
+    Address next = read(absolute);
     if (isSecure() && !next.isSecure()) {
       throw new IllegalArgumentException("it leads from https to http");
     }

@@ -45,6 +45,15 @@ final class WebResponse implements AutoCloseable {
   /** Sends the request, and waits for the head of the answer. */
   void await() throws IOException, InterruptedException {
     status = within(connection::getResponseCode);
+    long lengths =
+        connection.getHeaderFields().entrySet().stream()
+            .filter(field -> "Content-Length".equalsIgnoreCase(field.getKey()))
+            .flatMap(field -> field.getValue().stream())
+            .distinct()
+            .count();
+    if (lengths > 1) {
+      throw new IOException("the server announces different lengths");
+    }
   }
 
   int status() {

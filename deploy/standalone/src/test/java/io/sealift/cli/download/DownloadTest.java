@@ -66,6 +66,15 @@ class DownloadTest {
   }
 
   @Test
+  void anAnswerWithTwoLengthsIsNotUsed() throws Exception {
+    server.answer(
+        raw("200 OK\nContent-Length: 40000\nContent-Length: 20000", Arrays.copyOf(DISK, HALF)),
+        file(DISK));
+
+    assertThat(fetched()).isEqualTo(DISK);
+  }
+
+  @Test
   void aStalledDownloadContinues() throws Exception {
     stall = Duration.ofSeconds(1);
     server.answer(stalling(cut(DISK, HALF)), file(DISK));

@@ -44,6 +44,10 @@ class MetricsIT {
     String jobId = client.submit(request);
     client.awaitSucceeded(jobId);
     client.exportImage(client.imageOf(jobId, WEST), WEST, work.resolve("exported.raw"));
+    client.createAccount("partner", "VIEWER");
+    ObjectNode share = ClusterClient.object().put("image", "web");
+    share.putArray("addAccounts").add("partner");
+    client.post("/v1/shares", share);
     this.coordinator = page(cluster.metricsEndpoint());
     this.source = page(cluster.management(NORTH, 1));
     this.verbatim = page(cluster.management(SOUTH, 1));
@@ -99,6 +103,11 @@ class MetricsIT {
       assertThat(agent.value("sealift_stage_time_seconds_total", "stage=\"network\"")).isPositive();
     }
     assertThat(source.value("sealift_kms_calls_seconds_count")).isPositive();
+  }
+
+  @Test
+  void sharedImagesAreCountedForTheirReceiver() {
+    assertThat(coordinator.value("sealift_shared_images", "account=\"partner\"")).isEqualTo(3);
   }
 
   @Test

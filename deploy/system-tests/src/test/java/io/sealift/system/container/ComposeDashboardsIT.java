@@ -47,6 +47,8 @@ class ComposeDashboardsIT {
     copyWithoutItsKey(user);
     user.json("account", "key-create", "administrator", "--allow", "pull", "--expires", "90d");
     user.json("account", "quota", "administrator", "1T", "--region", "south");
+    user.json("account", "create", "watcher");
+    user.json("image", "share", imageId, "watcher");
     String jobId = user.copy(imageId, RATE, "south=alias/acs/ecs", "west");
 
     List<String> silent = new ArrayList<>(queries(jobId));
