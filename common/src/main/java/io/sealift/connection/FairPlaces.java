@@ -35,6 +35,11 @@ public final class FairPlaces<C> {
     size++;
   }
 
+  /** Returns the number of free places. It can be negative after {@link #add}. */
+  public synchronized int available() {
+    return most - size;
+  }
+
   /** Frees a place that the client took. */
   public synchronized void free(C client) {
     taken.computeIfPresent(client, (key, count) -> count == 1 ? null : count - 1);

@@ -97,7 +97,7 @@ public final class Coordinator implements AutoCloseable {
   private final ClusterView view = new ClusterView();
   private final OperationWatch operations = new OperationWatch(view);
   private final LiveAgents agents = new LiveAgents();
-  private final NonceCache nonces = new NonceCache();
+  private final NonceCache nonces = new NonceCache(view);
   private final LastUses lastUses = new LastUses();
   private final ProgressAggregator progress = new ProgressAggregator();
   private final CoordinatorSettings settings;

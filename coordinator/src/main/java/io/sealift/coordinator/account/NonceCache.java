@@ -1,12 +1,15 @@
 package io.sealift.coordinator.account;
 
 import io.sealift.connection.FairPlaces;
+import io.sealift.coordinator.view.ClusterView;
+import io.sealift.copy.AccountId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * which they expire. Safe for use by many threads.
  *
  * <p>The cache never forgets a nonce to make room. If it is full, it refuses new requests of this
- * coordinator. An attacker with several access keys leaves room for other keys. Nonces of other
+ * coordinator. An account leaves room for other accounts, and a key for other keys. Nonces of other
  * coordinators are always added, because the limit applies at every coordinator.
  *
  * <p>If the clock was ahead and is set back, the cache may have forgotten nonces too early. It then
@@ -37,18 +40,33 @@ public final class NonceCache {
 
   private final FairPlaces<String> places;
   private final TreeMap<Long, Map<Nonce, String>> claims = new TreeMap<>();
+  private final UnaryOperator<String> accountOfKey;
+
+  /** For each minute, the number of nonces of each account. Deleting a key frees none. */
+  private final Map<Long, Map<String, Integer>> counts = new HashMap<>();
+
   private long forgottenBefore = Long.MIN_VALUE;
 
-  public NonceCache() {
-    this(MAX_NONCES);
+  public NonceCache(ClusterView view) {
+    this(
+        MAX_NONCES,
+        key ->
+            view.read(state -> state.accessKeys().ownerOf(key)).map(AccountId::value).orElse(key));
   }
 
-  NonceCache(int most) {
+  NonceCache(int most, UnaryOperator<String> accountOfKey) {
+    this.accountOfKey = accountOfKey;
     this.places = new FairPlaces<>(most);
   }
 
   /** Records a nonce that must not be used again before {@code expires}. */
-  synchronized Answer use(String accessKeyId, String text, Instant expires, Instant now) {
+  Answer use(String accessKeyId, String text, Instant expires, Instant now) {
+    // The view has its own lock, so it is read outside this one.
+    return use(accountOfKey.apply(accessKeyId), accessKeyId, text, expires, now);
+  }
+
+  private synchronized Answer use(
+      String account, String accessKeyId, String text, Instant expires, Instant now) {
     forgetBefore(minuteOf(now));
     Nonce nonce = new Nonce(accessKeyId, text);
     if (holderOf(nonce) != null) {
@@ -57,10 +75,10 @@ public final class NonceCache {
     if (minuteOf(expires) < forgottenBefore) {
       return Answer.FORGOTTEN;
     }
-    if (!places.take(accessKeyId)) {
+    if (!hasRoom(account) || !places.take(accessKeyId)) {
       return Answer.FULL;
     }
-    add(nonce, expires, NO_CLAIM_YET);
+    add(account, nonce, expires, NO_CLAIM_YET);
     return Answer.FRESH;
   }
 
@@ -74,7 +92,11 @@ public final class NonceCache {
    *
    * @return whether it is the first claim for its nonce
    */
-  public synchronized boolean heard(NonceClaim claim, Instant now) {
+  public boolean heard(NonceClaim claim, Instant now) {
+    return heard(accountOfKey.apply(claim.accessKeyId()), claim, now);
+  }
+
+  private synchronized boolean heard(String account, NonceClaim claim, Instant now) {
     long minute = minuteOf(now);
     forgetBefore(minute);
     Nonce nonce = new Nonce(claim.accessKeyId(), claim.nonce());
@@ -82,7 +104,7 @@ public final class NonceCache {
     if (holder == null) {
       if (minuteOf(claim.expires()) >= minute) {
         places.add(nonce.accessKeyId());
-        add(nonce, claim.expires(), claim.claimId());
+        add(account, nonce, claim.expires(), claim.claimId());
       } else {
         forgotten(minuteOf(claim.expires()));
       }
@@ -103,7 +125,16 @@ public final class NonceCache {
     return null;
   }
 
-  private void add(Nonce nonce, Instant expires, String claimId) {
+  /** An account gets at most two thirds of the places that others have left. */
+  private boolean hasRoom(String account) {
+    return counts.values().stream().mapToInt(each -> each.getOrDefault(account, 0)).sum()
+        < 2 * places.available();
+  }
+
+  private void add(String account, Nonce nonce, Instant expires, String claimId) {
+    counts
+        .computeIfAbsent(minuteOf(expires), minute -> new HashMap<>())
+        .merge(account, 1, Integer::sum);
     claims.computeIfAbsent(minuteOf(expires), minute -> new HashMap<>()).put(nonce, claimId);
   }
 
@@ -118,6 +149,7 @@ public final class NonceCache {
   private void forgetBefore(long minute) {
     while (!claims.isEmpty() && claims.firstKey() < minute) {
       forgotten(claims.firstKey());
+      counts.remove(claims.firstKey());
       Set<Nonce> old = claims.pollFirstEntry().getValue().keySet();
       old.forEach(nonce -> places.free(nonce.accessKeyId()));
     }

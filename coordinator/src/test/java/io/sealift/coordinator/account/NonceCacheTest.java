@@ -6,6 +6,7 @@ import io.sealift.coordinator.account.NonceCache.Answer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class NonceCacheTest {
@@ -14,7 +15,7 @@ final class NonceCacheTest {
 
   @Test
   void aNonceIsFreshOnceForEachKeyUntilItsRequestIsTooOld() {
-    NonceCache cache = new NonceCache(30);
+    NonceCache cache = new NonceCache(30, key -> key);
     assertThat(cache.use("a", "n", NOW.plus(WINDOW), NOW)).isEqualTo(Answer.FRESH);
     assertThat(cache.use("a", "n", NOW.plus(WINDOW), NOW)).isEqualTo(Answer.USED);
     assertThat(cache.use("b", "n", NOW.plus(WINDOW), NOW)).isEqualTo(Answer.FRESH);
@@ -26,7 +27,7 @@ final class NonceCacheTest {
 
   @Test
   void aNonceIsUsedWhateverDateComesWithIt() {
-    NonceCache cache = new NonceCache(30);
+    NonceCache cache = new NonceCache(30, key -> key);
     assertThat(cache.use("a", "n", NOW, NOW)).isEqualTo(Answer.FRESH);
     assertThat(cache.use("a", "n", NOW.plus(WINDOW), NOW)).isEqualTo(Answer.USED);
   }
@@ -41,7 +42,7 @@ final class NonceCacheTest {
 
   @Test
   void theKeysOfAnAccountCannotTakeTheRoomOfAnother() {
-    NonceCache cache = new NonceCache(600);
+    NonceCache cache = new NonceCache(600, key -> key);
     assertThat(useAll(cache, "a", NOW)).isEqualTo(200);
     for (String another : List.of("b", "c", "d")) {
       assertThat(useAll(cache, another, NOW)).isPositive();
@@ -53,8 +54,18 @@ final class NonceCacheTest {
   }
 
   @Test
+  void anyNumberOfKeysLeavesRoomForAnotherAccount() {
+    NonceCache cache = new NonceCache(600, key -> key.substring(0, 1));
+    for (Instant now : List.of(NOW, NOW.plus(Duration.ofMinutes(16)))) {
+      assertThat(IntStream.range(0, 1000).map(key -> useAll(cache, "a" + key, now)).sum())
+          .isEqualTo(400);
+      assertThat(useAll(cache, "b", now)).isGreaterThan(60);
+    }
+  }
+
+  @Test
   void aClockThatWasAheadBringsNoNonceASecondTime() {
-    NonceCache cache = new NonceCache(30);
+    NonceCache cache = new NonceCache(30, key -> key);
     Instant expires = NOW.plus(WINDOW);
     assertThat(cache.use("a", "n", expires, NOW)).isEqualTo(Answer.FRESH);
     assertThat(cache.heard(claim("m", "c"), NOW)).isTrue();
@@ -70,7 +81,7 @@ final class NonceCacheTest {
 
   @Test
   void aClockThatGoesBackBringsNoNonceASecondTime() {
-    NonceCache cache = new NonceCache(30);
+    NonceCache cache = new NonceCache(30, key -> key);
     assertThat(cache.use("a", "n", NOW.plusSeconds(60), NOW)).isEqualTo(Answer.FRESH);
     Instant after = NOW.plus(Duration.ofMinutes(3));
     assertThat(cache.use("a", "o", after.plus(WINDOW), after)).isEqualTo(Answer.FRESH);
@@ -83,7 +94,7 @@ final class NonceCacheTest {
 
   @Test
   void aClockThatWasADayAheadRefusesNewRequestsForAMinuteOnly() {
-    NonceCache cache = new NonceCache(30);
+    NonceCache cache = new NonceCache(30, key -> key);
     assertThat(cache.use("a", "n", NOW.plus(WINDOW), NOW)).isEqualTo(Answer.FRESH);
     Instant ahead = NOW.plus(Duration.ofDays(1));
     assertThat(cache.heard(claim("m", "c"), ahead)).isTrue();
@@ -100,8 +111,8 @@ final class NonceCacheTest {
 
   @Test
   void theFirstClaimOfANonceHoldsWhoeverTookTheRequestFirst() {
-    NonceCache here = new NonceCache(30);
-    NonceCache there = new NonceCache(30);
+    NonceCache here = new NonceCache(30, key -> key);
+    NonceCache there = new NonceCache(30, key -> key);
     assertThat(here.use("a", "n", NOW.plus(WINDOW), NOW)).isEqualTo(Answer.FRESH);
     assertThat(there.use("a", "n", NOW.plus(WINDOW), NOW)).isEqualTo(Answer.FRESH);
 
@@ -114,7 +125,7 @@ final class NonceCacheTest {
 
   @Test
   void aNonceThatWasHeardOfIsUsedUntilItsRequestIsTooOld() {
-    NonceCache cache = new NonceCache(30);
+    NonceCache cache = new NonceCache(30, key -> key);
     assertThat(cache.heard(claim("n", "c"), NOW)).isTrue();
     assertThat(cache.use("a", "n", NOW.plus(WINDOW), NOW)).isEqualTo(Answer.USED);
 
@@ -126,7 +137,7 @@ final class NonceCacheTest {
 
   @Test
   void whatOthersTookIsNeverForgottenForWantOfRoom() {
-    NonceCache cache = new NonceCache(1);
+    NonceCache cache = new NonceCache(1, key -> key);
     assertThat(cache.heard(claim("1", "c"), NOW)).isTrue();
     assertThat(cache.heard(claim("2", "d"), NOW)).isTrue();
     assertThat(cache.use("a", "2", NOW.plus(WINDOW), NOW)).isEqualTo(Answer.USED);

@@ -88,7 +88,7 @@ final class ApiFixture implements AutoCloseable {
   final ProgressAggregator progress = new ProgressAggregator();
   final TicketSigner tickets = new TicketSigner("test");
   final SecretSealer sealer;
-  final NonceCache nonces = new NonceCache();
+  final NonceCache nonces = new NonceCache(view);
   final FakeNonceLog nonceLog = new FakeNonceLog();
   volatile Instant now = TestCluster.NOW;
   final RecordedAudits audits = new RecordedAudits(() -> now);

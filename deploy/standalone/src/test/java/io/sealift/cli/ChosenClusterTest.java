@@ -3,6 +3,7 @@ package io.sealift.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.file.Directories;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,6 +27,19 @@ class ChosenClusterTest extends WithTransfers {
 
     assertThat(piped("", 2, command.split(" "))).contains("not made here by your 'sealift up'");
     assertThat(planted.toFile().list()).containsExactly("regions");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"scratch", "scratch/north-1"})
+  void aPlantedLinkInAStoreIsRefused(String place) throws Exception {
+    Path own = Files.createDirectory(directory.resolve("own"));
+    Path file = Files.createFile(own.resolve("file"));
+    Path link = directory.resolve(".sealift/regions/north/store").resolve(place);
+    Files.createDirectories(Directories.of(link));
+    Files.createSymbolicLink(link, own);
+
+    assertThat(piped("", 2, "up")).contains("not made here by your 'sealift up'");
+    assertThat(file).exists();
   }
 
   @Test

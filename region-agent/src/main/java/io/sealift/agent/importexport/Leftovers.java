@@ -86,6 +86,11 @@ public final class Leftovers {
   }
 
   private void delete(Path folder) throws IOException {
+    if (Files.isSymbolicLink(folder)) {
+      // No agent made it, so its target has no leftovers.
+      Files.deleteIfExists(folder);
+      return;
+    }
     try (DirectoryStream<Path> left = Files.newDirectoryStream(folder)) {
       for (Path file : left) {
         if (file.getFileName().toString().endsWith(NOTE)) {

@@ -69,6 +69,16 @@ class LeftoversTest {
   }
 
   @Test
+  void aLinkInPlaceOfAFolderIsNotFollowed() throws Exception {
+    Path scratch = Files.createDirectories(directory.resolve("store/scratch"));
+    Files.createSymbolicLink(scratch.resolve("first"), bucket);
+
+    exchange(FIRST);
+
+    assertThat(names(bucket)).containsExactly(".hidden.part");
+  }
+
+  @Test
   void anAgentThatStartsAgainDeletesWhatItLeft() throws Exception {
     beginWork(exchange(FIRST));
 

@@ -68,7 +68,7 @@ const keysOf = ({ accountId }) => `/v1/accounts/${encodeURIComponent(accountId)}
 const when = (at) => (at ? html`<${When} at=${at} />` : html`<span class="soft">${t('scope.never')}</span>`);
 
 const keyColumns = (onChange, onEnd) => [
-  { id: 'name', label: t('accounts.key'), cell: (key) => html`${key.description && html`<div class="name cut" title=${key.description}>${key.description}</div>`}<code data-access-key=${key.accessKeyId}>${key.accessKeyId}</code>` },
+  { id: 'name', label: t('accounts.key'), cell: (key) => html`<div class="row"><code data-access-key=${key.accessKeyId}>${key.accessKeyId}</code>${key.description && html`<span class="name cut" title=${key.description}>${key.description}</span>`}</div>` },
   { id: 'account', label: t('accounts.account'), cell: (key) => key.accountId },
   { id: 'scope', label: t('scope'), cell: (key) => scopeText(key.scope) },
   { id: 'status', label: t('images.state'), cell: (key) => (key.enabled && new Date(key.expiresAt) <= Date.now()

@@ -8,15 +8,14 @@ import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
 import io.sealift.signature.Hashes;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * The directories named {@code .sealift} that this user's commands made. A checkout or an archive
@@ -107,20 +106,36 @@ public final class OwnDirectories {
 
   /**
    * Whether the directory is missing or has only {@code regions/REGION/store}. Stores are mounted
-   * before the first start or a restore, and contain no address and no usable key.
+   * before the first start or a restore, and contain no address and no usable key. They must
+   * contain no link, because an agent writes and deletes there.
    */
   public static boolean isNew(Path directory) throws IOException {
     if (!Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
       return true;
     }
-    try (Stream<Path> files = Files.walk(directory, 3)) {
-      return files.allMatch(
-          file ->
-              Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)
-                  && directory.relativize(file).toString().matches("(regions(/[^/]+(/store)?)?)?"));
-    } catch (UncheckedIOException e) {
-      throw e.getCause();
+    return hasOnlyStores(directory, directory);
+  }
+
+  private static boolean hasOnlyStores(Path root, Path file) throws IOException {
+    String name = root.relativize(file).toString();
+    boolean isInStore = name.matches("regions/[^/]+/store/.+");
+    if (!Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)) {
+      return isInStore && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS);
     }
+    if (name.matches("regions/[^/]+/store/lost\\+found")) {
+      return true;
+    }
+    if (!isInStore && !name.matches("(regions(/[^/]+(/store)?)?)?")) {
+      return false;
+    }
+    try (DirectoryStream<Path> entries = Files.newDirectoryStream(file)) {
+      for (Path entry : entries) {
+        if (!hasOnlyStores(root, entry)) {
+          return false;
+        }
+      }
+    }
+    return true;
   }
 
   /** In a directory like /tmp, another user could change files and links after the check. */
