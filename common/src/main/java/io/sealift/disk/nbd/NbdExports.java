@@ -1,0 +1,24 @@
+package io.sealift.disk.nbd;
+
+import io.sealift.copy.FailureException;
+import io.sealift.disk.FileDisk;
+import java.util.List;
+
+/**
+ * The disks of an {@link NbdServer}. Many threads call all methods at once. A call may wait without
+ * a limit, but must end when its thread is interrupted. Clients see the message of a failure. They
+ * get {@code EPERM} for {@link FailureCode#TICKET_REFUSED}, and {@code EIO} for all other codes.
+ */
+public interface NbdExports {
+  List<String> names() throws FailureException;
+
+  /** Opens a disk for one connection. The name is untrusted, and may be empty. */
+  Export open(String name) throws FailureException;
+
+  /** A disk whose bytes never change. Its holes are zeros. */
+  interface Export extends FileDisk.Bytes, AutoCloseable {
+    /** The server calls this once, after the last read has ended. */
+    @Override
+    void close();
+  }
+}

@@ -1,0 +1,5 @@
+/**
+ * The Network Block Device protocol on Unix sockets: a read-only server and a client. Knows no
+ * images, keys or disk formats.
+ */
+package io.sealift.disk.nbd;
