@@ -7,7 +7,10 @@ import io.sealift.disk.Blocks;
 import io.sealift.disk.Disk;
 import io.sealift.protocol.MessageFormatException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Names the blocks with data in consecutive segments of a disk. With it, an export knows the layout
@@ -21,6 +24,13 @@ public record BlockMapPage(List<String> bitmaps) {
 
   public BlockMapPage {
     bitmaps = List.copyOf(bitmaps);
+  }
+
+  /** Returns the first segments of the pages that contain these segments. */
+  public static Set<Integer> containing(Collection<Integer> segments) {
+    Set<Integer> pages = new TreeSet<>();
+    segments.forEach(segment -> pages.add(segment - segment % SEGMENTS));
+    return pages;
   }
 
   /** Reads the page that starts at this segment. */

@@ -39,13 +39,17 @@ public record PartRequest(Blocks blocks, BitSet pages) {
     int digits = Math.min(request.length, data.bitmap().length());
     Blocks blocks = among(data, Arrays.copyOf(request, digits));
     BitSet pages = BitSet.valueOf(Arrays.copyOfRange(request, digits, request.length));
-    if (blocks.count() > 1 && blocks.bytes() > maxBytes) {
-      throw new MessageFormatException("a part may have up to %d MiB".formatted(maxBytes >> 20));
-    }
+    requireAtMost(maxBytes, blocks);
     if (pages.length() > Pages.count(blocks.bytes())) {
       throw new MessageFormatException("the request names pages outside of its blocks");
     }
     return new PartRequest(blocks, pages);
+  }
+
+  static void requireAtMost(int maxBytes, Blocks blocks) throws MessageFormatException {
+    if (blocks.count() > 1 && blocks.bytes() > maxBytes) {
+      throw new MessageFormatException("a part may have up to %d MiB".formatted(maxBytes >> 20));
+    }
   }
 
   /** Reads a bitmap that may name only some of these blocks. */

@@ -237,6 +237,17 @@ public final class BlockConnection implements AutoCloseable {
     arrived.position(arrived.position() + count);
   }
 
+  /** Reads the end of a chunked body, so that the connection can carry another request. */
+  public void endChunks(StopSignal stop) throws FailureException {
+    if (bodyBytes > 0
+        || !inChunk
+        || !readLine(stop).isEmpty()
+        || !readLine(stop).equals("0")
+        || !readLine(stop).isEmpty()) {
+      throw failure("its answer is malformed");
+    }
+  }
+
   private void startChunk(StopSignal stop) throws FailureException {
     if (chunked) {
       String size = inChunk && !readLine(stop).isEmpty() ? "" : readLine(stop);

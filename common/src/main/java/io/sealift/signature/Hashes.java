@@ -28,17 +28,23 @@ public final class Hashes {
 
   /** The HMAC-SHA256 of these lines, as 64 lower-case hexadecimal digits. */
   static String hmacSha256Hex(String secret, String... lines) {
-    return HexFormat.of().formatHex(hmac("HmacSHA256", secret, String.join("\n", lines)));
+    return HexFormat.of().formatHex(hmacSha256(secret.getBytes(StandardCharsets.UTF_8), lines));
+  }
+
+  /** HMAC-SHA256 of the lines in UTF-8, joined by line feeds. */
+  public static byte[] hmacSha256(byte[] secret, String... lines) {
+    return hmac("HmacSHA256", secret, String.join("\n", lines));
   }
 
   static String hmacSha1Base64(String secret, String message) {
-    return Base64.getEncoder().encodeToString(hmac("HmacSHA1", secret, message));
+    return Base64.getEncoder()
+        .encodeToString(hmac("HmacSHA1", secret.getBytes(StandardCharsets.UTF_8), message));
   }
 
-  private static byte[] hmac(String algorithm, String secret, String message) {
+  private static byte[] hmac(String algorithm, byte[] secret, String message) {
     try {
       Mac mac = Mac.getInstance(algorithm);
-      mac.init(new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), algorithm));
+      mac.init(new SecretKeySpec(secret, algorithm));
       return mac.doFinal(message.getBytes(StandardCharsets.UTF_8));
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("this JDK has no " + algorithm, e);

@@ -22,6 +22,11 @@ public final class MetricNames {
 
   @Metric(
       kind = COUNTER,
+      meaning = "Requests for blocks by 'image serve' and 'disk create'. Each is one round trip.")
+  public static final String READ_REQUESTS = "sealift.agent.read.requests";
+
+  @Metric(
+      kind = COUNTER,
       tags = "outcome: sealed, failed",
       meaning = "Segments that this agent has finished.")
   public static final String SEGMENTS = "sealift.segments";

@@ -206,7 +206,7 @@ final class AgentServices implements AutoCloseable {
         new AnnouncementHandler(gate, grantKeys, ids),
         new UploadHandler(unfinished, bases, dependencies, metrics, ids),
         new DownloadHandler(snapshots, metrics),
-        memory.userTransfers());
+        memory);
   }
 
   void watch(Duration stallTimeout) {

@@ -1,5 +1,7 @@
 package io.sealift.disk.layout;
 
+import io.sealift.copy.FailureException;
+import io.sealift.disk.FileDisk;
 import java.nio.ByteBuffer;
 
 /**
@@ -18,6 +20,9 @@ public sealed interface DiskLayout permits DiskLayout.Raw, Qcow2Layout {
 
   /** Passes the head to a sink, in ascending order. */
   <E extends Exception> void writeHead(Sink<E> sink) throws E;
+
+  /** Fills the start of the array from this position of the file, which holds this disk. */
+  void read(FileDisk.Bytes disk, long position, byte[] into, int length) throws FailureException;
 
   /** Takes all remaining bytes of a buffer. Must not keep the buffer. */
   @FunctionalInterface
@@ -39,5 +44,11 @@ public sealed interface DiskLayout permits DiskLayout.Raw, Qcow2Layout {
 
     @Override
     public <E extends Exception> void writeHead(Sink<E> sink) {}
+
+    @Override
+    public void read(FileDisk.Bytes disk, long position, byte[] into, int length)
+        throws FailureException {
+      disk.read(position, into, 0, length);
+    }
   }
 }

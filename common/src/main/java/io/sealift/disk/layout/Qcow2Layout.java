@@ -1,6 +1,8 @@
 package io.sealift.disk.layout;
 
+import io.sealift.copy.FailureException;
 import io.sealift.disk.Blocks;
+import io.sealift.disk.FileDisk;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -127,11 +129,38 @@ public final class Qcow2Layout implements DiskLayout {
     int number = Objects.checkIndex(cluster(filePosition) - data, end - data);
     int found = Arrays.binarySearch(clustersBefore, number);
     int table = found >= 0 ? found : -found - 2;
-    int entry = -1;
-    for (int next = clustersBefore[table]; next <= number; next++) {
-      entry = tables.get(table).nextSetBit(entry + 1);
-    }
+    int entry = setBit(tables.get(table), number - clustersBefore[table]);
     return position(tableIndexes[table] * ENTRIES + entry) + filePosition % CLUSTER_BYTES;
+  }
+
+  /** Returns the set bit that has this many set bits before it. */
+  private static int setBit(BitSet bits, int before) {
+    int left = before;
+    int start = bits.nextSetBit(0);
+    for (int end = bits.nextClearBit(start); end - start <= left; end = bits.nextClearBit(start)) {
+      left -= end - start;
+      start = bits.nextSetBit(end);
+    }
+    return start + left;
+  }
+
+  @Override
+  public void read(FileDisk.Bytes disk, long position, byte[] into, int length)
+      throws FailureException {
+    for (int done = 0; done < length; ) {
+      long next = position + done;
+      int skipped = (int) (next % CLUSTER_BYTES);
+      int count = Math.min(length - done, CLUSTER_BYTES - skipped);
+      if (next < dataStart()) {
+        headCluster(cluster(next)).get(skipped, into, done, count);
+      } else {
+        long from = Math.min(diskBytes, diskPosition(next));
+        int held = (int) Math.min(count, diskBytes - from);
+        disk.read(from, into, done, held);
+        Arrays.fill(into, done + held, done + count, (byte) 0);
+      }
+      done += count;
+    }
   }
 
   @Override

@@ -35,6 +35,8 @@ public final class Permissions {
           "GET /v1/images",
           "GET /v1/images/:imageId",
           "POST /v1/images/:imageId/download",
+          "GET /v1/images/:imageId/read",
+          "POST /v1/images/:imageId/read",
           "ecs:DescribeRegions",
           "ecs:DescribeImages",
           "ecs:DescribeImageFromFamily");

@@ -19,6 +19,7 @@ import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.api.http.SessionCookie;
 import io.sealift.coordinator.api.rest.AccountsResource;
 import io.sealift.coordinator.api.rest.AuditResource;
+import io.sealift.coordinator.api.rest.DownloadsResource;
 import io.sealift.coordinator.api.rest.ExportsResource;
 import io.sealift.coordinator.api.rest.FamiliesResource;
 import io.sealift.coordinator.api.rest.HealthResource;
@@ -213,7 +214,8 @@ public final class ApiServer implements AutoCloseable {
     TransferOffers offers =
         new TransferOffers(
             services.agents(), services.tickets(), services.ids(), services.catalogPolicy());
-    new ImagesResource(services.view(), catalog, commands, offers, services.clock()).addTo(routes);
+    new ImagesResource(services.view(), catalog, commands, services.clock()).addTo(routes);
+    new DownloadsResource(services.view(), offers, services.clock()).addTo(routes);
     new SharesResource(services.view(), commands).addTo(routes);
     AgentFiles files = new AgentFiles(calls);
     new ExportsResource(services.view(), commands, files).addTo(routes);

@@ -50,7 +50,7 @@ public final class UsableImages {
     }
   }
 
-  private static void refuse(Image image, Unusable cause) {
+  static void refuse(Image image, Unusable cause) {
     requireEnabledKey("imageId", "image " + image.imageId(), cause);
     throw new RefusedException(
         Reason.IMAGE_NOT_AVAILABLE, "imageId", image.imageId(), words(cause));

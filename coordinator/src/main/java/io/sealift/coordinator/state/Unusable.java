@@ -71,7 +71,7 @@ public record Unusable(Stage stage, String reason) {
   }
 
   /** Returns the cause in the image's customer key. */
-  static Optional<Unusable> ofKey(ClusterState state, Image image) {
+  public static Optional<Unusable> ofKey(ClusterState state, Image image) {
     return ofKey(state, image.keyReference(), image.disks(state));
   }
 

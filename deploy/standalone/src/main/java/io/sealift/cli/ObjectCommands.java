@@ -16,6 +16,7 @@ import io.sealift.cli.command.ShowCommand;
 import io.sealift.cli.command.SnapshotDelete;
 import io.sealift.cli.command.image.ImageExport;
 import io.sealift.cli.command.image.ImageImport;
+import io.sealift.cli.command.image.ImageServe;
 import io.sealift.cli.command.image.ImageVerify;
 import io.sealift.cli.command.version.ImageDelete;
 import io.sealift.cli.command.version.ImageList;
@@ -68,6 +69,7 @@ record ObjectCommands(Map<String, String> environment, InputStream input) {
     image.add("share", () -> new ImageShare(environment));
     image.add("unshare", () -> new ImageUnshare(environment));
     image.add("export", () -> new ImageExport(environment));
+    image.add("serve", () -> new ImageServe(environment));
     image.add("verify", () -> new ImageVerify(environment));
     image.add("repair", () -> new ImageRepair(environment));
     image.add("delete", () -> new ImageDelete(environment));

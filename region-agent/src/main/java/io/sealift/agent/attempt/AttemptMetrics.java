@@ -19,6 +19,7 @@ public final class AttemptMetrics {
     for (FailureCode code : FailureCode.values()) {
       failures(code).increment(0);
     }
+    readRequests().increment(0);
     this.stages =
         StageTimer.counters(
             stage ->
@@ -39,6 +40,10 @@ public final class AttemptMetrics {
   /** Copied bytes by path, for example {@code verbatim} or {@code resealed}. */
   public Counter bytes(String path) {
     return meters.counter(MetricNames.BYTES, "path", path);
+  }
+
+  public Counter readRequests() {
+    return meters.counter(MetricNames.READ_REQUESTS);
   }
 
   public Counter segments(String outcome) {

@@ -69,6 +69,11 @@ public record TransferMemory(long heapBytes, int wantedSlots) {
     return (int) Math.max(1, Math.min(MAX_USER_TRANSFERS, users() / USER_BYTES));
   }
 
+  /** The requests of read sessions that may run at once. A VM must not wait for a slow export. */
+  public int reads() {
+    return (int) Math.max(1, Math.min(MAX_USER_TRANSFERS, heapBytes / 16 / ATTEMPT_BYTES));
+  }
+
   /** The wanted slots, or fewer if the heap is too small for them. */
   public int slots() {
     long attempts = copies() * 7 / 8 / (ATTEMPT_BYTES + FORMS * BLOCK_BYTES);

@@ -25,13 +25,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Accepts the transfer of one segment of a user's disk, which then starts at the block port. Safe
- * for use by many threads.
+ * Accepts a read session, or the transfer of one segment of a user's disk. It then starts at the
+ * block port. Safe for use by many threads.
  */
 public final class AnnouncementHandler {
   static final Pattern PATH =
       Pattern.compile("/v1/(uploads|downloads)/(s-[a-z0-9]{1,32})/(\\d{1,9})");
 
+  private static final Pattern SESSION = Pattern.compile("/v1/(reads)/(s-[a-z0-9]{1,32})");
+
+  private final ReadSessions sessions = new ReadSessions();
   private final TicketGate gate;
   private final GrantKeyPair keyPair;
   private final IdSource ids;
@@ -50,11 +53,18 @@ public final class AnnouncementHandler {
         && PATH.matcher(String.valueOf(request.path())).matches();
   }
 
+  /** Whether a request at the control port announces a read session. */
+  static boolean opensSession(HttpServerRequest request) {
+    return request.method().equals(HttpMethod.POST)
+        && SESSION.matcher(String.valueOf(request.path())).matches();
+  }
+
   /** Checks the ticket of an announcement. Then the transfer may start. */
   SegmentTransfer.Ready accept(
       HttpServerRequest request, byte[] body, TraceParent trace, Endpoint blockPort)
       throws HttpRefusalException {
-    Matcher path = PATH.matcher(request.path());
+    boolean isSession = opensSession(request);
+    Matcher path = (isSession ? SESSION : PATH).matcher(request.path());
     if (!path.matches()) {
       throw new HttpRefusalException(404, "no such resource");
     }
@@ -63,15 +73,19 @@ public final class AnnouncementHandler {
             gate, request, path.group(1).equals("uploads"), new SnapshotId(path.group(2)));
     SegmentTransfer.Start start = read(body);
     String id = ids.next();
-    announced.add(
-        id,
+    Announced accepted =
         new Announced(
             request.path(),
             ticket,
-            gate.standing(request, ticket),
+            isSession ? gate.untilExpiry(request, ticket) : gate.standing(request, ticket),
             key(start, request.path(), id),
             start.transfer().orElse(Transfer.FULL),
-            trace));
+            trace);
+    if (isSession) {
+      sessions.add(id, accepted);
+    } else {
+      announced.add(id, accepted);
+    }
     return new SegmentTransfer.Ready(blockPort, id);
   }
 
@@ -79,6 +93,10 @@ public final class AnnouncementHandler {
   Optional<Announced> start(HttpServerRequest request) {
     return announced.start(
         String.valueOf(request.getHeader(HttpHeaders.AUTHORIZATION)), request.path());
+  }
+
+  ReadSessions sessions() {
+    return sessions;
   }
 
   private static SegmentTransfer.Start read(byte[] body) throws HttpRefusalException {

@@ -100,7 +100,7 @@ public final class ControlServer extends HttpPort {
     } else if (path.equals(FileInspectionHandler.PATH)
         && request.method().equals(HttpMethod.POST)) {
       answerShort(request, answers, body -> json(handlers.inspections.handle(request, body)));
-    } else if (AnnouncementHandler.handles(request)) {
+    } else if (AnnouncementHandler.handles(request) || AnnouncementHandler.opensSession(request)) {
       receiveShort(request, answers, body -> transfers.announce(request, body, answers, blockPort));
     } else if (!transfers.describe(request, answers)) {
       answers.refuse(new HttpRefusalException(404, "no such resource"));

@@ -10,13 +10,14 @@ import io.sealift.copy.StopSignal;
 import io.sealift.copy.TraceParent;
 import io.sealift.delta.BlockMapPage;
 import io.sealift.delta.Pages;
+import io.sealift.delta.ReadRequest;
 import io.sealift.delta.SealedChannel;
 import io.sealift.delta.SegmentSender;
 import io.sealift.disk.Blocks;
 import io.sealift.disk.Disk;
 import io.sealift.ticket.TransferTicket;
 
-/** Sends one segment of a committed snapshot to a user. Safe for use by many threads. */
+/** Sends blocks of a committed snapshot to a user. Safe for use by many threads. */
 public record DownloadHandler(CommittedSnapshots snapshots, AttemptMetrics metrics) {
   void handle(AnnouncedTransfers.Announced transfer, int segment, SealedChannel channel)
       throws HttpRefusalException, FailureException {
@@ -24,9 +25,21 @@ public record DownloadHandler(CommittedSnapshots snapshots, AttemptMetrics metri
     try (Disk disk = open(transfer.ticket(), transfer.trace())) {
       var unused =
           new SegmentSender(disk, dataBlocks(disk, segment), Pages.of(snapshot))
-              .serve(
-                  channel, (settled, sent) -> metrics.bytes("downloaded").increment((double) sent));
+              .serve(channel, meter());
     }
+  }
+
+  void read(AnnouncedTransfers.Announced session, ReadRequest request, SealedChannel channel)
+      throws FailureException {
+    session.standing().check();
+    metrics.readRequests().increment();
+    try (Disk disk = open(session.ticket(), session.trace())) {
+      request.answer(disk, channel, meter());
+    }
+  }
+
+  private SegmentSender.Meter meter() {
+    return (settled, sent) -> metrics.bytes("downloaded").increment((double) sent);
   }
 
   /** Computes the digest of a segment. Digests of plain bytes are never stored. */

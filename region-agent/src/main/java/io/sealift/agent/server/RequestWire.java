@@ -9,6 +9,7 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -22,21 +23,29 @@ final class RequestWire implements SealedChannel.Wire, AutoCloseable {
   /** Enough for a block at 2 KB/s. */
   private static final long WRITE_PATIENCE_SECONDS = 300;
 
-  private final BodyReader body;
+  private final Optional<BodyReader> body;
   private final HttpServerResponse response;
   private final StopSignal stop;
   private Future<Void> lastWrite = Future.succeededFuture();
 
-  /** Takes over the request's body, before any other thread uses the request. */
-  RequestWire(HttpServerRequest request, StopSignal stop) {
-    this.body = BodyReader.of(request);
+  private RequestWire(Optional<BodyReader> body, HttpServerResponse response, StopSignal stop) {
+    this.body = body;
     this.response =
-        request
-            .response()
-            .setChunked(true)
-            .putHeader(HttpHeaders.CONTENT_TYPE, "application/octet-stream")
-            .putHeader(HttpHeaders.CONNECTION, "close");
+        response.setChunked(true).putHeader(HttpHeaders.CONTENT_TYPE, "application/octet-stream");
     this.stop = stop;
+  }
+
+  /** Takes over the request's body, before any other thread uses the request. */
+  static RequestWire bothWays(HttpServerRequest request, StopSignal stop) {
+    return new RequestWire(
+        Optional.of(BodyReader.of(request)),
+        request.response().putHeader(HttpHeaders.CONNECTION, "close"),
+        stop);
+  }
+
+  /** For a request without a body. The wire cannot read, and the connection stays open. */
+  static RequestWire answerOnly(HttpServerRequest request, StopSignal stop) {
+    return new RequestWire(Optional.empty(), request.response(), stop);
   }
 
   // The frame is passed on before the wait, so that a failure leaves no gap before the refusal.
@@ -76,7 +85,7 @@ final class RequestWire implements SealedChannel.Wire, AutoCloseable {
 
   @Override
   public void read(byte[] into, int length, StopSignal waiting) throws FailureException {
-    body.readFully(into, length, waiting);
+    body.orElseThrow().readFully(into, length, waiting);
   }
 
   /** A client sends no refusal, and it may send its next messages in advance. */
@@ -88,6 +97,6 @@ final class RequestWire implements SealedChannel.Wire, AutoCloseable {
   /** Discards the rest of the request's body. */
   @Override
   public void close() {
-    body.close();
+    body.ifPresent(BodyReader::close);
   }
 }

@@ -1,6 +1,7 @@
 package io.sealift.agent.server;
 
 import io.sealift.agent.attempt.AttemptContext;
+import io.sealift.agent.attempt.TransferMemory;
 import io.sealift.agent.server.AnnouncedTransfers.Announced;
 import io.sealift.agent.transfer.HttpRefusalException;
 import io.sealift.agent.transfer.TicketGate;
@@ -10,13 +11,16 @@ import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.StopSignal;
 import io.sealift.copy.TraceParent;
+import io.sealift.delta.ReadRequest;
 import io.sealift.delta.SealedChannel;
+import io.sealift.protocol.BlockBitmap;
 import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.SegmentFileName;
 import io.sealift.telemetry.TraceScope;
 import io.sealift.telemetry.Traces;
 import io.sealift.ticket.TransferTicket;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import java.time.Duration;
@@ -27,9 +31,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Uploads and downloads of users. The control port accepts the ticket and a new key for each
- * segment. The block port then carries the bytes, sealed with this key. So neither a ticket nor a
- * plain byte crosses the block port, and no user learns a stored data key.
+ * Uploads, downloads and read sessions of users. The control port accepts the ticket and a new key
+ * for each segment or session. The block port then carries the bytes, sealed with this key. So
+ * neither a ticket nor a plain byte crosses the block port, and no user learns a stored data key.
  */
 public final class UserTransfers implements AutoCloseable {
   private static final Pattern UPLOADED =
@@ -49,25 +53,27 @@ public final class UserTransfers implements AutoCloseable {
   private final UploadHandler uploads;
   private final DownloadHandler downloads;
   private final Traces traces = new Traces();
-  private final TransferThreads threads;
+  private final TransferThreads transfers;
+  private final TransferThreads reads;
 
   /** The answer to a request for a digest. */
   private record Content(String sha256) {}
 
-  /** Runs up to {@code most} transfers at once. */
+  /** Runs as many transfers at once as the memory allows. */
   public UserTransfers(
       Vertx vertx,
       TicketGate gate,
       AnnouncementHandler announcements,
       UploadHandler uploads,
       DownloadHandler downloads,
-      int most) {
+      TransferMemory memory) {
     this.vertx = vertx;
     this.gate = gate;
     this.announcements = announcements;
     this.uploads = uploads;
     this.downloads = downloads;
-    this.threads = new TransferThreads(most);
+    this.transfers = new TransferThreads(memory.userTransfers());
+    this.reads = new TransferThreads(memory.reads());
   }
 
   /** Accepts the announcement of a transfer. */
@@ -81,15 +87,27 @@ public final class UserTransfers implements AutoCloseable {
    * is for something else.
    */
   public boolean carry(HttpServerRequest request) {
-    if (!AnnouncementHandler.handles(request)) {
+    Optional<ReadRequest> read =
+        ReadRequest.parse(
+                String.valueOf(request.path()),
+                String.valueOf(request.getHeader(BlockBitmap.HEADER)))
+            .filter(any -> request.method().equals(HttpMethod.GET));
+    if (read.isEmpty() && !AnnouncementHandler.handles(request)) {
       return false;
     }
-    Optional<Announced> found = announcements.start(request);
+    Optional<Announced> found =
+        read.isEmpty()
+            ? announcements.start(request)
+            : announcements
+                .sessions()
+                .admit(read.get(), String.valueOf(request.getHeader(HttpHeaders.AUTHORIZATION)));
     Answers answers =
         new Answers(request, found.map(Announced::trace).orElseGet(traces::begin), vertx);
     if (found.isEmpty()) {
       answers.refuse(
           new HttpRefusalException(401, "the transfer is not announced, or has started"));
+    } else if (read.isPresent()) {
+      read(request, found.get(), read.get(), answers);
     } else {
       carry(request, found.get(), answers);
     }
@@ -109,10 +127,11 @@ public final class UserTransfers implements AutoCloseable {
             attempt.get().check();
           }
         };
-    RequestWire wire = new RequestWire(request, stop);
+    RequestWire wire = RequestWire.bothWays(request, stop);
     SealedChannel channel = new SealedChannel(wire, TransferCipher.ofAgent(transfer.key()), stop);
     answers.sealWith(channel);
     run(
+        transfers,
         transfer.ticket(),
         answers,
         () -> {
@@ -125,6 +144,25 @@ public final class UserTransfers implements AutoCloseable {
         () -> {
           channel.close();
           wire.close();
+          answers.endSealed();
+        });
+  }
+
+  private void read(
+      HttpServerRequest request, Announced session, ReadRequest read, Answers answers) {
+    SealedChannel channel =
+        new SealedChannel(
+            RequestWire.answerOnly(request, session.standing()),
+            TransferCipher.ofAgent(read.answerKey(session.key())),
+            session.standing());
+    answers.sealWith(channel);
+    run(
+        reads,
+        session.ticket(),
+        answers,
+        () -> downloads.read(session, read, channel),
+        () -> {
+          channel.close();
           answers.endSealed();
         });
   }
@@ -148,6 +186,7 @@ public final class UserTransfers implements AutoCloseable {
         .onSuccess(
             ticket ->
                 run(
+                    named.group(3).equals("map") ? reads : transfers,
                     ticket,
                     answers,
                     () ->
@@ -196,7 +235,12 @@ public final class UserTransfers implements AutoCloseable {
   /** Runs work in a place of the ticket's account. {@code end} follows, also after a refusal. */
   // Every exception must end the request. Otherwise the client would wait until its timeout.
   @SuppressWarnings("checkstyle:IllegalCatch")
-  private void run(TransferTicket.OfUser ticket, Answers answers, Work work, Runnable end) {
+  private void run(
+      TransferThreads threads,
+      TransferTicket.OfUser ticket,
+      Answers answers,
+      Work work,
+      Runnable end) {
     Runnable busy =
         () -> {
           answers.refuse(new HttpRefusalException(429, "the agent is busy with other transfers"));
@@ -236,6 +280,7 @@ public final class UserTransfers implements AutoCloseable {
 
   @Override
   public void close() {
-    threads.close();
+    transfers.close();
+    reads.close();
   }
 }

@@ -7,6 +7,7 @@ import io.sealift.copy.SnapshotId;
 import io.sealift.copy.StopSignal;
 import io.sealift.http.BlockConnection;
 import io.sealift.http.BlockConnection.Timeouts;
+import io.sealift.http.ByteRange;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.Endpoint;
 import io.sealift.telemetry.MetricNames;

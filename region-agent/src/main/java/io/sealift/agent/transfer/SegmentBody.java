@@ -3,6 +3,7 @@ package io.sealift.agent.transfer;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.StopSignal;
 import io.sealift.http.BlockConnection;
+import io.sealift.http.ByteRange;
 import java.nio.ByteBuffer;
 import java.util.List;
 

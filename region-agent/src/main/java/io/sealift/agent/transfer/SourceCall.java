@@ -4,6 +4,7 @@ import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.StopSignal;
 import io.sealift.http.BlockConnection;
+import io.sealift.http.ByteRange;
 import io.sealift.http.ResponseHead;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.BlockBitmap;

@@ -64,6 +64,19 @@ public record TicketGate(
     };
   }
 
+  /** Like {@link #standing}, but the signal also ends the work when the ticket expires. */
+  public StopSignal untilExpiry(HttpServerRequest request, TransferTicket ticket)
+      throws HttpRefusalException {
+    String text = text(request);
+    StopSignal standing = standing(request, ticket);
+    return () -> {
+      standing.check();
+      if (tickets.timeOf(text).isAfter(ticket.expires())) {
+        throw new FailureException(FailureCode.TICKET_REFUSED, "ticket has expired");
+      }
+    };
+  }
+
   /**
    * Returns the agent that signed the request. Fails unless it is an agent of the region that the
    * ticket is for.

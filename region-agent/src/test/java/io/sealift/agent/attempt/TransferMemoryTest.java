@@ -33,7 +33,12 @@ class TransferMemoryTest {
     assertThat((slots + 4) * attempt + further * connection).isLessThanOrEqualTo(memory.copies());
     assertThat((long) users * TransferMemory.USER_BYTES).isLessThanOrEqualTo(memory.users());
     long indexes = memory.pageIndexes() + memory.searchIndexes();
-    assertThat(memory.copies() + memory.answers() + memory.users() + indexes)
-        .isLessThanOrEqualTo(heap * MIB * 7 / 8);
+    assertThat(
+            memory.copies()
+                + memory.answers()
+                + memory.users()
+                + indexes
+                + (long) memory.reads() * TransferMemory.ATTEMPT_BYTES)
+        .isLessThanOrEqualTo(heap * MIB * 15 / 16);
   }
 }

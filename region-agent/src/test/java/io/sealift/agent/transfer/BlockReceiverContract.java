@@ -14,6 +14,7 @@ import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.StopSignal;
 import io.sealift.http.BlockConnection;
+import io.sealift.http.ByteRange;
 import io.sealift.ticket.TicketSigner;
 import io.sealift.ticket.TicketVerifier;
 import io.sealift.ticket.TransferTicket;

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.api.rest;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Commands;
@@ -15,35 +14,24 @@ import io.sealift.coordinator.command.CatalogCommand.Resource;
 import io.sealift.coordinator.command.CatalogCommand.Retention;
 import io.sealift.coordinator.command.Command.VerifyImage;
 import io.sealift.coordinator.refusal.RefusedException;
-import io.sealift.coordinator.rules.UsableImages;
-import io.sealift.coordinator.state.ClusterState;
-import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
-import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.view.CatalogReader;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.coordinator.view.ImageJson;
 import io.sealift.coordinator.view.ImageQuery;
 import io.sealift.coordinator.view.ListPage;
 import io.sealift.copy.ImageId;
-import io.sealift.copy.Right;
-import io.sealift.protocol.CommittedSnapshot;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /** {@code /v1/images}. */
 public record ImagesResource(
-    ClusterView view,
-    CatalogReader catalog,
-    Commands commands,
-    TransferOffers offers,
-    InstantSource clock) {
+    ClusterView view, CatalogReader catalog, Commands commands, InstantSource clock) {
+
   private static final String ID = "imageId";
 
   private record ImagesJson(List<ImageJson> images, int total) {}
@@ -67,8 +55,6 @@ public record ImagesResource(
 
   private record ImageTags(Map<String, String> tags) {}
 
-  private record Found(Image image, List<TransferOffers.Download> disks, Set<Right> rights) {}
-
   public void addTo(Routes routes) {
     routes
         .get("/v1/images", this::listImages, ImageQuery.class)
@@ -76,7 +62,6 @@ public record ImagesResource(
         .get("/v1/images/:imageId", this::getImage)
         .delete("/v1/images/:imageId", this::deleteImage, ImageDeletion.class)
         .post("/v1/images/:imageId/tags", this::tagImage)
-        .forViewersToo("/v1/images/:imageId/download", this::downloadImage)
         .post("/v1/images/:imageId/verify", this::verifyImage);
   }
 
@@ -147,50 +132,5 @@ public record ImagesResource(
     call.requireNoBody();
     return commands.send(
         call, new VerifyImage(call.id(ID, ImageId::new)), OperationAccepted::response);
-  }
-
-  /**
-   * Returns a ticket for each disk of an own or shared image. Agents accept tickets for 30 minutes.
-   */
-  private CompletionStage<Response> downloadImage(Call call) {
-    call.requireNoBody();
-    ImageId id = call.id(ID, ImageId::new);
-    Found found =
-        view.read(
-            state ->
-                state
-                    .image(id)
-                    .filter(image -> state.images().relation(call.account(), image).isPresent())
-                    .map(image -> found(state, call, image))
-                    .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id)));
-    return completedFuture(
-        Response.ok(
-            offers.download(
-                call.identity(),
-                found.image().region(),
-                found.disks(),
-                found.rights(),
-                clock.instant())));
-  }
-
-  private static Found found(ClusterState state, Call call, Image image) {
-    UsableImages.require(state, image);
-    List<TransferOffers.Download> disks =
-        image
-            .disks(state)
-            .flatMap(snapshot -> snapshot.committed().map(data -> disk(snapshot, data)).stream())
-            .toList();
-    Set<Right> rights =
-        new HashSet<>(TransferOffers.rights(call, image.imageId(), image.keyReference()));
-    rights.addAll(state.shares().rights(call.account(), image));
-    return new Found(image, disks, rights);
-  }
-
-  private static TransferOffers.Download disk(Snapshot snapshot, CommittedSnapshot data) {
-    return new TransferOffers.Download(
-        snapshot.snapshotId(),
-        snapshot.geometry(),
-        data.segments().stream().boxed().toList(),
-        data.plainBytes());
   }
 }

@@ -61,6 +61,9 @@ public record TransferOffers(
       List<Integer> dataSegments,
       long dataBytes) {}
 
+  /** The disks of an image in one region, for a reader in the same or another region. */
+  record Downloads(RegionId from, RegionId to, List<Download> disks, Set<Right> rights) {}
+
   /**
    * Where to upload, as users see it.
    *
@@ -155,13 +158,13 @@ public record TransferOffers(
         offered);
   }
 
-  DownloadJson download(
-      Identity caller, RegionId region, List<Download> disks, Set<Right> rights, Instant now) {
+  DownloadJson download(Identity caller, Downloads wanted, Instant now) {
+    RegionId region = wanted.from();
     AgentRegistered agent = agentOf(region, now);
     AccountId account = caller.account();
     Instant expires = tickets.now().plus(caller.limit(VALIDITY, now));
     List<DownloadDiskJson> offered =
-        disks.stream()
+        wanted.disks().stream()
             .map(
                 disk ->
                     new DownloadDiskJson(
@@ -169,18 +172,19 @@ public record TransferOffers(
                         disk.geometry(),
                         tickets.sign(
                             new TransferTicket.Download(
-                                account, region, disk.snapshotId(), rights, expires)),
+                                account, region, disk.snapshotId(), wanted.rights(), expires)),
                         disk.dataSegments(),
                         disk.dataBytes()))
             .toList();
     return new DownloadJson(
         agent.controlEndpoint(),
         agent.certificateSha256(),
-        policy.transfer(account, region, region).name().toLowerCase(Locale.ROOT),
+        policy.transfer(account, region, wanted.to()).name().toLowerCase(Locale.ROOT),
         offered);
   }
 
-  private AgentRegistered agentOf(RegionId region, Instant now) {
+  /** Refuses a region without a running agent. */
+  AgentRegistered agentOf(RegionId region, Instant now) {
     return agents
         .pickForTransfer(region, now)
         .orElseThrow(

@@ -6,7 +6,8 @@ import java.util.Set;
 /** A coordinator's refusal, with the stable code and the line for people that it sent. */
 public final class RestFailure extends IOException {
   private static final int FIRST_SERVER_ERROR = 500;
-  private static final Set<Integer> RIGHTS_OR_RATE = Set.of(401, 403, 429);
+  private static final int TOO_MANY = 429;
+  private static final Set<Integer> RIGHTS_OR_RATE = Set.of(401, 403, TOO_MANY);
 
   private final int status;
   private final String code;
@@ -35,5 +36,10 @@ public final class RestFailure extends IOException {
   /** The machine-readable reason. */
   public String code() {
     return code;
+  }
+
+  /** Whether a coordinator has refused. A proxy's error or a limit on the rate may pass. */
+  public boolean isDecision() {
+    return refused() && status != TOO_MANY && !code.equals("Http" + status);
   }
 }

@@ -36,13 +36,7 @@ public final class Regions {
     }
     List<String> all = all(client);
     if (all.size() > 1) {
-      List<String> scope =
-          client
-              .get("/v1/sessions/current", Map.of())
-              .at("/scope/regions")
-              .valueStream()
-              .map(JsonNode::asText)
-              .toList();
+      List<String> scope = scope(client);
       all = scope.isEmpty() ? all : scope;
     }
     if (all.size() != 1) {
@@ -62,5 +56,25 @@ public final class Regions {
           "--region: unknown region \"%s\"; there are: %s"
               .formatted(named, String.join(", ", all)));
     }
+  }
+
+  /** Refuses a region that the access key cannot use. */
+  public static void requireInScope(RestClient client, String named)
+      throws IOException, InterruptedException, CommandFailure {
+    List<String> scope = scope(client);
+    if (!scope.isEmpty() && !scope.contains(named)) {
+      throw new CommandFailure(
+          ExitCode.REFUSED, "--region: this access key works only in: " + String.join(", ", scope));
+    }
+  }
+
+  /** Empty for all regions. */
+  private static List<String> scope(RestClient client) throws IOException, InterruptedException {
+    return client
+        .get("/v1/sessions/current", Map.of())
+        .at("/scope/regions")
+        .valueStream()
+        .map(JsonNode::asText)
+        .toList();
   }
 }

@@ -2,6 +2,7 @@ package io.sealift.cli.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.cli.disk.TransferOffer;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.protocol.Transfer;
@@ -32,7 +33,7 @@ public final class TransferOption {
 
   /** Returns the user's choice, or else the value in a coordinator's answer. */
   public Transfer orThatOf(JsonNode answer) {
-    return transfer == null ? in(answer) : transfer;
+    return transfer == null ? TransferOffer.transferIn(answer) : transfer;
   }
 
   /**
@@ -40,14 +41,10 @@ public final class TransferOption {
    * setting.
    */
   public Transfer within(JsonNode offer) throws CommandFailure {
-    Optional<String> refusal = orThatOf(offer).refusalUnder(in(offer));
+    Optional<String> refusal = orThatOf(offer).refusalUnder(TransferOffer.transferIn(offer));
     if (refusal.isPresent()) {
       throw new CommandFailure(ExitCode.REFUSED, "--transfer: " + refusal.get());
     }
     return orThatOf(offer);
-  }
-
-  private static Transfer in(JsonNode answer) {
-    return Transfer.valueOf(answer.path(FIELD).asText("auto").toUpperCase(Locale.ROOT));
   }
 }

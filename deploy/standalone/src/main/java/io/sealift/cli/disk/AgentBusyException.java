@@ -3,7 +3,7 @@ package io.sealift.cli.disk;
 import java.io.IOException;
 
 /** The agent has no place for another transfer of this account now. Waiting helps. */
-final class AgentBusyException extends IOException {
+public final class AgentBusyException extends IOException {
   AgentBusyException(String message) {
     super(message);
   }

@@ -11,6 +11,7 @@ import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.delta.BlockMapPage;
 import io.sealift.delta.Pages;
+import io.sealift.delta.ReadRequest;
 import io.sealift.delta.RefusedByPeerException;
 import io.sealift.delta.SealedChannel;
 import io.sealift.delta.SegmentSender;
@@ -39,9 +40,9 @@ import javax.net.ssl.SSLSocketFactory;
  * gets over TLS. The sealed blocks then cross the agent's block port, which has no TLS.
  * Thread-safe.
  */
-final class AgentClient {
+public final class AgentClient {
   /** A connection without progress for this time counts as broken. */
-  static final Duration STALL_LIMIT = Duration.ofSeconds(60);
+  private static final Duration STALL_LIMIT = Duration.ofSeconds(60);
 
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
@@ -61,6 +62,11 @@ final class AgentClient {
   private final SSLSocketFactory trust;
   private final Endpoint endpoint;
   private final Duration stallLimit;
+
+  /** Calls the agent of this offer. */
+  public AgentClient(TransferOffer offer) {
+    this(offer, STALL_LIMIT);
+  }
 
   AgentClient(TransferOffer offer, Duration stallLimit) {
     endpoint = offer.endpoint();
@@ -106,22 +112,38 @@ final class AgentClient {
       TransferOffer.OfferedDisk disk, String path, Optional<Transfer> transfer, Conversation work)
       throws IOException, InterruptedException, FailureException {
     byte[] key = new byte[TransferCipher.KEY_LENGTH];
-    random.nextBytes(key);
-    SegmentTransfer.Start start =
-        new SegmentTransfer.Start(
-            Optional.of(Base64.getEncoder().encodeToString(key)), Optional.empty(), transfer);
-    byte[] body = StrictJson.mapper().writeValueAsBytes(start);
-    JsonNode answer = call("POST", path, disk, body);
-    SegmentTransfer.Ready ready = ready(answer);
-    BlockConnection.Timeouts timeouts = new BlockConnection.Timeouts(CONNECT_TIMEOUT, stallLimit);
-    try (AgentWire wire = AgentWire.open(ready, path, timeouts);
+    try (AgentWire wire = AgentWire.open(announce(disk, path, transfer, key), path, timeouts());
         SealedChannel channel =
             new SealedChannel(
                 wire, TransferCipher.ofClient(key), AgentClient::requireNoInterrupt)) {
       work.on(channel);
     } catch (RefusedByPeerException e) {
-      throw refusal(e.status(), String.valueOf(e.getMessage()).getBytes(UTF_8));
+      throw refusal(e);
     }
+  }
+
+  /** Starts a session that reads any blocks of a disk. */
+  public ReadSession read(TransferOffer.OfferedDisk disk) throws IOException, InterruptedException {
+    byte[] key = new byte[TransferCipher.KEY_LENGTH];
+    return new ReadSession(
+        announce(disk, ReadRequest.PREFIX + disk.snapshotId(), Optional.empty(), key),
+        key,
+        timeouts());
+  }
+
+  /** Fills the array with a new key, and gives it to the agent. */
+  private SegmentTransfer.Ready announce(
+      TransferOffer.OfferedDisk disk, String path, Optional<Transfer> transfer, byte[] key)
+      throws IOException, InterruptedException {
+    random.nextBytes(key);
+    SegmentTransfer.Start start =
+        new SegmentTransfer.Start(
+            Optional.of(Base64.getEncoder().encodeToString(key)), Optional.empty(), transfer);
+    return ready(call("POST", path, disk, StrictJson.mapper().writeValueAsBytes(start)));
+  }
+
+  private BlockConnection.Timeouts timeouts() {
+    return new BlockConnection.Timeouts(CONNECT_TIMEOUT, stallLimit);
   }
 
   /** The agent chooses only the port. So it cannot send the client to another machine. */
@@ -135,7 +157,7 @@ final class AgentClient {
     }
   }
 
-  private static void requireNoInterrupt() throws FailureException {
+  static void requireNoInterrupt() throws FailureException {
     if (Thread.currentThread().isInterrupted()) {
       throw new FailureException(FailureCode.CANCELLED, "the transfer was interrupted");
     }
@@ -156,7 +178,7 @@ final class AgentClient {
   }
 
   /** Returns the segments with data in the {@link BlockMapPage} that starts at this segment. */
-  List<Blocks> blockMap(TransferOffer.OfferedDisk disk, int first)
+  public List<Blocks> blockMap(TransferOffer.OfferedDisk disk, int first)
       throws IOException, InterruptedException {
     List<String> bitmaps = new ArrayList<>();
     for (JsonNode bitmap :
@@ -202,6 +224,10 @@ final class AgentClient {
     return "/v1/%s/%s/%s".formatted(kind, disk.snapshotId(), which);
   }
 
+  static IOException refusal(RefusedByPeerException refused) {
+    return refusal(refused.status(), String.valueOf(refused.getMessage()).getBytes(UTF_8));
+  }
+
   private static IOException refusal(int status, byte[] body) {
     String reason = new String(body, 0, Math.min(body.length, MAX_REASON_BYTES), UTF_8).strip();
     String words = reason.isEmpty() ? "the agent answered with status " + status : inWords(reason);
@@ -216,7 +242,8 @@ final class AgentClient {
         status == UNAUTHORIZED
             || status == REQUEST_TIMEOUT
             || status == CONFLICT
-            || status >= FIRST_SERVER_ERROR;
+            || status >= FIRST_SERVER_ERROR
+            || words.endsWith("(%s)".formatted(FailureCode.KEY_SERVICE_UNAVAILABLE));
     return passing ? new IOException(words) : new TransferRefusedException(words);
   }
 

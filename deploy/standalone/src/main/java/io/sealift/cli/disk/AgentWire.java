@@ -14,7 +14,8 @@ final class AgentWire implements SealedChannel.Wire, AutoCloseable {
   private final BlockConnection connection;
   private boolean isAnswered;
 
-  private AgentWire(BlockConnection connection) {
+  /** Reads the answer to a request that the caller sends on this connection. */
+  AgentWire(BlockConnection connection) {
     this.connection = connection;
   }
 

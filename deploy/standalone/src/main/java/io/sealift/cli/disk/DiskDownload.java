@@ -28,8 +28,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -98,27 +96,16 @@ public final class DiskDownload {
   }
 
   private void readMap(TransferProgress progress) throws IOException, InterruptedException {
-    Set<Integer> pages = new TreeSet<>();
-    for (int segment : disk.dataSegments()) {
-      if (!map.containsKey(segment)) {
-        pages.add(segment - segment % BlockMapPage.SEGMENTS);
-      }
-    }
     run(
-        pages,
+        BlockMapPage.containing(
+            disk.dataSegments().stream().filter(segment -> !map.containsKey(segment)).toList()),
         progress,
         (agent, offered, piece) -> {
           for (Blocks blocks : agent.blockMap(offered, piece.segment())) {
             map.put(blocks.segment(), blocks);
           }
         });
-    if (!map.keySet().equals(disk.dataSegments())) {
-      throw contradiction();
-    }
-  }
-
-  private static LocalFileException contradiction() {
-    return new LocalFileException("the agent's block map does not fit the image; verify the image");
+    disk.requireFits(map.values());
   }
 
   /**
@@ -299,7 +286,7 @@ public final class DiskDownload {
                     channel, geometry, segment, Pages.of(disk.snapshotId()), received::addAndGet);
             Blocks known = map.putIfAbsent(segment, source.blocks());
             if (known != null && !known.toBitSet().equals(source.blocks().toBitSet())) {
-              throw contradiction().asFailure();
+              throw new LocalFileException(TransferOffer.WRONG_MAP).asFailure();
             }
             source.receive(version, writer, link, link.way(route.transfer(), Long.MAX_VALUE));
             source.done(new byte[0]);

@@ -203,7 +203,7 @@ final class SegmentTransfers {
 
     Session(TransferOffer offer) {
       this.offer = offer;
-      this.agent = new AgentClient(offer, AgentClient.STALL_LIMIT);
+      this.agent = new AgentClient(offer);
     }
 
     void move(Piece piece, Mover mover) throws IOException, InterruptedException {

@@ -3,14 +3,19 @@ package io.sealift.cli.disk;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
+import io.sealift.disk.Blocks;
 import io.sealift.protocol.Endpoint;
+import io.sealift.protocol.Transfer;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * The permission from a coordinator to transfer an image's data to or from one agent. It expires
@@ -19,6 +24,8 @@ import java.util.TreeSet;
  * @param certificateSha256 SHA-256 of the agent's certificate, 64 hexadecimal digits
  */
 public record TransferOffer(Endpoint endpoint, String certificateSha256, List<OfferedDisk> disks) {
+  static final String WRONG_MAP = "the agent's block map does not fit the image; verify the image";
+
   private static final int MAX_DISKS = 64;
 
   public TransferOffer {
@@ -53,6 +60,14 @@ public record TransferOffer(Endpoint endpoint, String certificateSha256, List<Of
       if (!dataSegments.isEmpty()
           && (dataSegments.first() < 0 || dataSegments.last() >= geometry.segmentCount())) {
         throw new IllegalArgumentException("the offer has a segment outside of its disk");
+      }
+    }
+
+    /** Refuses an agent's block map that lacks data or has too much. */
+    public void requireFits(Collection<Blocks> map) throws TransferRefusedException {
+      if (map.stream().mapToLong(Blocks::bytes).sum() != dataBytes
+          || !map.stream().map(Blocks::segment).collect(Collectors.toSet()).equals(dataSegments)) {
+        throw new TransferRefusedException(WRONG_MAP);
       }
     }
   }
@@ -90,5 +105,10 @@ public record TransferOffer(Endpoint endpoint, String certificateSha256, List<Of
     } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
       throw new IOException("cannot read the coordinator's offer: " + e.getMessage(), e);
     }
+  }
+
+  /** Reads the mode of transfer from a coordinator's response. */
+  public static Transfer transferIn(JsonNode answer) {
+    return Transfer.valueOf(answer.path("transfer").asText("auto").toUpperCase(Locale.ROOT));
   }
 }

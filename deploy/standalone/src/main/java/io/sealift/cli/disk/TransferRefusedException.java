@@ -4,7 +4,7 @@ import java.io.IOException;
 
 /** Thrown when an agent refuses a segment permanently. Retrying does not help. */
 public final class TransferRefusedException extends IOException {
-  TransferRefusedException(String reason) {
+  public TransferRefusedException(String reason) {
     super(reason);
   }
 }

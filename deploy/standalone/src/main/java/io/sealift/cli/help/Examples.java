@@ -48,6 +48,12 @@ final class Examples {
               List.of(
                   "image export web --region south --output web.qcow2",
                   "image export web --disk 0 --output /dev/vg0/web --force")),
+          Map.entry(
+              "image serve",
+              List.of(
+                  "image serve web --region south",
+                  "image serve --region south --socket south.sock",
+                  "image serve --listen :443 --certificate site.pem --private-key site.key")),
           Map.entry("image list", List.of("image list --region south")),
           Map.entry("image repair", List.of("image repair web --region south --from north")),
           Map.entry("region set", List.of("region set north --scrub-every 7d --scrub-rate 200M")),

@@ -102,4 +102,11 @@ public final class Wording {
     long left = Duration.between(now, Instant.parse(time.asText())).toSeconds();
     return left > 0 ? "in " + Amounts.duration(left) : "expired";
   }
+
+  /**
+   * The name of a disk's file without its ending: {@code web} for disk 0, then {@code web-disk1}.
+   */
+  public static String diskName(String name, int disk) {
+    return disk == 0 ? name : name + "-disk" + disk;
+  }
 }

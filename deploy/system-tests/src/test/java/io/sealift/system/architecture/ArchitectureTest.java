@@ -251,7 +251,9 @@ class ArchitectureTest {
         noClasses()
             .that()
             .resideOutsideOfPackages(
-                "io.sealift.agent.server..", "io.sealift.coordinator.api.framing..")
+                "io.sealift.agent.server..",
+                "io.sealift.coordinator.api.framing..",
+                "io.sealift.cli.serve..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.netty.."));

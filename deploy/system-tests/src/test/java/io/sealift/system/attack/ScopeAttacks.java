@@ -33,8 +33,8 @@ record ScopeAttacks(Scene scene) {
       Pattern.compile(
           String.join(
               "|",
-              "GET /v1/(regions|families|lookup|images|images/\\{imageId})",
-              "POST /v1/(tokens|sign-in-links|images/\\{imageId}/download)",
+              "GET /v1/(regions|families|lookup|images|images/\\{imageId}(/read)?)",
+              "POST /v1/(tokens|sign-in-links|images/\\{imageId}/(download|read))",
               "\\w+ /v1/sessions/.*",
               "ecs:Describe(Regions|Images|ImageFromFamily)"));
 
@@ -154,6 +154,8 @@ record ScopeAttacks(Scene scene) {
         user.rest("GET", scene.fill("/v1/lookup?image={image}"), ""),
         user.rest("GET", scene.fill("/v1/lookup?image={name}&region={region}"), ""),
         user.rest("POST", scene.fill("/v1/images/{image}/download"), ""),
+        user.rest("POST", scene.fill("/v1/images/{image}/read"), ""),
+        user.rest("GET", scene.fill("/v1/images/{image}/read"), ""),
         user.rpc("ecs", "DescribeImages", scene.map("RegionId={region}")),
         user.rpc("ecs", "DescribeImages", scene.map("RegionId={region} ImageId={image}")),
         user.rpc(

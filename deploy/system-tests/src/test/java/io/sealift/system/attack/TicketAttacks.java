@@ -32,6 +32,7 @@ record TicketAttacks(Scene scene) {
           "POST /v1/downloads/%s/0",
           "GET /v1/downloads/%s/0/digest",
           "GET /v1/downloads/%s/0/map",
+          "POST /v1/reads/%s",
           "GET /v1/uploads/%s/0/a-1",
           "POST /v1/uploads/%s/0",
           "POST /v1/grants",
@@ -99,7 +100,7 @@ record TicketAttacks(Scene scene) {
             400,
             401);
       }
-      if (!path.contains("/downloads/")) {
+      if (!path.matches(".*/(downloads|reads)/.*")) {
         tally.attack(
             path + " with a ticket of a download", alices.call(path, alices.ticket()), 400, 401);
       }

@@ -47,7 +47,7 @@ public final class ClusterClient {
   }
 
   /** What a command line finds in its environment. */
-  Map<String, String> environment() {
+  public Map<String, String> environment() {
     Map<String, String> environment = new HashMap<>();
     environment.put(ClientSettings.ENDPOINT, settings.endpoint().toString());
     environment.put(ClientSettings.ACCESS_KEY_ID, settings.accessKey().id());

@@ -76,7 +76,7 @@ class CorruptSourceIT {
     harm(segment(imageId));
   }
 
-  private static void harm(Path segment) throws Exception {
+  static void harm(Path segment) throws Exception {
     try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
       // In the last of the segment's blocks.
       long position = file.length() - TestDisk.BLOCK_BYTES / 2;

@@ -1,11 +1,11 @@
-package io.sealift.agent.transfer;
+package io.sealift.http;
 
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A part of a segment's file: {@code Range: bytes=<first>-<last>}, the only form that is supported.
+ * A part of a file, as in the header {@code Range} of RFC 9110.
  *
  * @param first the first byte, from 0
  * @param end the byte after the last one
@@ -13,13 +13,16 @@ import java.util.regex.Pattern;
 public record ByteRange(long first, long end) {
   private static final Pattern FORM = Pattern.compile("bytes=(\\d{1,18})-(\\d{1,18})");
 
+  private static final Pattern TO_END = Pattern.compile("bytes=(\\d{1,18})-");
+  private static final Pattern SUFFIX = Pattern.compile("bytes=-(\\d{1,18})");
+
   public ByteRange {
     if (first < 0 || end <= first) {
       throw new IllegalArgumentException("no bytes from %d to %d".formatted(first, end));
     }
   }
 
-  /** Reads a {@code Range} header. Empty if it has another form. */
+  /** Reads {@code bytes=<first>-<last>}. Empty if the header has another form. */
   public static Optional<ByteRange> parse(String header) {
     Matcher matcher = FORM.matcher(header);
     if (!matcher.matches()) {
@@ -28,6 +31,27 @@ public record ByteRange(long first, long end) {
     long first = Long.parseLong(matcher.group(1));
     long last = Long.parseLong(matcher.group(2));
     return last < first ? Optional.empty() : Optional.of(new ByteRange(first, last + 1));
+  }
+
+  /**
+   * Reads any single range of a file with this length. The result ends within the file, unless it
+   * has no byte of the file at all. Empty if the header has another form.
+   */
+  public static Optional<ByteRange> parse(String header, long fileLength) {
+    Matcher toEnd = TO_END.matcher(header);
+    Matcher suffix = SUFFIX.matcher(header);
+    Optional<ByteRange> asked = parse(header);
+    if (toEnd.matches()) {
+      asked = Optional.of(new ByteRange(Long.parseLong(toEnd.group(1)), Long.MAX_VALUE));
+    } else if (suffix.matches()) {
+      long first = Math.max(0, fileLength - Long.parseLong(suffix.group(1)));
+      asked = Optional.of(new ByteRange(first, Long.MAX_VALUE));
+    }
+    return asked.map(
+        range ->
+            range.first < fileLength
+                ? new ByteRange(range.first, Math.min(range.end, fileLength))
+                : range);
   }
 
   public long length() {

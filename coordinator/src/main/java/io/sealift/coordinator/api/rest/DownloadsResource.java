@@ -1,0 +1,148 @@
+package io.sealift.coordinator.api.rest;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.coordinator.api.http.Call;
+import io.sealift.coordinator.api.http.Response;
+import io.sealift.coordinator.api.http.Routes;
+import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.rules.ReadSource;
+import io.sealift.coordinator.rules.UsableImages;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.view.ClusterView;
+import io.sealift.copy.ImageId;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.Right;
+import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.CommittedSnapshot;
+import java.time.InstantSource;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Lets users read the disks of an own or shared image from an agent. */
+public record DownloadsResource(ClusterView view, TransferOffers offers, InstantSource clock) {
+  private static final String ID = "imageId";
+
+  /**
+   * The place of an image's data at this moment.
+   *
+   * @param region that of the source while the image is a copy that has not finished
+   * @param snapshotIds one for each disk. They change after the copy, and after a repair
+   * @param notice says that the data comes from the source, and why
+   */
+  @JsonInclude(JsonInclude.Include.NON_ABSENT)
+  private record ReadPlace(
+      RegionId region, List<SnapshotId> snapshotIds, Optional<String> notice) {}
+
+  public void addTo(Routes routes) {
+    routes
+        .forViewersToo("/v1/images/:imageId/download", this::downloadImage)
+        .get("/v1/images/:imageId/read", this::checkRead)
+        .forViewersToo("/v1/images/:imageId/read", this::readImage);
+  }
+
+  /**
+   * Returns a ticket for each disk of an own or shared image. Agents accept tickets for 30 minutes.
+   */
+  private CompletionStage<Response> downloadImage(Call call) {
+    call.requireNoBody();
+    ImageId id = call.id(ID, ImageId::new);
+    TransferOffers.Downloads disks =
+        view.read(
+            state -> {
+              Image image = visible(state, call, id);
+              UsableImages.require(state, image);
+              return disks(state, call, image, image);
+            });
+    return CompletableFuture.completedFuture(
+        Response.ok(offers.download(call.identity(), disks, clock.instant())));
+  }
+
+  /**
+   * Returns tickets as for a download, but also for a damaged image, and for the source of a
+   * running copy.
+   */
+  private CompletionStage<Response> readImage(Call call) {
+    call.requireNoBody();
+    ImageId id = call.id(ID, ImageId::new);
+    TransferOffers.Downloads disks =
+        view.read(
+            state -> {
+              Image image = visible(state, call, id);
+              return disks(state, call, image, source(state, call, image));
+            });
+    return CompletableFuture.completedFuture(
+        Response.ok(offers.download(call.identity(), disks, clock.instant())));
+  }
+
+  /**
+   * Confirms that you may still read an image, and says where. Readers wait after the status 503.
+   */
+  private Response checkRead(Call call) {
+    ImageId id = call.id(ID, ImageId::new);
+    ReadPlace place =
+        view.read(
+            state -> {
+              Image image = visible(state, call, id);
+              Image source = source(state, call, image);
+              return new ReadPlace(source.region(), source.snapshots(), notice(image, source));
+            });
+    var unused = offers.agentOf(place.region(), clock.instant());
+    return Response.ok(place);
+  }
+
+  private static Optional<String> notice(Image image, Image source) {
+    String text =
+        image.isBeingMade()
+            ? "reading from region %s until the copy is available"
+            : "the copy has failed; reading from region %s";
+    return image.isFinished() ? Optional.empty() : Optional.of(text.formatted(source.region()));
+  }
+
+  private static Image visible(ClusterState state, Call call, ImageId id) {
+    return state
+        .image(id)
+        .filter(image -> mayRead(state, call, image))
+        .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id));
+  }
+
+  private static boolean mayRead(ClusterState state, Call call, Image image) {
+    return state.images().relation(call.account(), image).isPresent()
+        && call.identity().covers(image);
+  }
+
+  private static Image source(ClusterState state, Call call, Image image) {
+    return ReadSource.of(state, image, other -> mayRead(state, call, other));
+  }
+
+  /** The tickets need the rights for both images. */
+  private static TransferOffers.Downloads disks(
+      ClusterState state, Call call, Image image, Image source) {
+    Set<Right> rights = new HashSet<>(state.shares().rights(call.account(), image));
+    rights.addAll(state.shares().rights(image.account(), source));
+    for (Image each : List.of(image, source)) {
+      rights.addAll(TransferOffers.rights(call, each.imageId(), each.keyReference()));
+    }
+    return new TransferOffers.Downloads(
+        source.region(),
+        image.region(),
+        source
+            .disks(state)
+            .flatMap(snapshot -> snapshot.committed().map(data -> disk(snapshot, data)).stream())
+            .toList(),
+        rights);
+  }
+
+  private static TransferOffers.Download disk(Snapshot snapshot, CommittedSnapshot data) {
+    return new TransferOffers.Download(
+        snapshot.snapshotId(),
+        snapshot.geometry(),
+        data.segments().stream().boxed().toList(),
+        data.plainBytes());
+  }
+}

@@ -1,0 +1,50 @@
+package io.sealift.coordinator.rules;
+
+import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Unusable;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Decides where a VM or a URL reads an image now: in the image itself, or in the source of its
+ * unfinished copy.
+ */
+public final class ReadSource {
+  private static final String FIELD = "imageId";
+
+  private ReadSource() {}
+
+  /**
+   * Returns the image to read. It may be damaged, because its other blocks are still right.
+   *
+   * @param mayRead whether the caller could read an image by itself. Only then does the source of a
+   *     failed copy stay open
+   * @throws RefusedException "unavailable" if readers should wait, and any other reason if their
+   *     reads must fail
+   */
+  public static Image of(ClusterState state, Image image, Predicate<Image> mayRead) {
+    requireEnabledKey(state, image);
+    Image source =
+        image
+            .source()
+            .filter(any -> !image.isFinished())
+            .flatMap(from -> state.image(from.imageId()))
+            .filter(from -> state.images().relation(image.account(), from).isPresent())
+            .filter(from -> image.isBeingMade() || mayRead.test(from))
+            .orElse(image);
+    requireEnabledKey(state, source);
+    Optional<Unusable> outage = Unusable.ofRegion(state, source.region());
+    if (outage.isPresent()) {
+      throw RefusedException.unavailable(FIELD, outage.get().reason());
+    }
+    UsableImages.requireReadable(state, source);
+    return source;
+  }
+
+  /** {@link Unusable} would skip the key of an unfinished image, and name an outage first. */
+  private static void requireEnabledKey(ClusterState state, Image image) {
+    Unusable.ofKey(state, image).ifPresent(cause -> UsableImages.refuse(image, cause));
+  }
+}

@@ -1,0 +1,207 @@
+package io.sealift.cli.command.image;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.cli.client.RestClient;
+import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.command.ObjectFinder;
+import io.sealift.cli.command.Regions;
+import io.sealift.cli.remote.RemoteImages;
+import io.sealift.cli.serve.NbdDisks;
+import io.sealift.cli.serve.UrlSecret;
+import io.sealift.cli.serve.UrlServer;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.cli.terminal.Wording;
+import io.sealift.disk.nbd.NbdServer;
+import io.sealift.file.AtomicFile;
+import io.sealift.protocol.StrictJson;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code image serve}: offers images by URL and over NBD, until the process is stopped. */
+@Command(
+    name = "serve",
+    description = {
+      "Offer images to hypervisors by URL, or read-only over NBD.",
+      "No file is written. While a copy runs, its source is read."
+    })
+public final class ImageServe extends ClientCommand {
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "NAME",
+      description =
+          "web serves all versions of this name, and web:7 only one. By default, all images that"
+              + " you may read in the region.")
+  private @Nullable String name;
+
+  @Option(
+      names = {"-r", "--region"},
+      paramLabel = "REGION",
+      description = "The region to read from. Needed if you can use several.")
+  private @Nullable String region;
+
+  @Mixin private UrlOptions urls = new UrlOptions();
+
+  @Option(
+      names = "--socket",
+      paramLabel = "PATH",
+      description = "Serve over NBD at this Unix socket, which only you can use.")
+  private @Nullable Path socket;
+
+  @Option(
+      names = "--socket-group",
+      paramLabel = "GROUP",
+      description = "Let this group use the socket, too.")
+  private @Nullable String socketGroup;
+
+  @Option(
+      names = "--url-file",
+      paramLabel = "FILE",
+      description =
+          "Write the URLs to this private file, and not to standard output. Keeps the secret out of"
+              + " a service's log.")
+  private @Nullable Path urlFile;
+
+  /** Creates a command that finds its cluster in this environment. */
+  public ImageServe(Map<String, String> environment) {
+    super(environment);
+  }
+
+  @Override
+  @SuppressWarnings("try") // The NBD server only has to run.
+  protected ExitCode run(RestClient client, Printout printout)
+      throws IOException, InterruptedException, CommandFailure {
+    urls.check();
+    if (socketGroup != null && socket == null) {
+      throw new CommandFailure(ExitCode.USAGE, "--socket-group: needs --socket");
+    }
+    String where = Regions.choose(client, Optional.ofNullable(region));
+    Optional<JsonNode> image = find(client, where);
+    String served = "%s in region %s".formatted(image.map(this::words).orElse("all images"), where);
+    try (RemoteImages images =
+            new RemoteImages(
+                client,
+                where,
+                other -> image.map(named -> words(named).equals(words(other))).orElse(true),
+                this::note);
+        NbdServer nbd =
+            socket == null
+                ? null
+                : NbdServer.start(socket, Optional.ofNullable(socketGroup), new NbdDisks(images));
+        UrlServer http =
+            socket == null || urls.areGiven()
+                ? new UrlServer(images, secret(client, served))
+                : null) {
+      List<String> lines = new ArrayList<>(http == null ? List.of() : start(http, image));
+      if (socket != null) {
+        lines.addAll(addresses(socket, image));
+      }
+      note("serving %s; Ctrl-C stops".formatted(served));
+      print(printout, lines);
+      awaitStop();
+      return ExitCode.DONE;
+    }
+  }
+
+  /** Refuses at once if the server could answer no request. An outage is no reason. */
+  private Optional<JsonNode> find(RestClient client, String where)
+      throws IOException, InterruptedException, CommandFailure {
+    if (name == null) {
+      Regions.requireInScope(client, where);
+      return Optional.empty();
+    }
+    JsonNode image =
+        new ObjectFinder(client).find(ObjectFinder.Kind.IMAGE, name, Optional.of(where));
+    RemoteImages.requireReadable(client, image);
+    noteVersion(image);
+    return Optional.of(image);
+  }
+
+  /** Names an image's version, or only its name if all versions are served. */
+  private String words(JsonNode image) {
+    return followsReleases(image) ? familyOf(image) : Wording.version(image);
+  }
+
+  private boolean followsReleases(JsonNode image) {
+    String given = String.valueOf(name).replaceFirst(":latest$", "");
+    return given.substring(given.indexOf('/') + 1).equals(image.path("family").asText());
+  }
+
+  private static String familyOf(JsonNode image) {
+    return Wording.version(image).replaceFirst(":\\d+$", "");
+  }
+
+  private UrlSecret secret(RestClient client, String served)
+      throws IOException, InterruptedException, CommandFailure {
+    JsonNode caller = client.get("/v1/sessions/current", Map.of());
+    Path file =
+        urls.tokenFile(
+            environment(),
+            String.join(
+                "\n",
+                client.endpoint().getHost(),
+                caller.path("accountId").asText(),
+                caller.path("scope").toString(),
+                served));
+    UrlSecret secret = UrlSecret.in(file);
+    note(
+        "the URLs contain the secret in %s: anybody who has one can read %s"
+            .formatted(file, served));
+    return secret;
+  }
+
+  private List<String> start(UrlServer server, Optional<JsonNode> image)
+      throws IOException, InterruptedException, CommandFailure {
+    String origin = urls.start(server);
+    List<String> paths =
+        new ArrayList<>(image.map(server::paths).orElse(List.of(server.listPath())));
+    image.filter(this::followsReleases).map(server::latestPaths).ifPresent(paths::addAll);
+    return paths.stream().map(origin::concat).toList();
+  }
+
+  private static List<String> addresses(Path socket, Optional<JsonNode> image) {
+    String path =
+        URLEncoder.encode(socket.toAbsolutePath().toString(), UTF_8)
+            .replace("%2F", "/")
+            .replace("+", "%20");
+    return image.map(NbdDisks::namesOf).orElse(List.of("")).stream()
+        .map(export -> "nbd+unix:///%s?socket=%s".formatted(export, path))
+        .toList();
+  }
+
+  private void print(Printout printout, List<String> lines) throws IOException {
+    if (urlFile != null) {
+      AtomicFile.writePrivate(urlFile, String.join("\n", lines) + "\n");
+      note("the URLs are in " + urlFile);
+      return;
+    }
+    ObjectNode result = StrictJson.mapper().createObjectNode();
+    lines.forEach(result.putArray("urls")::add);
+    printout.result(result);
+    lines.forEach(printout::line);
+  }
+
+  /** A signal interrupts this thread, which is the usual end of a server. */
+  private void awaitStop() {
+    try {
+      new CountDownLatch(1).await();
+    } catch (InterruptedException e) {
+      note("stopped");
+    }
+  }
+}

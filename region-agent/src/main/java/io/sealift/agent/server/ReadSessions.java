@@ -1,0 +1,57 @@
+package io.sealift.agent.server;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.sealift.agent.server.AnnouncedTransfers.Announced;
+import io.sealift.delta.ReadRequest;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLongArray;
+
+/**
+ * The announced read sessions. A session allows any number of requests for blocks of one snapshot.
+ * It holds no thread and no data key. If a session is dropped, its client announces a new one. Safe
+ * for use by many threads.
+ */
+final class ReadSessions {
+  private static final int MAX_SESSIONS = 2048;
+  private static final Duration IDLE = Duration.ofMinutes(10);
+
+  /** Requests on several connections may overtake each other by this many numbers. */
+  private static final int WINDOW = 256;
+
+  /** {@code used} has the highest number of a request for each remainder by {@link #WINDOW}. */
+  private record Session(Announced announced, AtomicLongArray used) {}
+
+  private final Cache<String, Session> sessions =
+      Caffeine.newBuilder()
+          .maximumSize(MAX_SESSIONS)
+          .expireAfterAccess(IDLE)
+          .executor(Runnable::run)
+          .build();
+
+  void add(String id, Announced announced) {
+    sessions.put(id, new Session(announced, new AtomicLongArray(WINDOW)));
+  }
+
+  /**
+   * Returns the request's session. Empty if it is unknown, or the request is forged or repeated.
+   */
+  Optional<Announced> admit(ReadRequest request, String authorization) {
+    Session session = sessions.getIfPresent(request.sessionId());
+    if (session == null
+        || !MessageDigest.isEqual(
+            request.authorization(session.announced().key()).getBytes(US_ASCII),
+            authorization.getBytes(US_ASCII))) {
+      return Optional.empty();
+    }
+    long before =
+        session
+            .used()
+            .getAndAccumulate((int) (request.number() % WINDOW), request.number(), Math::max);
+    return before < request.number() ? Optional.of(session.announced()) : Optional.empty();
+  }
+}

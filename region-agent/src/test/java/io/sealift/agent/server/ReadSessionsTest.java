@@ -1,0 +1,66 @@
+package io.sealift.agent.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.copy.AccountId;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.SnapshotId;
+import io.sealift.copy.StopSignal;
+import io.sealift.delta.ReadRequest;
+import io.sealift.protocol.Transfer;
+import io.sealift.telemetry.Traces;
+import io.sealift.ticket.TransferTicket;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class ReadSessionsTest {
+  private final byte[] key = new byte[32];
+  private final ReadSessions sessions = new ReadSessions();
+
+  @BeforeEach
+  void announce() {
+    TransferTicket.Download ticket =
+        new TransferTicket.Download(
+            new AccountId("acme"),
+            new RegionId("north"),
+            new SnapshotId("s-1"),
+            Set.of(),
+            Instant.EPOCH);
+    sessions.add(
+        "one",
+        new AnnouncedTransfers.Announced(
+            "", ticket, StopSignal.NONE, key, Transfer.FULL, new Traces().begin()));
+  }
+
+  private static ReadRequest request(long number) {
+    return new ReadRequest("one", number, 0, "80", false);
+  }
+
+  private boolean admits(long number) {
+    return sessions.admit(request(number), request(number).authorization(key)).isPresent();
+  }
+
+  @Test
+  void eachNumberWorksOnceInAnyOrder() {
+    assertThat(LongStream.of(2, 1, 2, 257, 1, 257, 3).filter(this::admits))
+        .containsExactly(2L, 1L, 257L, 3L);
+  }
+
+  @Test
+  void anAlteredRequestIsRefusedAndUsesNoNumber() {
+    String proof = request(1).authorization(key);
+    assertThat(
+            List.of(
+                request(257),
+                new ReadRequest("one", 1, 1, "80", false),
+                new ReadRequest("one", 1, 0, "40", false),
+                new ReadRequest("one", 1, 0, "80", true),
+                new ReadRequest("two", 1, 0, "80", false)))
+        .allMatch(altered -> sessions.admit(altered, proof).isEmpty());
+    assertThat(admits(1)).isTrue();
+  }
+}
