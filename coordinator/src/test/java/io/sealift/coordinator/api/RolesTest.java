@@ -30,6 +30,7 @@ final class RolesTest {
           "POST /v1/sign-in-links",
           "POST /v1/shares/drop",
           "POST /v1/images/:imageId/download",
+          "POST /v1/images/:imageId/read",
           "DELETE /v1/sessions/current");
 
   /** Takes no signature. */

@@ -2,6 +2,7 @@ package io.sealift.cli.backup;
 
 import io.sealift.cipher.Passphrase;
 import io.sealift.cli.client.ClusterFinder;
+import io.sealift.cli.client.HostName;
 import io.sealift.cli.client.OwnDirectories;
 import io.sealift.cli.init.KafkaOptions;
 import io.sealift.cli.terminal.CommandFailure;
@@ -27,7 +28,6 @@ import picocli.CommandLine.Parameters;
  */
 final class BackupOptions {
   private static final Path INSTALLED = Path.of("/etc/sealift");
-  private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
   private static final int MIN_PASSPHRASE = 12;
   private static final int MAX_PASSPHRASE_BYTES = 4096;
 
@@ -132,10 +132,7 @@ final class BackupOptions {
   }
 
   private String machine() throws IOException, CommandFailure {
-    String name =
-        machine != null
-            ? machine
-            : Files.exists(HOST_NAME) ? Files.readAllLines(HOST_NAME).get(0).strip() : "";
+    String name = machine != null ? machine : HostName.read().orElse("");
     if (!name.matches("[A-Za-z0-9._-]{1,100}")) {
       throw new CommandFailure(
           ExitCode.USAGE,

@@ -78,13 +78,15 @@ class ConstantTimeTest {
             "SignInLink.isSignedWith",
             "ChannelSource.matches",
             "Hashes.equal",
+            "ReadSessions.admit",
             "RecordSignature.equal",
             "RpcSignature.matches",
             "SegmentOpener.holds",
             "SegmentOpener.requireGenuine",
             "SessionToken.hasPageSecret",
             "SessionToken.isSignedWith",
-            "UnverifiedManifest.verify");
+            "UnverifiedManifest.verify",
+            "UrlSecret.below");
   }
 
   @Test

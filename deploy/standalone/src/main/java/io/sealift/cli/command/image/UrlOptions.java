@@ -2,6 +2,7 @@ package io.sealift.cli.command.image;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.sealift.cli.client.HostName;
 import io.sealift.cli.client.SavedContexts;
 import io.sealift.cli.serve.UrlServer;
 import io.sealift.cli.terminal.CommandFailure;
@@ -12,8 +13,6 @@ import io.sealift.protocol.Endpoint;
 import io.sealift.signature.Hashes;
 import io.sealift.tls.CertificateFiles;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
@@ -155,14 +154,12 @@ final class UrlOptions {
     return origin.replaceFirst(tls.isEmpty() ? ":80$" : ":443$", "");
   }
 
-  private String shownHost(String bound) throws CommandFailure {
+  private String shownHost(String bound) throws CommandFailure, IOException {
     if (host != null) {
       return host;
     }
-    try {
-      return ALL_ADDRESSES.contains(bound) ? InetAddress.getLocalHost().getHostName() : bound;
-    } catch (UnknownHostException e) {
-      throw usage("--host: must be given, because this machine's name does not resolve");
-    }
+    return ALL_ADDRESSES.contains(bound)
+        ? HostName.read().orElseThrow(() -> usage("--host: give this machine's name"))
+        : bound;
   }
 }
