@@ -1,6 +1,7 @@
 package io.sealift.disk.image;
 
 import io.sealift.copy.SnapshotGeometry;
+import io.sealift.disk.FileDisk;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -96,10 +97,23 @@ public final class ImageInspector {
           case VHDX -> new VhdxInspection(file).sizeBytes();
           case VDI -> new VdiInspection(file).sizeBytes();
         };
+    requireSize(sizeBytes);
+    return sizeBytes;
+  }
+
+  /** Refuses a size that no disk can have. */
+  public static void requireSize(long sizeBytes) throws ImageRefusedException {
     if (sizeBytes < 1 || sizeBytes > SnapshotGeometry.MAX_SIZE_BYTES) {
       throw new ImageRefusedException("the disk's size must be 1 byte to 32 TiB");
     }
-    return sizeBytes;
+  }
+
+  /** Inspects a raw disk that is no file. Returns its kind if it does not look like a raw disk. */
+  public Optional<FileKind> inspectRaw(FileDisk.Bytes disk)
+      throws IOException, ImageRefusedException {
+    ImageBytes bytes = ImageBytes.of(disk);
+    sizeBytes(bytes, ImageFormat.RAW);
+    return FileKind.of(bytes).stream().findFirst();
   }
 
   private static void requireMark(ImageFormat declared, List<FileKind> kinds)

@@ -57,7 +57,7 @@ record NbdWire(ByteChannel channel) {
 
   /** Shortens a message from or for the peer, and removes its control characters. */
   static String printable(@Nullable String message) {
-    String line = String.valueOf(message).replaceAll("\\p{C}", " ");
+    String line = String.valueOf(message).replaceAll("[\\p{C}\\p{Z}]", " ");
     return line.substring(0, Math.min(line.length(), MAX_MESSAGE_CHARACTERS));
   }
 }

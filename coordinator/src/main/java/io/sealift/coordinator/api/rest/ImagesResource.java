@@ -1,6 +1,5 @@
 package io.sealift.coordinator.api.rest;
 
-
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.Response;

@@ -2,7 +2,6 @@ package io.sealift.cli.disk;
 
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
-import io.sealift.disk.FileDisk;
 import io.sealift.disk.image.DiskSource;
 import java.io.EOFException;
 import java.io.IOException;
@@ -15,7 +14,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 
 /** A local file or block device with a raw disk, which knows its holes. Thread-safe. */
-public final class DiskFile implements FileDisk.Bytes, AutoCloseable {
+public final class DiskFile implements LocalDisk {
 
   private final Path path;
   private final Identity identity;
@@ -61,19 +60,16 @@ public final class DiskFile implements FileDisk.Bytes, AutoCloseable {
     return sizeBytes;
   }
 
-  /** Throws if the file has changed since it was opened. */
-  void requireIntact() throws IOException {
+  @Override
+  public void requireIntact() throws IOException {
     if (!Identity.of(path).equals(identity)) {
       throw new LocalFileException("%s changed during the import".formatted(path));
     }
   }
 
-  /** Creates the error for a file that differs from the data that was imported earlier. */
-  LocalFileException differs(int segment) throws IOException {
-    requireIntact();
-    return new LocalFileException.Differs(
-        "%s is not the disk that this import started with: segment %d differs"
-            .formatted(path, segment));
+  @Override
+  public String shown() {
+    return path.toString();
   }
 
   @Override

@@ -26,7 +26,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class ImageUpload {
 
-  private final List<DiskFile> disks;
+  private final List<LocalDisk> disks;
   private final int connections;
   private final Duration patience;
   private final Transfer transfer;
@@ -50,7 +50,7 @@ public final class ImageUpload {
    *
    * @param transfer how blocks are sent
    */
-  public ImageUpload(List<DiskFile> disks, int connections, Duration patience, Transfer transfer) {
+  public ImageUpload(List<LocalDisk> disks, int connections, Duration patience, Transfer transfer) {
     this.disks = List.copyOf(disks);
     this.connections = connections;
     this.patience = patience;
@@ -84,8 +84,8 @@ public final class ImageUpload {
         retries.pause();
       }
     }
-    for (DiskFile disk : disks) {
-      disk.requireIntact();
+    for (LocalDisk disk : disks) {
+      disk.requireIntactAtEnd();
     }
     return dataSegments();
   }
@@ -105,8 +105,8 @@ public final class ImageUpload {
     expect(offer, all);
     new SegmentTransfers(offer, offers, connections, patience)
         .run(all, this::compare, () -> report(progress), progress::retrying);
-    for (DiskFile disk : disks) {
-      disk.requireIntact();
+    for (LocalDisk disk : disks) {
+      disk.requireIntactAtEnd();
     }
   }
 
@@ -145,7 +145,7 @@ public final class ImageUpload {
   private void compare(
       AgentClient agent, TransferOffer.OfferedDisk offered, SegmentTransfers.Piece piece)
       throws IOException, InterruptedException, FailureException {
-    DiskFile file = disks.get(piece.disk());
+    LocalDisk file = disks.get(piece.disk());
     Disk disk = new FileDisk(file, offered.geometry());
     int segment = piece.segment();
     Blocks blocks = disk.dataBlocks(segment);
@@ -153,7 +153,7 @@ public final class ImageUpload {
     if (hasData == blocks.isEmpty()
         || (hasData
             && !agent.digest(offered, segment).equals(disk.digest(blocks, StopSignal.NONE)))) {
-      throw file.differs(segment);
+      throw differs(file, segment);
     }
     count(piece, blocks);
   }
@@ -245,7 +245,7 @@ public final class ImageUpload {
   private void settle(
       AgentClient agent, TransferOffer.OfferedDisk offered, SegmentTransfers.Piece piece)
       throws IOException, InterruptedException, FailureException {
-    DiskFile file = disks.get(piece.disk());
+    LocalDisk file = disks.get(piece.disk());
     Disk disk = new FileDisk(file, offered.geometry());
     int segment = piece.segment();
     Blocks blocks = disk.dataBlocks(segment);
@@ -255,7 +255,7 @@ public final class ImageUpload {
           || !agent
               .uploadedDigest(offered, segment, attempt.get())
               .equals(disk.digest(blocks, StopSignal.NONE))) {
-        throw file.differs(segment);
+        throw differs(file, segment);
       }
     } else if (!blocks.isEmpty()) {
       file.requireIntact();
@@ -272,7 +272,7 @@ public final class ImageUpload {
       SegmentTransfers.Piece piece,
       Blocks blocks)
       throws IOException, InterruptedException, FailureException {
-    DiskFile file = disks.get(piece.disk());
+    LocalDisk file = disks.get(piece.disk());
     AtomicLong settled = new AtomicLong();
     AtomicLong transferred = new AtomicLong();
     moving.put(piece, settled);
@@ -295,5 +295,14 @@ public final class ImageUpload {
     } finally {
       moving.remove(piece);
     }
+  }
+
+  /** Creates the error for a disk that differs from the data that was imported earlier. */
+  private static LocalFileException differs(LocalDisk disk, int segment)
+      throws IOException, InterruptedException {
+    disk.requireIntact();
+    return new LocalFileException.Differs(
+        "%s is not the disk that this import started with: segment %d differs"
+            .formatted(disk.shown(), segment));
   }
 }

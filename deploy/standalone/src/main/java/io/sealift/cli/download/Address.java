@@ -1,6 +1,7 @@
 package io.sealift.cli.download;
 
 import io.sealift.cli.client.Urls;
+import io.sealift.disk.nbd.NbdAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
@@ -74,6 +75,9 @@ public final class Address {
 
   /** Replaces the credentials and the query of a URL in an argument by placeholders. */
   public static String withoutSecrets(String argument) {
+    if (NbdAddress.hasForm(argument.replaceFirst("^--[a-z-]+=", ""))) {
+      return argument;
+    }
     return argument
         .replaceFirst(UNCLEAR + "|://[^/?#]*@", "://USER:PASSWORD@")
         .replaceFirst("(?s)(://[^?#]*)[?#].*", "$1?QUERY");

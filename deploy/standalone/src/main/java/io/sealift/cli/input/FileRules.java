@@ -1,5 +1,6 @@
 package io.sealift.cli.input;
 
+import io.sealift.cli.disk.NbdSnapshot;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.disk.image.DiskSource;
@@ -115,8 +116,21 @@ public record FileRules(Optional<ImageFormat> format, boolean allowsTruncated) {
 
   InspectedImage inspect(DiskSource source, ImageFormat declared)
       throws IOException, ImageRefusedException {
-    return (allowsTruncated ? ImageInspector.allowingTruncated() : new ImageInspector())
-        .inspect(source, declared);
+    return inspector().inspect(source, declared);
+  }
+
+  /** An export is read in place, so it must be a raw disk. */
+  void inspect(NbdSnapshot export) throws IOException, ImageRefusedException {
+    Optional<FileKind> kind = inspector().inspectRaw(export);
+    if (kind.isPresent() && !isRaw()) {
+      throw new ImageRefusedException(
+          "it looks like %s; import the file itself, or add %s"
+              .formatted(kind.get().label(), AS_RAW));
+    }
+  }
+
+  private ImageInspector inspector() {
+    return allowsTruncated ? ImageInspector.allowingTruncated() : new ImageInspector();
   }
 
   private boolean isRaw() {

@@ -2,7 +2,9 @@ package io.sealift.cli.input;
 
 import io.sealift.cli.disk.BlockDevice;
 import io.sealift.cli.disk.DiskFile;
+import io.sealift.cli.disk.LocalDisk;
 import io.sealift.cli.disk.LocalFileException;
+import io.sealift.cli.disk.NbdSnapshot;
 import io.sealift.cli.disk.VmLock;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
@@ -11,6 +13,7 @@ import io.sealift.disk.image.FileKind;
 import io.sealift.disk.image.ImageInspector;
 import io.sealift.disk.image.ImageRefusedException;
 import io.sealift.disk.image.InspectedImage;
+import io.sealift.disk.nbd.NbdAddress;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.AccessDeniedException;
@@ -30,7 +33,7 @@ public final class InspectedFiles implements AutoCloseable {
   private final Workspace workspace;
   private final List<DiskFile.Identity> identities = new ArrayList<>();
   private final List<RawDisk> raw = new ArrayList<>();
-  private final List<DiskFile> disks = new ArrayList<>();
+  private final List<LocalDisk> disks = new ArrayList<>();
   private Optional<String> bootMode = Optional.empty();
 
   private InspectedFiles(FileRules rules, Workspace workspace) {
@@ -45,12 +48,19 @@ public final class InspectedFiles implements AutoCloseable {
    * @throws CommandFailure if a file is refused, or cannot be converted
    */
   public static InspectedFiles open(
-      List<Path> files, FileRules rules, Workspace workspace, Optional<PipedDisk> piped)
+      List<? extends DiskInput> inputs,
+      FileRules rules,
+      Workspace workspace,
+      Optional<PipedDisk> piped)
       throws IOException, InterruptedException, CommandFailure {
     InspectedFiles source = new InspectedFiles(rules, workspace);
     try {
-      for (Path file : files) {
-        source.add(file, piped.filter(any -> file.equals(PipedDisk.ARGUMENT)));
+      for (DiskInput input : inputs) {
+        if (input instanceof DiskInput.FromFile file) {
+          source.add(file.path(), piped.filter(any -> file.path().equals(PipedDisk.ARGUMENT)));
+        } else {
+          source.add(((DiskInput.FromNbd) input).address());
+        }
       }
       return source;
     } catch (IOException | InterruptedException | CommandFailure e) {
@@ -60,11 +70,11 @@ public final class InspectedFiles implements AutoCloseable {
   }
 
   /** The raw disks, in order. An OVA may give several. */
-  public List<DiskFile> disks() {
+  public List<LocalDisk> disks() {
     return List.copyOf(disks);
   }
 
-  /** Where the bytes of {@link #disks} are, until this is closed. */
+  /** Where the bytes of {@link #disks} are, until this is closed. NBD exports have no entry. */
   public List<RawDisk> files() {
     return List.copyOf(raw);
   }
@@ -77,6 +87,21 @@ public final class InspectedFiles implements AutoCloseable {
   /** {@code BIOS} or {@code UEFI}, if the first file is an OVA that states it. */
   public Optional<String> bootMode() {
     return bootMode;
+  }
+
+  private void add(NbdAddress address) throws IOException, InterruptedException, CommandFailure {
+    try {
+      NbdSnapshot export = new NbdSnapshot(address);
+      disks.add(export);
+      rules.inspect(export);
+    } catch (ImageRefusedException e) {
+      throw new CommandFailure(ExitCode.REFUSED, "%s: %s".formatted(address, e.getMessage()), e);
+    } catch (IOException e) {
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      }
+      throw new CommandFailure(ExitCode.FAILED, String.valueOf(e.getMessage()), e);
+    }
   }
 
   private void add(Path file, Optional<PipedDisk> piped)
@@ -136,10 +161,10 @@ public final class InspectedFiles implements AutoCloseable {
       workspace.release(file.path());
       kind = new ImageInspector().otherThanRaw(source);
     }
-    FileRules own = raw.isEmpty() ? rules : rules.ofDataDisk(shown, kind);
+    FileRules own = disks.isEmpty() ? rules : rules.ofDataDisk(shown, kind);
     if (own.isOva(shown, kind)) {
       OvaArchive ova = new OvaArchive(source, workspace);
-      bootMode = raw.isEmpty() ? ova.bootMode() : bootMode;
+      bootMode = disks.isEmpty() ? ova.bootMode() : bootMode;
       return ova.disks(rules);
     }
     InspectedImage image = rules.inspect(source, own.formatOf(shown, kind));
@@ -153,7 +178,7 @@ public final class InspectedFiles implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    for (DiskFile disk : disks) {
+    for (LocalDisk disk : disks) {
       disk.close();
     }
     workspace.close();

@@ -3,6 +3,7 @@ package io.sealift.cli.role;
 import io.sealift.cli.client.ClientSettings;
 import io.sealift.cli.client.OwnDirectories;
 import io.sealift.cli.command.ByteCount;
+import io.sealift.cli.input.DiskInput;
 import io.sealift.cli.input.FileRules;
 import io.sealift.cli.input.InspectedFiles;
 import io.sealift.cli.input.RawDisk;
@@ -118,7 +119,7 @@ public final class DemoCommand implements Callable<Integer> {
   private InspectedFiles ownImage() throws IOException, InterruptedException, CommandFailure {
     Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
     return InspectedFiles.open(
-        Optional.ofNullable(image).stream().toList(),
+        Optional.ofNullable(image).map(DiskInput.FromFile::new).stream().toList(),
         new FileRules(stated(), false),
         new Workspace(
             temporary,

@@ -14,6 +14,7 @@ import io.sealift.disk.image.FileKind;
 import io.sealift.disk.image.ImageFormat;
 import io.sealift.disk.image.ImageInspector;
 import io.sealift.disk.image.ImageRefusedException;
+import io.sealift.disk.nbd.ScriptedPeer;
 import io.sealift.protocol.ForeignText;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -35,7 +36,9 @@ public enum FuzzedParser {
   OVF,
   MANIFEST,
   COMPRESSION,
-  CHECKSUMS;
+  CHECKSUMS,
+  NBD_REQUESTS,
+  NBD_REPLIES;
 
   private static final int SECTOR = 512;
   private static final Path FILE = Path.of("fuzzed");
@@ -78,6 +81,8 @@ public enum FuzzedParser {
                   "",
                   kind(packed).flatMap(Compression::of).orElse(Compression.GZIP));
             }
+            case NBD_REQUESTS -> new ScriptedPeer(bytes).runServer();
+            case NBD_REPLIES -> new ScriptedPeer(bytes).runClient();
             case CHECKSUMS -> ChecksumList.find(bytes, "vm.ovf");
           };
     }

@@ -43,7 +43,7 @@ class InspectedFilesTest {
     Workspace workspace = new Workspace(directory, 1 << 20, ProgressDisplay.SILENT, notes::add);
     try (InspectedFiles source =
         InspectedFiles.open(
-            List.of(PipedDisk.ARGUMENT),
+            List.of(new DiskInput.FromFile(PipedDisk.ARGUMENT)),
             new FileRules(Optional.empty(), false),
             workspace,
             Optional.of(piped))) {

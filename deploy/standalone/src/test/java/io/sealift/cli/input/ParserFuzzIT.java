@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.code_intelligence.jazzer.Jazzer;
 import io.sealift.disk.image.QemuImg;
+import io.sealift.disk.nbd.ScriptedPeer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -31,6 +32,8 @@ class ParserFuzzIT {
     assumeTrue(QemuImg.available(), "qemu-img is not installed");
     seedDisks();
     seedArchives();
+    seed(FuzzedParser.NBD_REQUESTS, ScriptedPeer.requests());
+    seed(FuzzedParser.NBD_REPLIES, new ScriptedPeer(ScriptedPeer.requests()).runServer());
 
     String log =
         run(

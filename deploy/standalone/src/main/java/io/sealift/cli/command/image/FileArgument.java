@@ -4,10 +4,11 @@ import io.sealift.cli.download.Address;
 import io.sealift.cli.input.PipedDisk;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
+import io.sealift.disk.nbd.NbdAddress;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** The {@code FILE} of an import: a local file, standard input or a URL. */
+/** The {@code FILE} of an import: a local file, standard input, a URL or an NBD export. */
 sealed interface FileArgument {
   /** A file or a block device, or {@link PipedDisk#ARGUMENT} for standard input. */
   record Local(Path path) implements FileArgument {
@@ -16,6 +17,14 @@ sealed interface FileArgument {
       return path.equals(PipedDisk.ARGUMENT)
           ? Optional.empty()
           : Optional.ofNullable(path.getFileName()).map(Path::toString);
+    }
+  }
+
+  /** The export of an NBD server. Its name, such as {@code vda}, is no name for an image. */
+  record Export(NbdAddress address) implements FileArgument {
+    @Override
+    public Optional<String> fileName() {
+      return Optional.empty();
     }
   }
 
@@ -40,6 +49,9 @@ sealed interface FileArgument {
    */
   static FileArgument parse(String text, String label) throws CommandFailure {
     try {
+      if (NbdAddress.isMeant(text.strip())) {
+        return new Export(NbdAddress.parse(text.strip()));
+      }
       return Address.isUrl(text.strip())
           ? new Remote(Address.parse(text.strip()))
           : new Local(Path.of(text));

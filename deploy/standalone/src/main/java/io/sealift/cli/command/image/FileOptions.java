@@ -1,7 +1,9 @@
 package io.sealift.cli.command.image;
 
 import io.sealift.cli.command.ByteCount;
+import io.sealift.cli.download.Address;
 import io.sealift.cli.download.DownloadDirectory;
+import io.sealift.cli.input.DiskInput;
 import io.sealift.cli.input.FileRules;
 import io.sealift.cli.input.InspectedFiles;
 import io.sealift.cli.input.PipedDisk;
@@ -10,6 +12,7 @@ import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.ProgressDisplay;
 import io.sealift.disk.image.ImageFormat;
+import io.sealift.disk.nbd.NbdAddress;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -23,15 +26,18 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
 
 /** The options that say how an import reads its files. */
 final class FileOptions {
   @Option(
       names = "--data-disk",
       paramLabel = "FILE",
-      description = "Data disk; repeat the option for more.")
-  private List<Path> dataDisks = new ArrayList<>();
+      converter = DataDisk.class,
+      description = "Data disk, as a file or an NBD export; repeat the option for more.")
+  private List<DiskInput> dataDisks = new ArrayList<>();
 
   @Option(
       names = "--format",
@@ -64,21 +70,44 @@ final class FileOptions {
       description = "Directory for downloads, unpacked and converted disks, and standard input.")
   private @Nullable Path temporaryDirectory;
 
+  /** Reads the value of {@code --data-disk}. */
+  static final class DataDisk implements ITypeConverter<DiskInput> {
+    @Override
+    public DiskInput convert(String text) {
+      if (NbdAddress.isMeant(text)) {
+        try {
+          return new DiskInput.FromNbd(NbdAddress.parse(text));
+        } catch (IllegalArgumentException e) {
+          throw new TypeConversionException(e.getMessage());
+        }
+      }
+      if (text.isBlank() || Address.isUrl(text.strip())) {
+        throw new TypeConversionException("must be a local path or an NBD export");
+      }
+      return new DiskInput.FromFile(Path.of(text));
+    }
+  }
+
   /** Refuses mistakes before a download or a conversion, which may take long. */
   void check(FileArgument first) throws IOException, CommandFailure {
     if (sizeBytes != null
         && !first.equals(new FileArgument.Local(PipedDisk.ARGUMENT))
-        && !dataDisks.contains(PipedDisk.ARGUMENT)) {
+        && !dataDisks.contains(new DiskInput.FromFile(PipedDisk.ARGUMENT))) {
       throw new CommandFailure(ExitCode.USAGE, "--size: is only for standard input");
     }
-    for (Path file : dataDisks) {
-      if (!file.equals(PipedDisk.ARGUMENT) && Files.notExists(file)) {
-        throw new NoSuchFileException(file.toString());
+    if (first instanceof FileArgument.Export && format != null && format != ImageFormat.RAW) {
+      throw new CommandFailure(ExitCode.USAGE, "--format: an NBD export must be raw");
+    }
+    for (DiskInput disk : dataDisks) {
+      if (disk instanceof DiskInput.FromFile file
+          && !file.path().equals(PipedDisk.ARGUMENT)
+          && Files.notExists(file.path())) {
+        throw new NoSuchFileException(file.path().toString());
       }
     }
   }
 
-  List<Path> dataDisks() {
+  List<DiskInput> dataDisks() {
     return dataDisks;
   }
 
@@ -97,7 +126,7 @@ final class FileOptions {
       ImportInput origin, InputStream input, ProgressDisplay display, Consumer<String> notes)
       throws IOException, InterruptedException, CommandFailure {
     return InspectedFiles.open(
-        Stream.concat(Stream.of(origin.path()), dataDisks.stream()).toList(),
+        Stream.concat(Stream.of(origin.disk()), dataDisks.stream()).toList(),
         new FileRules(format(), allowsTruncated),
         new Workspace(temporary(), maxUnpackedBytes, display, notes),
         Optional.of(new PipedDisk(input, Optional.ofNullable(sizeBytes), origin.pipedChecksum())));

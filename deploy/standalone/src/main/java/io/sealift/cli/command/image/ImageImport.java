@@ -7,8 +7,8 @@ import io.sealift.cli.client.JobWatcher;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.client.RestFailure;
 import io.sealift.cli.command.FollowingCommand;
-import io.sealift.cli.disk.DiskFile;
 import io.sealift.cli.disk.ImageUpload;
+import io.sealift.cli.disk.LocalDisk;
 import io.sealift.cli.disk.LocalFileException;
 import io.sealift.cli.disk.TransferRefusedException;
 import io.sealift.cli.input.InspectedFiles;
@@ -51,6 +51,7 @@ public final class ImageImport extends FollowingCommand {
       description = {
         "A URL, a file, a block device, or - for standard input. The formats are raw, qcow2, vmdk,"
             + " vhd, vhdx, vdi and OVA, also compressed as gz, xz, zst or bz2.",
+        "nbd+unix:///EXPORT?socket=PATH reads a snapshot of a running VM.",
         "It is the system disk. An OVA gives all its disks."
       })
   private String argument = "";
@@ -291,7 +292,7 @@ public final class ImageImport extends FollowingCommand {
         .put("sentBytes", upload.sentBytes())
         .put("upToDate", false);
     printout.line(result.path("imageId").asText());
-    long sizeBytes = source.disks().stream().mapToLong(DiskFile::sizeBytes).sum();
+    long sizeBytes = source.disks().stream().mapToLong(LocalDisk::sizeBytes).sum();
     note(
         "Imported as %s: size %s, sent %s"
             .formatted(

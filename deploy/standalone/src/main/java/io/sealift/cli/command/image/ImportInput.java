@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.disk.DiskFile;
 import io.sealift.cli.download.Checksum;
 import io.sealift.cli.download.Download;
+import io.sealift.cli.input.DiskInput;
 import io.sealift.cli.input.PipedDisk;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
@@ -47,7 +48,7 @@ final class ImportInput implements AutoCloseable {
   }
 
   /** The field {@code importedFrom} of the request. A local file without a checksum has none. */
-  Optional<ObjectNode> describe(Optional<ImageFormat> format, List<Path> dataDisks) {
+  Optional<ObjectNode> describe(Optional<ImageFormat> format, List<DiskInput> dataDisks) {
     List<String> readAs = readAs(format, dataDisks);
     ObjectNode described = StrictJson.mapper().createObjectNode();
     expected.ifPresent(sum -> described.put("checksum", sum.toString()));
@@ -58,7 +59,7 @@ final class ImportInput implements AutoCloseable {
   }
 
   /** What decides, beside its bytes, which disks the file gives. */
-  private List<String> readAs(Optional<ImageFormat> format, List<Path> dataDisks) {
+  private List<String> readAs(Optional<ImageFormat> format, List<DiskInput> dataDisks) {
     List<String> choices = new ArrayList<>();
     format.ifPresent(stated -> choices.add(stated.label()));
     if (!dataDisks.isEmpty()) {
@@ -67,9 +68,18 @@ final class ImportInput implements AutoCloseable {
     return choices;
   }
 
-  /** Where the file is, or will be after {@link #fetch}. */
+  /** Where the file is, or will be after {@link #fetch}. For an export, it is the socket. */
   Path path() {
+    if (file instanceof FileArgument.Export export) {
+      return export.address().socket();
+    }
     return file instanceof FileArgument.Local local ? local.path() : download.orElseThrow().file();
+  }
+
+  DiskInput disk() {
+    return file instanceof FileArgument.Export export
+        ? new DiskInput.FromNbd(export.address())
+        : new DiskInput.FromFile(path());
   }
 
   /** The checksum for standard input, which is checked while it is read. */

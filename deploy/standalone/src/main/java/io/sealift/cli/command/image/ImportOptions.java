@@ -82,7 +82,7 @@ final class ImportOptions {
       throw new CommandFailure(
           ExitCode.USAGE,
           "--name: is needed with "
-              + (file instanceof FileArgument.Remote ? "this URL" : "standard input"));
+              + (file instanceof FileArgument.Local ? "standard input" : "this URL"));
     }
     ObjectNode request =
         StrictJson.mapper()

@@ -53,6 +53,9 @@ final class SourceOptions {
     if (checksum != null && noChecksum) {
       throw usage("--checksum and --no-checksum exclude each other");
     }
+    if (checksum != null && file instanceof FileArgument.Export) {
+      throw usage("--checksum: is not for an NBD export");
+    }
     if (checksum == null && !noChecksum && file instanceof FileArgument.Remote) {
       throw usage("a URL needs --checksum sha256:HEX, --checksum URL-OF-A-LIST or --no-checksum");
     }
