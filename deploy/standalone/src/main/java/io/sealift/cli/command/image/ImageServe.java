@@ -1,7 +1,5 @@
 package io.sealift.cli.command.image;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.client.RestClient;
@@ -16,11 +14,11 @@ import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.Wording;
+import io.sealift.disk.nbd.NbdAddress;
 import io.sealift.disk.nbd.NbdServer;
 import io.sealift.file.AtomicFile;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
-import java.net.URLEncoder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -175,12 +173,8 @@ public final class ImageServe extends ClientCommand {
   }
 
   private static List<String> addresses(Path socket, Optional<JsonNode> image) {
-    String path =
-        URLEncoder.encode(socket.toAbsolutePath().toString(), UTF_8)
-            .replace("%2F", "/")
-            .replace("+", "%20");
     return image.map(NbdDisks::namesOf).orElse(List.of("")).stream()
-        .map(export -> "nbd+unix:///%s?socket=%s".formatted(export, path))
+        .map(export -> new NbdAddress(export, socket.toAbsolutePath()).toString())
         .toList();
   }
 
