@@ -34,7 +34,7 @@ java_options() {
       # The heap holds 128 MiB of blocks. The whole process stays below 400 MiB.
       options+=(-Xms208m -Xmx256m -Xmn16m -XX:MaxDirectMemorySize=128m -XX:+UseSerialGC)
       options+=(-XX:Tier4InvocationThreshold=60000 -XX:Tier4CompileThreshold=60000) ;;
-    "image import" | "image export")
+    "image import" | "image export" | "disk create")
       # Only the second compiler uses the processor's instructions for digests. It must leave most other code alone.
       options+=(-Xmx384m -Xmn32m -XX:+UseSerialGC -XX:CompileThresholdScaling=4)
       options+=(-XX:Tier4InvocationThreshold=60000 -XX:Tier4CompileThreshold=60000)
@@ -75,9 +75,9 @@ class_path() {
   local IFS=: jars=("$library"/{sealift,picocli,jackson,slf4j,logback,jna}-*.jar)
   local ciphers=("$library"/*-native-ciphers.jar "$library"/bcprov-*.jar)
   case "${1-}" in
-    image | job | snapshot | key | status | region | agent | account | resource-group | context | login | version)
+    image | disk | job | snapshot | key | status | region | agent | account | resource-group | context | login | version)
       # These compare and compress blocks, and unpack files.
-      case "${2-}" in import | export | serve | @*) jars+=("$library"/{caffeine,hash4j,zstd-jni}-*.jar) ;; esac
+      case "${2-}" in import | export | serve | create | @*) jars+=("$library"/{caffeine,hash4j,zstd-jni}-*.jar) ;; esac
       case "${2-}" in serve) jars+=("$library"/{vertx,netty}-*.jar) ;; esac
       case "${2-}" in import | @*) jars+=("$library"/{commons-{codec,compress,io,lang3},xz}-*.jar) ;; esac ;;
     *) jars+=("$library/*") ;;

@@ -184,6 +184,9 @@ public final class MetricNames {
       meaning = "Images that other accounts share with the account; absent if there are none.")
   public static final String SHARED_IMAGES = "sealift.shared.images";
 
+  @Metric(kind = GAUGE, tags = "region", meaning = "Linked disks of VMs that hold an image.")
+  public static final String HOLDS = "sealift.holds";
+
   @Metric(
       kind = GAUGE,
       tags = "region, problem",

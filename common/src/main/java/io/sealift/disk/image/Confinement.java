@@ -136,6 +136,14 @@ final class Confinement implements AutoCloseable {
   }
 
   /** With {@code bwrap --clearenv}, the environment would still be in {@code /proc/1/environ}. */
+  /** Starts a program that reads no foreign format. It has secrets, so it writes no core dump. */
+  static Process startTrusted(List<String> command) throws IOException {
+    return withoutEnvironment(
+            join(ifInstalled("prlimit", "--core=0", "--"), command.toArray(String[]::new)))
+        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+        .start();
+  }
+
   private static ProcessBuilder withoutEnvironment(List<String> command) {
     ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().clear();

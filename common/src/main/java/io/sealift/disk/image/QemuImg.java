@@ -108,7 +108,7 @@ public final class QemuImg {
   public <E extends Exception> void convert(
       InspectedImage image, ImageFormat format, Path target, Pulse<E> pulse)
       throws IOException, InterruptedException, E {
-    Path program = Confinement.find(PROGRAM).orElseThrow(() -> new IOException(NOT_INSTALLED));
+    Path program = program();
     boolean ownTarget = !Files.exists(target);
     if (ownTarget) {
       Files.createFile(target);
@@ -118,7 +118,7 @@ public final class QemuImg {
       TemporaryFile.requireSpace(target);
       List<String> command = command(program, description(image, input(confinement)), format);
       long outputBytes = image.sizeBytes() + METADATA_ALLOWANCE;
-      run(confinement.start(command, target, memoryBytes, outputBytes), target, pulse);
+      run(confinement.start(command, target, memoryBytes, outputBytes), target, longest, pulse);
       requireSize(target, format, image.sizeBytes());
       converted = true;
     } finally {
@@ -126,6 +126,10 @@ public final class QemuImg {
         Files.deleteIfExists(target);
       }
     }
+  }
+
+  static Path program() throws IOException {
+    return Confinement.find(PROGRAM).orElseThrow(() -> new IOException(NOT_INSTALLED));
   }
 
   private Confinement confine(Path program, Path input) throws IOException, InterruptedException {
@@ -205,7 +209,8 @@ public final class QemuImg {
     }
   }
 
-  private <E extends Exception> void run(Process process, Path output, Pulse<E> pulse)
+  static <E extends Exception> void run(
+      Process process, Path output, Duration longest, Pulse<E> pulse)
       throws IOException, InterruptedException, E {
     ByteArrayOutputStream said = new ByteArrayOutputStream();
     long deadline = System.nanoTime() + longest.toNanos();

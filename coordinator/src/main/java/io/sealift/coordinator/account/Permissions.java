@@ -37,6 +37,10 @@ public final class Permissions {
           "POST /v1/images/:imageId/download",
           "GET /v1/images/:imageId/read",
           "POST /v1/images/:imageId/read",
+          "POST /v1/images/:imageId/holds",
+          "DELETE /v1/images/:imageId/holds/:holdId",
+          "POST /v1/images/:imageId/disk-keys",
+          "POST /v1/disk-keys/unwrap",
           "ecs:DescribeRegions",
           "ecs:DescribeImages",
           "ecs:DescribeImageFromFamily");
@@ -113,6 +117,11 @@ public final class Permissions {
         scope ->
             scope.regions().isEmpty()
                 || scope.regions().stream().map(RegionId::value).anyMatch(region::equals));
+  }
+
+  /** Refuses a name or a region outside the scope. The name needs no image. */
+  public static void requireName(Identity caller, FamilyId family, RegionId region) {
+    require(caller, scope -> caller.covers(family) && caller.covers(region));
   }
 
   /** The older version must be in the scope, too: an import shows which blocks that version has. */

@@ -41,6 +41,7 @@ import io.sealift.coordinator.api.rest.SharesResource;
 import io.sealift.coordinator.api.rest.SnapshotsResource;
 import io.sealift.coordinator.api.rest.TokensResource;
 import io.sealift.coordinator.api.rest.TransferOffers;
+import io.sealift.coordinator.api.rest.VmDisksResource;
 import io.sealift.coordinator.view.CatalogReader;
 import io.sealift.coordinator.view.FamilyReader;
 import io.sealift.coordinator.view.JobLookup;
@@ -217,6 +218,8 @@ public final class ApiServer implements AutoCloseable {
     new ImagesResource(services.view(), catalog, commands, services.clock()).addTo(routes);
     new DownloadsResource(services.view(), offers, services.clock()).addTo(routes);
     new SharesResource(services.view(), commands).addTo(routes);
+    new VmDisksResource(services.view(), commands, new AgentKeyUses(calls), regions.regions())
+        .addTo(routes);
     AgentFiles files = new AgentFiles(calls);
     new ExportsResource(services.view(), commands, files).addTo(routes);
     KeyTrials keyTrials = new KeyTrials(new AgentKeyTrials(calls));

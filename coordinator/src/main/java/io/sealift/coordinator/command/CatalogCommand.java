@@ -2,9 +2,11 @@ package io.sealift.coordinator.command;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.coordinator.state.ImageProfile.Traits;
+import io.sealift.copy.ImageId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 
 /** A change of images, snapshots, tags or aliases. Ids are not validated yet. */
 public sealed interface CatalogCommand extends Command {
@@ -21,9 +23,22 @@ public sealed interface CatalogCommand extends Command {
    * Deletes an image, with or without its snapshots. Outcome: the image's id.
    *
    * @param region the region that the image must be in, if the request names one
+   * @param force true to delete it in spite of holds
    */
-  record DeleteImage(Optional<String> region, String imageId, Retention snapshots)
+  record DeleteImage(
+      Optional<String> region, String imageId, Retention snapshots, Optional<Boolean> force)
+      implements CatalogCommand {
+    public DeleteImage(Optional<String> region, String imageId, Retention snapshots) {
+      this(region, imageId, snapshots, Optional.empty());
+    }
+  }
+
+  /** Holds an image for a linked disk. A repetition changes nothing. Outcome: the hold's id. */
+  record AddHold(ImageId imageId, UUID diskId, String host, String path)
       implements CatalogCommand {}
+
+  /** Removes a hold. Outcome: the hold's id. */
+  record RemoveHold(ImageId imageId, String holdId) implements CatalogCommand {}
 
   /** Deletes a snapshot, or cancels its creation. Outcome: the snapshot's id. */
   record DeleteSnapshot(String snapshotId) implements CatalogCommand {}

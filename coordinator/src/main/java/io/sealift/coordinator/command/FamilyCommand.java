@@ -52,7 +52,8 @@ public sealed interface FamilyCommand extends Command {
       String image,
       Optional<String> region,
       boolean allVersions,
-      CatalogCommand.Retention snapshots)
+      CatalogCommand.Retention snapshots,
+      Optional<Boolean> force)
       implements FamilyCommand {}
 
   /**

@@ -50,6 +50,10 @@ record CatalogDecider(
       return image.imageId().value();
     } else if (command instanceof CatalogCommand.DeleteImage delete) {
       return deleteImage(account, delete);
+    } else if (command instanceof CatalogCommand.AddHold add) {
+      return lifecycle.holds().add(account, add);
+    } else if (command instanceof CatalogCommand.RemoveHold remove) {
+      return lifecycle.holds().remove(account, remove);
     } else if (command instanceof CatalogCommand.DeleteSnapshot delete) {
       return deleteSnapshot(account, delete);
     } else if (command instanceof CatalogCommand.ModifyImage modify) {
@@ -155,7 +159,7 @@ record CatalogDecider(
   }
 
   private String deleteImage(AccountId account, CatalogCommand.DeleteImage delete) {
-    Image image = DeletionRules.image(state(), account, delete.region(), delete.imageId());
+    Image image = DeletionRules.image(state(), account, delete);
     new ImageRemoval(changes, lifecycle).delete(image, delete.snapshots());
     return image.imageId().value();
   }

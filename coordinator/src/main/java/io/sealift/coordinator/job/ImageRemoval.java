@@ -2,6 +2,7 @@ package io.sealift.coordinator.job;
 
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.rules.DeletionRules;
+import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.Suspended;
@@ -20,9 +21,10 @@ record ImageRemoval(Changes changes, TargetLifecycle lifecycle) {
     forget(image.imageId());
   }
 
-  /** Removes an image with its profile and shares. Its snapshots stay. */
+  /** Removes an image with its profile, shares and holds. Its snapshots stay. */
   void forget(ImageId imageId) {
     Optional<Image> image = changes.state().image(imageId);
+    Hold.on(changes.state(), imageId).forEach(lifecycle.holds()::end);
     changes.remove(Image.KIND + imageId);
     changes.remove(ImageProfile.KIND + imageId);
     List.copyOf(changes.state().byPrefix(Suspended.Share.prefix(imageId)).keySet())

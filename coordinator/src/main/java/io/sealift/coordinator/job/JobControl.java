@@ -3,6 +3,7 @@ package io.sealift.coordinator.job;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.AccountResources;
+import io.sealift.coordinator.rules.HoldRules;
 import io.sealift.coordinator.rules.QuotaRules;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
@@ -160,6 +161,10 @@ record JobControl(
    * of the failed round is not reused.
    */
   private void retry(CopyJob job, TargetCopy target) {
+    target
+        .imageId()
+        .flatMap(changes.state()::image)
+        .ifPresent(image -> HoldRules.requireNotReplaced(changes.state(), image));
     List<Snapshot> sources =
         job.sourceSnapshots().stream()
             .map(id -> changes.state().snapshot(id).orElseThrow())

@@ -5,6 +5,7 @@ import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.FamilyShare;
 import io.sealift.coordinator.state.FamilyVersions;
+import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImportedFrom;
 import io.sealift.coordinator.state.KeyRingRecord;
@@ -163,6 +164,23 @@ record JobEvents(IdSource ids) {
     data.put("version", image.version().number());
     data.put("imageId", image.imageId().value());
     return event("share." + change, image.version().family().toString(), now, data);
+  }
+
+  JobEventMessage hold(String change, Hold hold, Instant now) {
+    return event(
+        "hold." + change,
+        hold.imageId().value(),
+        now,
+        new TreeMap<>(
+            Map.of(
+                "account",
+                hold.account().value(),
+                "region",
+                hold.region().value(),
+                "holdId",
+                hold.holdId(),
+                "diskId",
+                hold.diskId().toString())));
   }
 
   private static Map<String, Object> shareData(FamilyId family, AccountId receiver) {

@@ -12,6 +12,7 @@ import io.sealift.coordinator.rules.ImportPlan;
 import io.sealift.coordinator.state.AcceptedRequest;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.ImageProfile.Traits;
@@ -179,6 +180,7 @@ final class JobFactory {
         plan.sourceImage().map(source -> addCopy(job, wanted, snapshots, source));
     wanted
         .existing()
+        .filter(vacant -> Hold.on(state(), vacant.imageId()).isEmpty())
         .ifPresent(
             vacant ->
                 new ImageRemoval(changes, lifecycle())

@@ -14,6 +14,7 @@ import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.HeldFamily;
+import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Restore;
@@ -124,8 +125,9 @@ record Replicator(
     boolean isBusy = false;
     for (Image image : running) {
       TargetCopy target = state().target(new TargetId(image.jobId(), region)).orElseThrow();
-      if (isOfRule(image)
-          && (!wanted.contains(image.version()) || isStuck(copies, image, target, next))) {
+      boolean isNeeded =
+          wanted.contains(image.version()) || !Hold.needing(state(), image).isEmpty();
+      if (isOfRule(image) && (!isNeeded || isStuck(copies, image, target, next))) {
         record(image.version(), region, Optional.empty());
         lifecycle.cancel(target);
       } else {

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job;
 
+import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.CopyOption;
 import io.sealift.coordinator.command.StackCommand;
 import io.sealift.coordinator.command.StackCommand.Kept;
@@ -9,6 +10,7 @@ import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.CopyPlan;
 import io.sealift.coordinator.rules.CopyRules;
 import io.sealift.coordinator.rules.DeletionRules;
+import io.sealift.coordinator.rules.HoldRules;
 import io.sealift.coordinator.rules.StackRules;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
@@ -101,6 +103,7 @@ record StackDecider(Changes changes, Policy policy, JobFactory jobs, TargetLifec
     }
     List<TargetCopy> targets = targets(stack);
     List<ImageId> finished = delete.images() == Kept.ALL ? List.of() : finished(account, targets);
+    targets.forEach(target -> HoldRules.requireCancellable(state(), target));
     end(targets);
     finished.forEach(lifecycle::forget);
     changes.put(stack.deleted(changes.time()));
@@ -138,7 +141,9 @@ record StackDecider(Changes changes, Policy policy, JobFactory jobs, TargetLifec
       return Optional.empty();
     }
     String id = image.get().imageId().value();
-    return Optional.of(DeletionRules.image(state(), account, Optional.empty(), id).imageId());
+    CatalogCommand.DeleteImage deletion =
+        new CatalogCommand.DeleteImage(Optional.empty(), id, CatalogCommand.Retention.KEEP);
+    return Optional.of(DeletionRules.image(state(), account, deletion).imageId());
   }
 
   /**
@@ -177,9 +182,9 @@ record StackDecider(Changes changes, Policy policy, JobFactory jobs, TargetLifec
   }
 
   /**
-   * Cancels the open copies and deletes the finished ones. Images that are shared, exported or
-   * being copied are kept, because others may rely on them. The rollback is not repeated for them
-   * later.
+   * Cancels the open copies and deletes the finished ones. Images that are held, shared, exported
+   * or being copied are kept, because others may rely on them. The rollback is not repeated for
+   * them later.
    */
   private void rollBack(Stack stack) {
     end(targets(stack));

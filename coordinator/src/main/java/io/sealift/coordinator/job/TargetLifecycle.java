@@ -200,7 +200,7 @@ final class TargetLifecycle {
               .formatted(target.region()));
     }
     end(target, new TargetState.Cancelled(now, bytesDone(target)));
-    target.imageId().ifPresent(this::forget);
+    target.imageId().flatMap(state()::image).ifPresent(holds()::cancelled);
     evaluateJob(target.jobId());
   }
 
@@ -240,6 +240,10 @@ final class TargetLifecycle {
       }
     }
     changes.direct(target.jobId());
+  }
+
+  HoldDecider holds() {
+    return new HoldDecider(changes, this, ids, now);
   }
 
   VersionLedger versions() {

@@ -5,6 +5,7 @@ import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.DeletionRules;
 import io.sealift.coordinator.rules.FieldRules;
+import io.sealift.coordinator.rules.HoldRules;
 import io.sealift.coordinator.rules.ImageReference;
 import io.sealift.coordinator.rules.ReplicationRules;
 import io.sealift.coordinator.state.ClusterState;
@@ -160,6 +161,9 @@ record VersionDecider(
     }
     for (Image image : images) {
       DeletionRules.requireUnused(state(), image);
+      if (!delete.force().orElse(false)) {
+        HoldRules.requireNone(state(), image);
+      }
       if (region.isPresent()) {
         DeletionRules.requireNotKept(state(), image);
       }

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.rules;
 
+import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.CatalogCommand.CancelCopy;
 import io.sealift.coordinator.refusal.Reason;
 import io.sealift.coordinator.refusal.RefusedException;
@@ -31,22 +32,25 @@ public final class DeletionRules {
       throw new RefusedException(Reason.NOT_A_COPY, "imageId", image.imageId());
     }
     return switch (image.status()) {
-      case WAITING, CREATING -> image;
+      case WAITING, CREATING -> {
+        HoldRules.requireNone(state, image);
+        yield image;
+      }
       case AVAILABLE, DAMAGED, LOST -> throw new RefusedException(Reason.COPY_COMPLETED, "imageId");
       case CREATE_FAILED -> throw new RefusedException(Reason.COPY_FAILED, "imageId");
     };
   }
 
-  /**
-   * Returns the image to delete.
-   *
-   * @param region the region that the image must be in, if the request names one
-   */
+  /** Returns the image to delete. */
   public static Image image(
-      ClusterState state, AccountId account, Optional<String> region, String imageId) {
-    Image image = new AccountResources(state, account).requireImage(region, imageId);
+      ClusterState state, AccountId account, CatalogCommand.DeleteImage request) {
+    Image image =
+        new AccountResources(state, account).requireImage(request.region(), request.imageId());
     requireIdle(state, image);
     requireNotKept(state, image);
+    if (!request.force().orElse(false)) {
+      HoldRules.requireNone(state, image);
+    }
     return image;
   }
 

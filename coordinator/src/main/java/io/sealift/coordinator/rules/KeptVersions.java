@@ -2,6 +2,7 @@ package io.sealift.coordinator.rules;
 
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.FamilyVersions;
+import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Restore;
@@ -67,6 +68,9 @@ public record KeptVersions(List<VersionId> wanted, Set<VersionId> expired) {
     }
     if (isNewestOfRegion(family, image)) {
       return Optional.of("it is the newest released version in this region");
+    }
+    if (!Hold.needing(family.state(), image).isEmpty()) {
+      return Optional.of("linked disks hold it");
     }
     try {
       DeletionRules.requireUnused(family.state(), image);

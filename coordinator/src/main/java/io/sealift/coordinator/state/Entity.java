@@ -49,6 +49,7 @@ public sealed interface Entity
         Family,
         FamilyShare,
         HeldFamily,
+        Hold,
         Version,
         Suspended {
   /** The record's key: {@code <kind>/<name>}. */

@@ -64,6 +64,13 @@ public record FamilyVersions(ClusterState state, FamilyId id, AccountId viewer) 
     return image.status() == Image.Status.CREATE_FAILED || image.status() == Image.Status.LOST;
   }
 
+  /** Returns the copy that took the place of a vacant image. A {@link Hold} keeps both. */
+  public Optional<Image> replacement(Image image) {
+    return isVacant(image)
+        ? in(image.version(), image.region()).filter(other -> !isVacant(other))
+        : Optional.empty();
+  }
+
   /** Whether one of the version's images was complete once. */
   public boolean isFinished(Version version) {
     return images(version.id()).anyMatch(Image::isFinished);

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.state;
 
+import io.sealift.copy.AccountId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import java.util.Collections;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Derived index: how many jobs, and how many targets of each region, are in each state. Also counts
- * the finished images of each key.
+ * the finished images of each key, and the holds.
  */
 public final class StateCounts {
   private static final Set<Image.Status> FINISHED =
@@ -22,6 +23,9 @@ public final class StateCounts {
   private final Map<CopyJob.State, Long> jobs = new EnumMap<>(CopyJob.State.class);
   private final Map<RegionId, Map<Class<?>, Long>> targets = new TreeMap<>();
   private final Map<KeyReference, Long> images = new HashMap<>();
+
+  private final Map<AccountId, Long> holdsOfAccounts = new HashMap<>();
+  private final Map<RegionId, Long> holdsInRegions = new HashMap<>();
 
   void changed(@Nullable Entity before, @Nullable Entity after) {
     count(before, -1);
@@ -33,6 +37,9 @@ public final class StateCounts {
       jobs.merge(job.state(), more, StateCounts::sum);
     } else if (entity instanceof Image image && FINISHED.contains(image.status())) {
       images.merge(image.keyReference(), more, StateCounts::sum);
+    } else if (entity instanceof Hold hold) {
+      holdsOfAccounts.merge(hold.account(), more, StateCounts::sum);
+      holdsInRegions.merge(hold.region(), more, StateCounts::sum);
     } else if (entity instanceof TargetCopy target) {
       targets
           .computeIfAbsent(target.region(), region -> new HashMap<>())
@@ -57,5 +64,13 @@ public final class StateCounts {
   /** Counts damaged and lost images too: they need their key to be checked or found again. */
   public long finishedImages(KeyReference key) {
     return images.getOrDefault(key, 0L);
+  }
+
+  public long holds(AccountId account) {
+    return holdsOfAccounts.getOrDefault(account, 0L);
+  }
+
+  public long holds(RegionId region) {
+    return holdsInRegions.getOrDefault(region, 0L);
   }
 }

@@ -5,6 +5,7 @@ import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.progress.TargetProgress;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageIndex;
 import io.sealift.coordinator.state.ImageProfile;
@@ -136,7 +137,10 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
         image.source().map(Image.Source::region),
         image.source().map(Image.Source::imageId),
         isOwn ? Optional.of(origin(state, image)) : Optional.empty(),
-        Optional.of(image.jobId()).filter(job -> isOwn));
+        Optional.of(image.jobId()).filter(job -> isOwn),
+        Optional.of(Hold.on(state, image.imageId()))
+            .filter(holds -> isOwn && !holds.isEmpty())
+            .map(holds -> holds.stream().map(ImageJson.ImageHold::of).toList()));
   }
 
   /** The journal does not know this. So work with such an image is accepted, and waits. */

@@ -90,6 +90,7 @@ public final class ClusterGauges {
     usageGauges.refresh(view);
     accessKeyGauges.refresh(view, now);
     regionGauges.refreshKeyRings(view);
+    regionGauges.refreshHolds(view);
     targetGauges.refresh(view, now);
   }
 

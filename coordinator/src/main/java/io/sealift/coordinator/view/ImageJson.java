@@ -1,6 +1,7 @@
 package io.sealift.coordinator.view;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.ImageIndex;
 import io.sealift.coordinator.state.ImportedFrom;
 import io.sealift.copy.AccountId;
@@ -16,7 +17,8 @@ import java.util.Optional;
 
 /**
  * An image as users see it. Every image is encrypted; the region's default key has no id here. Only
- * the owner sees the key, shares, tags, resource group, source, origin, imported file and job.
+ * the owner sees the key, shares, holds, tags, resource group, source, origin, imported file and
+ * job.
  *
  * @param family the name of its versions. It is the name, unless an ECS client gave a family
  * @param keyName {@code default}, {@code service}, the name of a key, or its id
@@ -24,6 +26,7 @@ import java.util.Optional;
  * @param withdrawn true if its version is withdrawn, and absent otherwise
  * @param progress 0 to 100 percent
  * @param jobId the job that created the image, or the first of its snapshots
+ * @param holds absent if there are none
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record ImageJson(
@@ -53,7 +56,18 @@ public record ImageJson(
     Optional<RegionId> sourceRegion,
     Optional<ImageId> sourceImageId,
     Optional<Origin> origin,
-    Optional<CopyJobId> jobId) {
+    Optional<CopyJobId> jobId,
+    Optional<List<ImageHold>> holds) {
+
+  /** Keeps the image from deletion, because the linked disk at this host and path reads it. */
+  public record ImageHold(
+      String holdId, String diskId, String host, String path, Instant createdAt) {
+    static ImageHold of(Hold hold) {
+      return new ImageHold(
+          hold.holdId(), hold.diskId().toString(), hold.host(), hold.path(), hold.createdAt());
+    }
+  }
+
   /** Whether the image can be used. */
   public enum Status {
     WAITING,

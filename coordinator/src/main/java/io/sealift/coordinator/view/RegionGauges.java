@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** Gauges of the regions' agents and keys. Used by one thread at a time. */
+/** Gauges of the regions' agents, keys and holds. Used by one thread at a time. */
 final class RegionGauges {
   private final LiveAgents agents;
   private final Set<RegionId> regions;
@@ -33,6 +33,7 @@ final class RegionGauges {
   private final MultiGauge keyDeletion;
   private final MultiGauge keyRings;
   private final MultiGauge unsavedKeys;
+  private final MultiGauge holds;
 
   RegionGauges(LiveAgents agents, Set<RegionId> regions, MeterRegistry registry) {
     this.agents = agents;
@@ -42,6 +43,7 @@ final class RegionGauges {
     this.keys = MultiGauge.builder(MetricNames.KEYS).register(registry);
     this.keyRings = MultiGauge.builder(MetricNames.KEY_RING_PROBLEM).register(registry);
     this.unsavedKeys = MultiGauge.builder(MetricNames.KEYS_UNSAVED).register(registry);
+    this.holds = MultiGauge.builder(MetricNames.HOLDS).register(registry);
     this.keyDeletion =
         MultiGauge.builder(MetricNames.KEY_DELETION).baseUnit("seconds").register(registry);
   }
@@ -80,6 +82,15 @@ final class RegionGauges {
     slots.register(slotRows, true);
     keys.register(keyRows, true);
     keyDeletion.register(deletionRows, true);
+  }
+
+  void refreshHolds(ClusterView view) {
+    List<Row<?>> rows = new ArrayList<>();
+    for (RegionId region : regions) {
+      long count = view.read(state -> state.counts().holds(region));
+      rows.add(Row.of(Tags.of("region", region.value()), count));
+    }
+    holds.register(rows, true);
   }
 
   void refreshKeyRings(ClusterView view) {

@@ -8,6 +8,7 @@ import io.sealift.coordinator.alibaba.rpc.ActionSpec;
 import io.sealift.coordinator.alibaba.rpc.Product;
 import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.ImageProfile.Share;
@@ -29,6 +30,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -84,6 +86,17 @@ final class DocumentedErrorsTest {
     cluster.put(new ImageProfile(old.imageId(), Standing.DEPRECATED, WITH_NEW_METADATA, List.of()));
     cluster.image("shared", ALICE, Image.Status.AVAILABLE, KeyReference.STORAGE, "shared");
     cluster.put(ImageProfile.of(new ImageId("m-shared")).withShares(shares()));
+    Image held = cluster.image("held", ALICE, Image.Status.AVAILABLE, KeyReference.STORAGE, "held");
+    cluster.put(
+        new Hold(
+            "h-1",
+            held.imageId(),
+            ALICE,
+            held.region(),
+            new UUID(0, 1),
+            "pve1",
+            "/vm1",
+            held.createdAt()));
     Image many = cluster.image("many", ALICE, Image.Status.AVAILABLE, KeyReference.STORAGE, "many");
     cluster.put(withDisks(many, 6));
     cluster.put(new RegionKey(key("key-3", KeyState.DISABLED, 1)));

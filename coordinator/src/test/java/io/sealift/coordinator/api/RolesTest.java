@@ -29,6 +29,10 @@ final class RolesTest {
           "POST /v1/tokens",
           "POST /v1/sign-in-links",
           "POST /v1/shares/drop",
+          "POST /v1/images/:imageId/holds",
+          "DELETE /v1/images/:imageId/holds/:holdId",
+          "POST /v1/images/:imageId/disk-keys",
+          "POST /v1/disk-keys/unwrap",
           "POST /v1/images/:imageId/download",
           "POST /v1/images/:imageId/read",
           "DELETE /v1/sessions/current");

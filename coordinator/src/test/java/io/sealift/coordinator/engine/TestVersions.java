@@ -4,17 +4,20 @@ import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Family;
 import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.FamilyShare;
+import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.ImportedFrom;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Suspended;
 import io.sealift.coordinator.state.Version;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
+import io.sealift.copy.ImageId;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyReference;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 
 /** The records about versions and rules, by the name of their golden files. */
 final class TestVersions {
@@ -36,6 +39,16 @@ final class TestVersions {
     FamilyShare share =
         new FamilyShare("a1", WEB, Optional.of(7), new AccountId("bold"), TestEntities.AT);
     return Map.of(
+        "hold",
+        new Hold(
+            "h-1",
+            new ImageId("m-1"),
+            WEB.account(),
+            TestEntities.SOUTH,
+            new UUID(1, 2),
+            "pve1",
+            "/vms/vm1.qcow2",
+            TestEntities.AT),
         "family-share",
         share,
         "suspended-family-share",

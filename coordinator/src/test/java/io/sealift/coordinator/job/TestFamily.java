@@ -182,7 +182,11 @@ final class TestFamily {
 
   static Command delete(String image, Optional<RegionId> region, boolean allVersions) {
     return new FamilyCommand.DeleteVersions(
-        image, region.map(RegionId::value), allVersions, CatalogCommand.Retention.DELETE);
+        image,
+        region.map(RegionId::value),
+        allVersions,
+        CatalogCommand.Retention.DELETE,
+        Optional.empty());
   }
 
   CopyRequest copy(String image, CopyTargetRequest target) {

@@ -180,7 +180,8 @@ final class VersionUsers {
         image,
         maybe(40, scheduler.pick(cluster.size.regions()).value()),
         allVersions,
-        CatalogCommand.Retention.DELETE);
+        CatalogCommand.Retention.DELETE,
+        Optional.empty());
   }
 
   private static Stream<Version.Copy> copies(FamilyFacts family) {

@@ -56,7 +56,7 @@ final class CommandTree {
 
   private static final List<CommandHelp.Group> GROUPS =
       List.of(
-          heading("Everyday", "image", "job", "snapshot", "key", "status", "console"),
+          heading("Everyday", "image", "disk", "job", "snapshot", "key", "status", "console"),
           heading("Clusters", "up", "demo", "login", "context"),
           heading("Administration", "region", "agent", "account", "resource-group"),
           heading(
@@ -118,6 +118,7 @@ final class CommandTree {
             environment.getOrDefault(CALLED_AS, PROGRAM),
             "Copies machine images between regions, encrypted with each region's own key.");
     program.add("image", objects::image);
+    program.add("disk", objects::disk);
     program.add("job", objects::job);
     program.add("snapshot", objects::snapshot);
     program.add("key", objects::key);

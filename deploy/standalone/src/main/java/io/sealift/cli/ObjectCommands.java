@@ -24,12 +24,16 @@ import io.sealift.cli.command.version.ImageReplicate;
 import io.sealift.cli.command.version.ImageShare;
 import io.sealift.cli.command.version.ImageUnshare;
 import io.sealift.cli.command.version.VersionAction;
+import io.sealift.cli.command.vm.DiskCreate;
+import io.sealift.cli.command.vm.DiskDetach;
+import io.sealift.cli.command.vm.DiskHold;
+import io.sealift.cli.command.vm.DiskKeyCommand;
 import java.io.InputStream;
 import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** The commands about images, jobs, snapshots and keys, and all lists. */
+/** The commands about images, disks, jobs, snapshots and keys, and all lists. */
 record ObjectCommands(Map<String, String> environment, InputStream input) {
 
   CommandGroup image() {
@@ -74,6 +78,15 @@ record ObjectCommands(Map<String, String> environment, InputStream input) {
     image.add("repair", () -> new ImageRepair(environment));
     image.add("delete", () -> new ImageDelete(environment));
     return image;
+  }
+
+  CommandGroup disk() {
+    CommandGroup disk = new CommandGroup("disk", "Create encrypted disks for VMs.");
+    disk.add("create", () -> new DiskCreate(environment));
+    disk.add("key", () -> new DiskKeyCommand(environment));
+    disk.add("detach", () -> new DiskDetach(environment));
+    disk.add("hold", () -> new DiskHold(environment));
+    return disk;
   }
 
   CommandGroup job() {

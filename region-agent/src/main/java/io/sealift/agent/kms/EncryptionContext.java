@@ -1,24 +1,44 @@
 package io.sealift.agent.kms;
 
 import io.sealift.agent.envelope.Manifest;
+import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SealId;
 import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.KeyUse;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Binds a wrapped data key to one region, snapshot and sealed content. The key can be unwrapped
- * only with the same three values.
+ * Binds a wrapped key to one region and one use. It can be unwrapped only with an equal context.
+ * The first line of the text separates data keys from passphrases, which leave the agent.
+ *
+ * @param resource the id of the snapshot or the VM's disk
  */
-public record EncryptionContext(RegionId region, SnapshotId snapshotId, SealId sealId) {
+public record EncryptionContext(RegionId region, String resource, String text) {
+  /** The context of a snapshot's data key. */
+  public EncryptionContext(RegionId region, SnapshotId snapshotId, SealId sealId) {
+    this(
+        region,
+        snapshotId.value(),
+        "sealift/1/context\nregion=%s\nsnapshot=%s\nseal=%s\n"
+            .formatted(region, snapshotId, sealId));
+  }
+
   public static EncryptionContext of(Manifest manifest) {
     return new EncryptionContext(manifest.region(), manifest.snapshotId(), manifest.sealId());
   }
 
+  public static EncryptionContext ofPassphrase(
+      RegionId region, AccountId account, KeyUse.VmDisk disk) {
+    return new EncryptionContext(
+        region,
+        disk.diskId().toString(),
+        "sealift/1/vm-disk\nregion=%s\naccount=%s\ndisk=%s\nimage=%s/%s\n"
+            .formatted(region, account, disk.diskId(), disk.owner(), disk.family()));
+  }
+
   /** The context as bytes. Ids contain no line feed, so two contexts never have the same bytes. */
   public byte[] canonicalBytes() {
-    return "sealift/1/context\nregion=%s\nsnapshot=%s\nseal=%s\n"
-        .formatted(region, snapshotId, sealId)
-        .getBytes(StandardCharsets.UTF_8);
+    return text.getBytes(StandardCharsets.UTF_8);
   }
 }

@@ -116,13 +116,13 @@ public final class MonitoredKms implements Kms {
 
   private static Use use(
       String action, KeyReference key, AccountId caller, EncryptionContext context) {
-    return new Use(action, key.toString(), Optional.of(caller), context.snapshotId().value());
+    return new Use(action, key.toString(), Optional.of(caller), context.resource());
   }
 
   @Override
   public DataKey unwrap(WrappedKey wrapped, EncryptionContext context) throws KmsException {
     return recorded(
-        new Use("unwrap", wrapped.keyId().value(), work.account(), context.snapshotId().value()),
+        new Use("unwrap", wrapped.keyId().value(), work.account(), context.resource()),
         "unwrap",
         () -> kms.unwrap(wrapped, context),
         opened -> wrapped.keyId());

@@ -91,7 +91,7 @@ public record PrepareTarget(
       throws KmsException {
     EncryptionContext keyContext = new EncryptionContext(region, plan.snapshotId(), sealId);
     WrappedKey wrapped = keys.wrap(task.key(), task.account(), keyContext, dataKey);
-    return proven(plan, wrapped, keyContext);
+    return proven(plan, sealId, wrapped, keyContext);
   }
 
   private PreparedSnapshot drawn(TaskMessage.PrepareTarget task, SnapshotPlan plan)
@@ -99,15 +99,16 @@ public record PrepareTarget(
     SealId sealId = new SealId(SealId.PREFIX + ids.next());
     EncryptionContext keyContext = new EncryptionContext(region, plan.snapshotId(), sealId);
     try (DataKeyPair pair = keys.generateDataKey(task.key(), task.account(), keyContext)) {
-      return proven(plan, pair.wrapped(), keyContext);
+      return proven(plan, sealId, pair.wrapped(), keyContext);
     }
   }
 
   // Without this check, a key that wraps but does not unwrap would be noticed only when the user
   // needs the image.
   private PreparedSnapshot proven(
-      SnapshotPlan plan, WrappedKey wrapped, EncryptionContext keyContext) throws KmsException {
+      SnapshotPlan plan, SealId sealId, WrappedKey wrapped, EncryptionContext keyContext)
+      throws KmsException {
     keys.unwrap(wrapped, keyContext).close();
-    return new PreparedSnapshot(plan.snapshotId(), keyContext.sealId(), wrapped);
+    return new PreparedSnapshot(plan.snapshotId(), sealId, wrapped);
   }
 }

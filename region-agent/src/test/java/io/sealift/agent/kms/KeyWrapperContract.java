@@ -11,10 +11,12 @@ import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SealId;
 import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.KeyUse;
 import io.sealift.protocol.WrappedKey;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.UUID;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
@@ -70,10 +72,14 @@ public abstract class KeyWrapperContract {
 
     for (EncryptionContext other :
         List.of(
-            new EncryptionContext(REGION, new SnapshotId("s-2"), CONTEXT.sealId()),
-            new EncryptionContext(REGION, CONTEXT.snapshotId(), new SealId("c-2")),
+            new EncryptionContext(REGION, new SnapshotId("s-2"), new SealId("c-1")),
+            new EncryptionContext(REGION, new SnapshotId("s-1"), new SealId("c-2")),
+            EncryptionContext.ofPassphrase(
+                REGION,
+                new AccountId("acme"),
+                new KeyUse.VmDisk(new UUID(0, 1), new AccountId("acme"), CONTEXT.text())),
             new EncryptionContext(
-                new RegionId("region-b"), CONTEXT.snapshotId(), CONTEXT.sealId()))) {
+                new RegionId("region-b"), new SnapshotId("s-1"), new SealId("c-1")))) {
       assertRefused(FailureCode.KEY_NOT_FOUND, () -> kms.unwrap(wrapped, other));
     }
   }
@@ -81,7 +87,7 @@ public abstract class KeyWrapperContract {
   @Test
   void anotherRegionsContextIsNotWrapped() {
     EncryptionContext foreign =
-        new EncryptionContext(new RegionId("region-b"), CONTEXT.snapshotId(), CONTEXT.sealId());
+        new EncryptionContext(new RegionId("region-b"), new SnapshotId("s-1"), new SealId("c-1"));
 
     assertRefused(
         FailureCode.KEY_NOT_FOUND,

@@ -104,8 +104,7 @@ class MonitoredKmsTest extends KmsContract {
               assertThat(written.at("/what/traceId").asText())
                   .isEqualTo("4bf92f3577b34da6a3ce929d0e0e4736");
               assertThat(written.at("/what/regions/0").asText()).isEqualTo(REGION.value());
-              assertThat(written.at("/what/resources/0").asText())
-                  .isEqualTo(CONTEXT.snapshotId().value());
+              assertThat(written.at("/what/resources/0").asText()).isEqualTo(CONTEXT.resource());
               assertThat(written.at("/who/account").asText()).isEqualTo(OWNER.value());
               assertThat(written.at("/keys/0/keyId").asText()).isEqualTo(KEY.value());
               assertThat(written.at("/keys/0/region").asText()).isEqualTo(REGION.value());

@@ -32,8 +32,7 @@ record ImageActions(EcsServices services) {
     actions.add(
         ActionSpec.of(Product.ECS, "DeleteImage", Access.CHANGE)
             .required("RegionId", "ImageId")
-            .honoured("DryRun")
-            .ignoredFlag("Force", "no instance depends on an image"),
+            .honoured("DryRun", "Force"),
         this::delete);
     actions.add(
         ActionSpec.of(Product.ECS, "ModifyImageAttribute", Access.CHANGE)
@@ -68,10 +67,11 @@ record ImageActions(EcsServices services) {
 
   private CompletionStage<ObjectNode> delete(RpcCall call) {
     Optional<String> region = Optional.of(services.region(call.parameters()).value());
-    DeleteImage command = new DeleteImage(region, call.required("ImageId"), Retention.KEEP);
+    DeleteImage command =
+        new DeleteImage(
+            region, call.required("ImageId"), Retention.KEEP, call.parameters().flag("Force"));
     if (isDryRun(call)) {
-      throw services.dryRun(
-          state -> DeletionRules.image(state, call.account(), region, command.imageId()));
+      throw services.dryRun(state -> DeletionRules.image(state, call.account(), command));
     }
     return services.commands().send(call, command, imageId -> new Fields().node());
   }

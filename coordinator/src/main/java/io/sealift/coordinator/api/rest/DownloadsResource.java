@@ -8,6 +8,7 @@ import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.ReadSource;
 import io.sealift.coordinator.rules.UsableImages;
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.view.ClusterView;
@@ -73,7 +74,7 @@ public record DownloadsResource(ClusterView view, TransferOffers offers, Instant
     TransferOffers.Downloads disks =
         view.read(
             state -> {
-              Image image = visible(state, call, id);
+              Image image = current(state, call, id);
               return disks(state, call, image, source(state, call, image));
             });
     return CompletableFuture.completedFuture(
@@ -88,7 +89,7 @@ public record DownloadsResource(ClusterView view, TransferOffers offers, Instant
     ReadPlace place =
         view.read(
             state -> {
-              Image image = visible(state, call, id);
+              Image image = current(state, call, id);
               Image source = source(state, call, image);
               return new ReadPlace(source.region(), source.snapshots(), notice(image, source));
             });
@@ -104,7 +105,16 @@ public record DownloadsResource(ClusterView view, TransferOffers offers, Instant
     return image.isFinished() ? Optional.empty() : Optional.of(text.formatted(source.region()));
   }
 
-  private static Image visible(ClusterState state, Call call, ImageId id) {
+  /** Linked disks still name a failed or lost copy after another one has replaced it. */
+  private static Image current(ClusterState state, Call call, ImageId id) {
+    Image image = visible(state, call, id);
+    return new FamilyVersions(state, image.version().family())
+        .replacement(image)
+        .filter(other -> mayRead(state, call, other))
+        .orElse(image);
+  }
+
+  static Image visible(ClusterState state, Call call, ImageId id) {
     return state
         .image(id)
         .filter(image -> mayRead(state, call, image))

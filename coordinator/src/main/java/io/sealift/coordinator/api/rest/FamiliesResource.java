@@ -107,12 +107,14 @@ public record FamiliesResource(
   /**
    * @param image a version, as {@code web:7}. A bare name needs a single version, or allVersions
    * @param region deletes only there; by default, in all regions
+   * @param force true to delete in spite of holds; their linked disks stop working
    */
   private record VersionDeletion(
       String image,
       Optional<String> region,
       Optional<Boolean> allVersions,
-      Optional<Boolean> keepSnapshots) {}
+      Optional<Boolean> keepSnapshots,
+      Optional<Boolean> force) {}
 
   private record VersionsDeleted(int deletedImages) {}
 
@@ -321,7 +323,8 @@ public record FamiliesResource(
             body.image(),
             body.region(),
             body.allVersions().orElse(false),
-            body.keepSnapshots().orElse(false) ? Retention.KEEP : Retention.DELETE),
+            body.keepSnapshots().orElse(false) ? Retention.KEEP : Retention.DELETE,
+            body.force()),
         count -> Response.ok(new VersionsDeleted(Integer.parseInt(count))));
   }
 

@@ -50,7 +50,10 @@ public record ImagesResource(
 
   private record ImageCreated(ImageId imageId) {}
 
-  private record ImageDeletion(Optional<Boolean> keepSnapshots) {}
+  /**
+   * @param force true to delete in spite of holds; their linked disks stop working
+   */
+  private record ImageDeletion(Optional<Boolean> keepSnapshots, Optional<Boolean> force) {}
 
   private record ImageTags(Map<String, String> tags) {}
 
@@ -104,10 +107,12 @@ public record ImagesResource(
    */
   private CompletionStage<Response> deleteImage(Call call) {
     ImageId id = call.id(ID, ImageId::new);
-    boolean keep = call.query(ImageDeletion.class).keepSnapshots().orElse(false);
+    ImageDeletion query = call.query(ImageDeletion.class);
+    boolean keep = query.keepSnapshots().orElse(false);
     return commands.send(
         call,
-        new DeleteImage(Optional.empty(), id.value(), keep ? Retention.KEEP : Retention.DELETE),
+        new DeleteImage(
+            Optional.empty(), id.value(), keep ? Retention.KEEP : Retention.DELETE, query.force()),
         subject -> Response.empty());
   }
 

@@ -35,6 +35,11 @@ final class Examples {
               "image share", List.of("image share web partner", "image share web:7 partner,qa")),
           Map.entry(
               "image unshare", List.of("image unshare web partner", "image unshare alice/web")),
+          Map.entry(
+              "disk create",
+              List.of(
+                  "disk create web --region south --output vm1.qcow2",
+                  "disk create web:8 -r south -o vm1.qcow2 --linked south.sock")),
           Map.entry("key create", List.of("key create prod --region south")),
           Map.entry(
               "image import",

@@ -35,6 +35,8 @@ record ScopeAttacks(Scene scene) {
               "|",
               "GET /v1/(regions|families|lookup|images|images/\\{imageId}(/read)?)",
               "POST /v1/(tokens|sign-in-links|images/\\{imageId}/(download|read))",
+              "POST /v1/(disk-keys/unwrap|images/\\{imageId}/(disk-keys|holds))",
+              "DELETE /v1/images/\\{imageId}/holds/.*",
               "\\w+ /v1/sessions/.*",
               "ecs:Describe(Regions|Images|ImageFromFamily)"));
 

@@ -104,8 +104,8 @@ public final class LocalKms implements Kms {
             () ->
                 new KmsException(
                     FailureCode.KEY_NOT_FOUND,
-                    "cannot unwrap the data key of snapshot %s: not wrapped by key %s for it"
-                        .formatted(context.snapshotId(), wrapped.keyId())));
+                    "cannot unwrap the data key of %s: not wrapped by key %s for it"
+                        .formatted(context.resource(), wrapped.keyId())));
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.sealift.cli.terminal.Printout;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.util.Map;
+import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -38,6 +39,9 @@ public final class ImageDelete extends ClientCommand {
   @Option(names = "--keep-snapshots", description = "Keep its snapshots.")
   private boolean keepSnapshots;
 
+  @Option(names = "--force", description = "Also if linked disks hold it. They stop working.")
+  private boolean force;
+
   /** Creates a command that finds its cluster in this environment. */
   public ImageDelete(Map<String, String> environment) {
     super(environment);
@@ -52,9 +56,7 @@ public final class ImageDelete extends ClientCommand {
         && ObjectFinder.Kind.IMAGE.hasIdForm(image.name())) {
       String id = image.id(client, ObjectFinder.Kind.IMAGE);
       if (id.startsWith(image.name())) {
-        printout.result(
-            client.delete(
-                "/v1/images/" + id, keepSnapshots ? Map.of("keepSnapshots", "true") : Map.of()));
+        printout.result(client.delete("/v1/images/" + id, query()));
         printout.line("deleted " + id);
         return ExitCode.DONE;
       }
@@ -65,6 +67,9 @@ public final class ImageDelete extends ClientCommand {
             .put("image", image.name())
             .put("allVersions", allVersions)
             .put("keepSnapshots", keepSnapshots);
+    if (force) {
+      body.put("force", true);
+    }
     image.region().ifPresent(region -> body.put("region", region));
     JsonNode deleted = client.post("/v1/versions/delete", body);
     printout.result(deleted);
@@ -77,5 +82,16 @@ public final class ImageDelete extends ClientCommand {
                 count,
                 count == 1 ? "image" : "images"));
     return ExitCode.DONE;
+  }
+
+  private Map<String, String> query() {
+    Map<String, String> query = new TreeMap<>();
+    if (keepSnapshots) {
+      query.put("keepSnapshots", "true");
+    }
+    if (force) {
+      query.put("force", "true");
+    }
+    return query;
   }
 }

@@ -1,0 +1,167 @@
+package io.sealift.coordinator.api.rest;
+
+import io.sealift.coordinator.account.Permissions;
+import io.sealift.coordinator.api.agent.AgentKeyUses;
+import io.sealift.coordinator.api.agent.CiphertextBlob;
+import io.sealift.coordinator.api.http.Call;
+import io.sealift.coordinator.api.http.Commands;
+import io.sealift.coordinator.api.http.Response;
+import io.sealift.coordinator.api.http.Routes;
+import io.sealift.coordinator.command.CatalogCommand;
+import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.rules.FieldRules;
+import io.sealift.coordinator.rules.KeyRules;
+import io.sealift.coordinator.state.FamilyId;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.KeyAlias;
+import io.sealift.coordinator.state.RegionKey;
+import io.sealift.coordinator.view.ClusterView;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.ImageId;
+import io.sealift.copy.KeyReference;
+import io.sealift.copy.RegionId;
+import io.sealift.protocol.KeyUse;
+import io.sealift.protocol.WrappedKey;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
+
+/** The passphrases of VMs' disks, and the holds of linked disks. */
+public record VmDisksResource(
+    ClusterView view, Commands commands, AgentKeyUses keyUses, Set<RegionId> regions) {
+  private static final String ID = "imageId";
+  private static final Pattern DISK_ID =
+      Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
+
+  /**
+   * @param diskId a UUID in lower case, which the client chooses
+   * @param key the name or id of one of your keys, or {@code service}; by default the image's key
+   */
+  private record NewDiskKey(String diskId, Optional<String> key) {}
+
+  /**
+   * A wrapped passphrase. Keep it with the disk, because the cluster does not store it. It opens
+   * only for the same account, and only if no field was changed.
+   *
+   * @param owner the account of the image
+   * @param family the name of the image's versions
+   */
+  private record DiskKey(
+      String diskId, RegionId region, AccountId owner, String family, String ciphertextBlob) {}
+
+  /**
+   * @param passphrase 44 characters, which LUKS takes as they are
+   */
+  private record DiskPassphrase(String passphrase, String keyName, DiskKey wrapped) {
+    @Override
+    public String toString() {
+      return "DiskPassphrase[redacted]";
+    }
+  }
+
+  /**
+   * @param diskId a UUID in lower case, which the client chooses
+   * @param host 1 to 255 characters
+   * @param path 1 to 512 characters
+   */
+  private record NewHold(String diskId, String host, String path) {}
+
+  private record HoldAdded(String holdId) {}
+
+  public void addTo(Routes routes) {
+    routes
+        .forViewersToo("/v1/images/:imageId/disk-keys", this::createDiskKey)
+        .forViewersToo("/v1/disk-keys/unwrap", this::unwrapDiskKey)
+        .forViewersToo("/v1/images/:imageId/holds", this::addHold)
+        .deleteForViewersToo("/v1/images/:imageId/holds/:holdId", this::removeHold);
+  }
+
+  /** Creates a passphrase for a VM's disk that is made from an own or shared image. */
+  private CompletionStage<Response> createDiskKey(Call call) {
+    ImageId id = call.id(ID, ImageId::new);
+    Image image = view.read(state -> DownloadsResource.visible(state, call, id));
+    NewDiskKey body = call.body(NewDiskKey.class);
+    KeyReference key =
+        view.read(state -> KeyRules.forDisk(state, call.account(), image, body.key()));
+    FamilyId family = image.version().family();
+    KeyUse.VmDisk disk = new KeyUse.VmDisk(diskId(body.diskId()), family.account(), family.name());
+    return keyUses
+        .ask(image.region(), new KeyUse.NewPassphrase(call.account(), key, disk), call.trace())
+        .thenApply(done -> Response.ok(passphrase(image.region(), disk, done)));
+  }
+
+  /** Returns the passphrase of a VM's disk. Its key must be enabled; its image may be deleted. */
+  private CompletionStage<Response> unwrapDiskKey(Call call) {
+    DiskKey body = call.body(DiskKey.class);
+    RegionId region = FieldRules.region("region", body.region().value(), regions);
+    if (!body.family().matches("[^/]{1,256}")) {
+      throw RefusedException.invalid("family", "must be the name of an image");
+    }
+    KeyUse.VmDisk disk = new KeyUse.VmDisk(diskId(body.diskId()), body.owner(), body.family());
+    call.audit()
+        .denyIfRefused(
+            () ->
+                Permissions.requireName(
+                    call.identity(), new FamilyId(disk.owner(), disk.family()), region));
+    WrappedKey wrapped = CiphertextBlob.parseKey(body.ciphertextBlob());
+    KeyUse use =
+        view.read(
+            state -> {
+              KeyRules.requireUnwrapping(state, call.account(), wrapped.keyId());
+              return new KeyUse.OpenPassphrase(call.account(), wrapped, disk);
+            });
+    return keyUses
+        .ask(region, use, call.trace())
+        .thenApply(done -> Response.ok(passphrase(region, disk, done)));
+  }
+
+  private DiskPassphrase passphrase(RegionId region, KeyUse.VmDisk disk, KeyUse.Done done) {
+    String keyName =
+        view.read(
+            state ->
+                KeyAlias.nameOf(
+                    state,
+                    state.key(done.keyId()).filter(RegionKey::isOfRegion).isPresent()
+                        ? KeyReference.SERVICE
+                        : KeyReference.of(done.keyId())));
+    return new DiskPassphrase(
+        done.plaintext().orElseThrow(),
+        keyName,
+        new DiskKey(
+            disk.diskId().toString(),
+            region,
+            disk.owner(),
+            disk.family(),
+            CiphertextBlob.of(done)));
+  }
+
+  /**
+   * Keeps an own image from deletion and retention. Repeating the request returns the same hold.
+   */
+  private CompletionStage<Response> addHold(Call call) {
+    ImageId id = call.id(ID, ImageId::new);
+    NewHold body = call.body(NewHold.class);
+    return commands.send(
+        call,
+        new CatalogCommand.AddHold(id, diskId(body.diskId()), body.host(), body.path()),
+        hold -> Response.ok(new HoldAdded(hold)));
+  }
+
+  /** Removes a hold. The cluster cannot check whether its disk still needs the image. */
+  private CompletionStage<Response> removeHold(Call call) {
+    return commands.send(
+        call,
+        new CatalogCommand.RemoveHold(
+            call.id(ID, ImageId::new), call.id("holdId", String::valueOf)),
+        hold -> Response.empty());
+  }
+
+  private static UUID diskId(String text) {
+    if (!DISK_ID.matcher(text).matches()) {
+      throw RefusedException.invalid("diskId", "must be a UUID in lower case");
+    }
+    return UUID.fromString(text);
+  }
+}

@@ -1,0 +1,85 @@
+package io.sealift.coordinator.rules;
+
+import io.sealift.coordinator.command.CatalogCommand;
+import io.sealift.coordinator.refusal.Reason;
+import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.FamilyVersions;
+import io.sealift.coordinator.state.Hold;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.protocol.ForeignText;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** The rules for the holds of linked disks. */
+public final class HoldRules {
+  public static final int MAX_FOR_IMAGE = 1_000;
+  private static final int MAX_FOR_ACCOUNT = 10_000;
+  private static final int MAX_HOST_CHARACTERS = 255;
+  private static final int MAX_PATH_CHARACTERS = 512;
+  private static final int NAMED = 3;
+  private static final String FIELD = "imageId";
+
+  private HoldRules() {}
+
+  /** Refuses a further hold if it is malformed or exceeds a limit. */
+  public static void requireAllowed(
+      ClusterState state, Image image, CatalogCommand.AddHold request) {
+    requireText("host", request.host(), MAX_HOST_CHARACTERS);
+    requireText("path", request.path(), MAX_PATH_CHARACTERS);
+    if (!image.isFinished() && image.source().isEmpty()) {
+      throw new RefusedException(
+          Reason.IMAGE_NOT_AVAILABLE, FIELD, image.imageId(), image.status());
+    }
+    if (Hold.on(state, image.imageId()).size() >= MAX_FOR_IMAGE
+        || state.counts().holds(image.account()) >= MAX_FOR_ACCOUNT) {
+      throw RefusedException.conflict(
+          FIELD,
+          "an image can have %d holds, and an account %d; detach some disks first"
+              .formatted(MAX_FOR_IMAGE, MAX_FOR_ACCOUNT));
+    }
+  }
+
+  private static void requireText(String field, String text, int most) {
+    if (text.isBlank() || text.length() > most || !ForeignText.isPrintable(text)) {
+      throw RefusedException.invalid(
+          field, "must have 1 to %d printable characters".formatted(most));
+    }
+  }
+
+  /** Refuses to delete an image that linked disks need, and names the first of them. */
+  public static void requireNone(ClusterState state, Image image) {
+    List<Hold> holds = Hold.needing(state, image);
+    if (!holds.isEmpty()) {
+      String more = holds.size() > NAMED ? " and %d more".formatted(holds.size() - NAMED) : "";
+      throw new RefusedException(
+          Reason.IMAGE_HELD,
+          FIELD,
+          image.imageId(),
+          holds.stream()
+              .limit(NAMED)
+              .map(hold -> hold.host() + ":" + hold.path())
+              .collect(Collectors.joining(", ", "", more)));
+    }
+  }
+
+  /** Refuses to cancel a running copy that linked disks need. */
+  public static void requireCancellable(ClusterState state, TargetCopy target) {
+    target
+        .imageId()
+        .flatMap(state::image)
+        .filter(Image::isBeingMade)
+        .ifPresent(image -> requireNone(state, image));
+  }
+
+  /** Refuses to retry a failed copy that only its holds keep beside a later one. */
+  public static void requireNotReplaced(ClusterState state, Image image) {
+    Optional<Image> later = new FamilyVersions(state, image.version().family()).replacement(image);
+    if (later.isPresent() && !Hold.on(state, image.imageId()).isEmpty()) {
+      throw RefusedException.conflict(
+          "jobId", "job %s has replaced this copy".formatted(later.get().jobId()));
+    }
+  }
+}

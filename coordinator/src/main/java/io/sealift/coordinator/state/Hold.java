@@ -1,0 +1,63 @@
+package io.sealift.coordinator.state;
+
+import io.sealift.copy.AccountId;
+import io.sealift.copy.ImageId;
+import io.sealift.copy.RegionId;
+import java.time.Instant;
+import java.util.List;
+import java.util.UUID;
+
+/**
+ * Keeps an image from deletion, because a linked disk of a VM reads it. Only the image's owner has
+ * holds.
+ *
+ * @param host with {@code path}, the place of the disk's file as the client named it
+ */
+public record Hold(
+    String holdId,
+    ImageId imageId,
+    AccountId account,
+    RegionId region,
+    UUID diskId,
+    String host,
+    String path,
+    Instant createdAt)
+    implements Entity {
+  public static final String KIND = "hold/";
+
+  @Override
+  public String key() {
+    return key(imageId, holdId);
+  }
+
+  public static String key(ImageId imageId, String holdId) {
+    return KIND + imageId + "/" + holdId;
+  }
+
+  /** Returns the holds that name this image, ordered by id. */
+  public static List<Hold> on(ClusterState state, ImageId imageId) {
+    return List.copyOf(state.all(Hold.class, key(imageId, "")));
+  }
+
+  /**
+   * Returns the holds whose disks may read this image. The disks of a failed or lost copy read its
+   * source, or the copy that replaces it.
+   */
+  public static List<Hold> needing(ClusterState state, Image image) {
+    if (state.counts().holds(image.account()) == 0) {
+      return List.of();
+    }
+    return new FamilyVersions(state, image.version().family())
+        .images(image.version())
+        .filter(held -> held.imageId().equals(image.imageId()) || standsIn(image, held))
+        .flatMap(held -> on(state, held.imageId()).stream())
+        .toList();
+  }
+
+  private static boolean standsIn(Image image, Image held) {
+    return FamilyVersions.isVacant(held)
+        && !FamilyVersions.isVacant(image)
+        && (held.region().equals(image.region())
+            || held.source().filter(from -> from.imageId().equals(image.imageId())).isPresent());
+  }
+}

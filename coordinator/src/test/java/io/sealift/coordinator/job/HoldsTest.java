@@ -1,0 +1,156 @@
+package io.sealift.coordinator.job;
+
+import static io.sealift.coordinator.job.TestCluster.ACME;
+import static io.sealift.coordinator.job.TestCluster.BOLD;
+import static io.sealift.coordinator.job.TestCluster.NORTH;
+import static io.sealift.coordinator.job.TestCluster.SOUTH;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.coordinator.command.CatalogCommand;
+import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.command.FamilyCommand;
+import io.sealift.coordinator.rules.HoldRules;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.Hold;
+import io.sealift.coordinator.state.Image;
+import io.sealift.copy.FailureCode;
+import io.sealift.protocol.JobEventMessage;
+import io.sealift.protocol.TaskMessage;
+import java.util.Optional;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** What the hold of a linked disk prevents, and how it ends. */
+class HoldsTest {
+  private static final String HELD = "pve1:/vm1";
+  private final TestFamily web = new TestFamily();
+  private final TestCluster cluster = web.cluster;
+  private final Image first = web.imported();
+
+  private static Command add(Image image, String path) {
+    return new CatalogCommand.AddHold(image.imageId(), new UUID(0, 1), "pve1", path);
+  }
+
+  /** Returns the command that removes the hold. */
+  private Command hold(Image image) {
+    return new CatalogCommand.RemoveHold(
+        image.imageId(), cluster.command(ACME, add(image, "/vm1")).subject().orElseThrow());
+  }
+
+  private static Command delete(Image image, boolean force) {
+    return new CatalogCommand.DeleteImage(
+        Optional.empty(),
+        image.imageId().value(),
+        CatalogCommand.Retention.DELETE,
+        Optional.of(force));
+  }
+
+  private Image runningCopy() {
+    web.slow.add(SOUTH);
+    return cluster.image(web.copied("web:1", TestCluster.to(SOUTH)));
+  }
+
+  @Test
+  void onlyForceDeletesAHeldImageAndEndsItsHolds() {
+    assertThat(hold(first)).isEqualTo(hold(first));
+    assertThat(web.refusal(delete(first, false))).contains(HELD);
+    assertThat(web.refusal(TestFamily.delete("web", Optional.empty(), true))).contains(HELD);
+    assertThat(web.refusal(new CatalogCommand.DeleteSnapshot(first.snapshots().get(0).value())))
+        .contains("uses it");
+
+    web.run(delete(first, true));
+
+    assertThat(cluster.state.counts().holds(NORTH)).isZero();
+    assertThat(cluster.events)
+        .extracting(JobEventMessage::type)
+        .containsOnlyOnce("io.sealift.hold.added", "io.sealift.hold.removed");
+  }
+
+  @Test
+  void retentionWaitsForAHoldOnlyInItsRegion() {
+    web.set(TestRule.to(SOUTH).keep(1).noGrace());
+    Command detach = hold(web.image(1, SOUTH));
+    web.imported();
+    assertThat(web.availableIn(NORTH)).containsExactly(2);
+    assertThat(web.availableIn(SOUTH)).containsExactly(1, 2);
+
+    web.run(detach);
+    web.pass(Replicator.PAUSE);
+
+    assertThat(web.availableIn(SOUTH)).containsExactly(2);
+  }
+
+  @Test
+  void aRuleFinishesAHeldCopyThatItNoLongerWants() {
+    web.slow.add(SOUTH);
+    web.set(TestRule.to(SOUTH));
+    hold(web.image(1, SOUTH));
+    assertThat(web.refusal(TestFamily.delete("web", Optional.empty(), true))).contains(HELD);
+
+    web.run(FamilyCommand.VersionAction.WITHDRAW, "web:1");
+    web.recover(SOUTH);
+
+    assertThat(web.availableIn(SOUTH)).containsExactly(1);
+  }
+
+  @Test
+  void onlyAnotherAdministratorCancelsAHeldCopyAndItsIdStays() {
+    Image copy = runningCopy();
+    hold(copy);
+    assertThat(
+            web.refusal(
+                new Command.ControlJob(copy.jobId(), Optional.empty(), Command.Action.CANCEL)))
+        .contains(HELD);
+    assertThat(web.refusal(new CatalogCommand.CancelCopy(SOUTH.value(), copy.imageId().value())))
+        .contains(HELD);
+    Account administrator = TestAccounts.account(BOLD, Account.Role.ADMINISTRATOR);
+    cluster.state.apply(administrator.key(), administrator);
+
+    cluster.done(BOLD, new Command.CancelAnyJob(copy.jobId(), Optional.empty()));
+
+    assertThat(web.image(1, SOUTH)).isEqualTo(copy.with(Image.Status.CREATE_FAILED));
+  }
+
+  @Test
+  void theHoldOfAFailedCopyKeepsItsSourceAndItsReplacement() {
+    Image copy = runningCopy();
+    Command detach = hold(copy);
+    cluster.fail(cluster.take(TaskMessage.PrepareTarget.class), FailureCode.KEY_DISABLED);
+    assertThat(web.refusal(delete(first, false))).contains(HELD);
+
+    web.recover(SOUTH);
+    Image next = cluster.image(web.copied("web:1", TestCluster.to(SOUTH)));
+
+    assertThat(cluster.state.image(copy.imageId()).flatMap(web.versions::replacement))
+        .contains(next);
+    assertThat(web.refusal(delete(next, false))).contains(HELD);
+    assertThat(
+            web.refusal(
+                new Command.ControlJob(copy.jobId(), Optional.empty(), Command.Action.RETRY)))
+        .contains("replaced");
+    web.run(detach);
+    assertThat(cluster.state.image(copy.imageId())).isEmpty();
+  }
+
+  @Test
+  void aReceiverNeitherAddsNorRemovesHolds() {
+    web.share(first, true);
+
+    assertThat(cluster.refusal(BOLD, add(first, "/vm2"))).contains("there is no image");
+    assertThat(cluster.refusal(BOLD, hold(first))).contains("there is no image");
+  }
+
+  @Test
+  void holdsAreLimited() {
+    assertThat(web.refusal(add(first, "/a\nb"))).contains("printable");
+    for (int i = 0; i < HoldRules.MAX_FOR_IMAGE; i++) {
+      Hold hold =
+          new Hold(
+              "h-" + i, first.imageId(), ACME, NORTH, new UUID(0, i), "pve2", "/vm", cluster.now);
+      cluster.state.apply(hold.key(), hold);
+    }
+
+    assertThat(web.refusal(add(first, "/vm1"))).contains("can have 1000 holds");
+    assertThat(web.refusal(delete(first, false))).contains("and 997 more");
+  }
+}

@@ -1,0 +1,62 @@
+package io.sealift.cli.command.vm;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.cli.client.HostName;
+import io.sealift.cli.client.RestClient;
+import io.sealift.cli.client.RestFailure;
+import io.sealift.protocol.StrictJson;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Adds and removes the holds of this machine's disks. A copy of a disk needs a hold of its own. */
+record DiskHolds(RestClient client) {
+  private static final int NOT_FOUND = 404;
+
+  /** Returns the answer of the API. A repetition adds no second hold. */
+  JsonNode add(VmDiskFile disk) throws IOException, InterruptedException {
+    return client.postRepeatable(
+        "/v1/images/%s/holds".formatted(disk.content().imageId()),
+        StrictJson.mapper()
+            .createObjectNode()
+            .put("diskId", disk.content().diskId().toString())
+            .put("host", host())
+            .put("path", disk.place().toString()));
+  }
+
+  /** Returns the holds of the disk and of its copies. Empty if the access key finds no image. */
+  Optional<List<JsonNode>> of(VmDiskFile disk) throws IOException, InterruptedException {
+    try {
+      return Optional.of(
+          client
+              .get("/v1/images/" + disk.content().imageId(), Map.of())
+              .path("holds")
+              .valueStream()
+              .filter(
+                  hold -> hold.path("diskId").asText().equals(disk.content().diskId().toString()))
+              .toList());
+    } catch (RestFailure e) {
+      if (e.status() == NOT_FOUND) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  static String placeOf(JsonNode hold) {
+    return hold.path("host").asText() + ":" + hold.path("path").asText();
+  }
+
+  static String placeOf(VmDiskFile disk) throws IOException {
+    return host() + ":" + disk.place();
+  }
+
+  void remove(String imageId, String holdId) throws IOException, InterruptedException {
+    client.delete("/v1/images/%s/holds/%s".formatted(imageId, holdId), Map.of());
+  }
+
+  private static String host() throws IOException {
+    return HostName.read().orElse("localhost");
+  }
+}

@@ -1,0 +1,69 @@
+package io.sealift.cli.command.vm;
+
+import io.sealift.cli.client.RestClient;
+import io.sealift.cli.client.RestFailure;
+import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.protocol.ForeignText;
+import io.sealift.protocol.StrictJson;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code disk key}: unwraps the passphrase of a VM's disk. */
+@Command(
+    name = "key",
+    description = "Print a disk's passphrase for libvirt or QEMU. Its key must be enabled.")
+public final class DiskKeyCommand extends ClientCommand {
+  @Parameters(paramLabel = "FILE", description = "The disk. FILE.key must be next to it.")
+  private Path file = Path.of("");
+
+  /** Creates a command that finds its cluster in this environment. */
+  public DiskKeyCommand(Map<String, String> environment) {
+    super(environment);
+  }
+
+  @Override
+  protected ExitCode run(RestClient client, Printout printout)
+      throws IOException, InterruptedException, CommandFailure {
+    Map<String, String> wrapped =
+        VmDiskFile.read(file)
+            .content()
+            .wrapped()
+            .orElseThrow(
+                () ->
+                    new CommandFailure(
+                        ExitCode.REFUSED,
+                        file + " was created with --plain, and has no passphrase"));
+    String passphrase = unwrap(client, wrapped);
+    printout.result(StrictJson.mapper().createObjectNode().put("passphrase", passphrase));
+    if (!printout.asJson()) {
+      // A line feed would become a part of the passphrase.
+      spec().commandLine().getOut().append(ForeignText.printable(passphrase)).flush();
+    }
+    return ExitCode.DONE;
+  }
+
+  private String unwrap(RestClient client, Map<String, String> wrapped)
+      throws IOException, InterruptedException, CommandFailure {
+    try {
+      return client
+          .postRepeatable("/v1/disk-keys/unwrap", StrictJson.mapper().valueToTree(wrapped))
+          .required("passphrase")
+          .asText();
+    } catch (RestFailure e) {
+      if (String.valueOf(e.getMessage()).startsWith("ciphertextBlob: ")) {
+        throw new CommandFailure(
+            ExitCode.REFUSED,
+            "cannot unwrap %s: it belongs to another account or cluster, was altered, or the region's key ring lacks its key"
+                .formatted(VmDiskFile.keyFileOf(file)),
+            e);
+      }
+      throw e;
+    }
+  }
+}

@@ -1,0 +1,89 @@
+package io.sealift.cli.command.vm;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.copy.ImageId;
+import io.sealift.disk.layout.Qcow2Layout;
+import io.sealift.file.AtomicFile;
+import io.sealift.file.CompanionFile;
+import io.sealift.file.Directories;
+import io.sealift.protocol.JsonMessageCodec;
+import io.sealift.protocol.MessageFormatException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * A VM's disk, and the content of its key file. That file has no secret.
+ *
+ * @param path as the user named it
+ */
+record VmDiskFile(Path path, KeyFile content) {
+  private static final JsonMessageCodec<KeyFile> CODEC = JsonMessageCodec.lenient(KeyFile.class);
+  private static final int MAX_KEY_FILE_BYTES = 16 << 10;
+
+  /**
+   * @param diskId also the UUID of the disk's secret in libvirt
+   * @param wrapped the wrapped passphrase, as the API gave it; empty for a plain disk
+   */
+  @JsonInclude(JsonInclude.Include.NON_ABSENT)
+  record KeyFile(UUID diskId, ImageId imageId, Optional<Map<String, String>> wrapped) {}
+
+  static Path keyFileOf(Path disk) {
+    return CompanionFile.of(disk, ".key");
+  }
+
+  /** Reads the key file of a disk. The disk itself may be missing or unreadable. */
+  static VmDiskFile read(Path disk) throws IOException, CommandFailure {
+    Path file = keyFileOf(disk);
+    try (InputStream input = Files.newInputStream(file)) {
+      return new VmDiskFile(disk, CODEC.decode(input.readNBytes(MAX_KEY_FILE_BYTES)));
+    } catch (NoSuchFileException e) {
+      throw new CommandFailure(
+          ExitCode.NOT_FOUND,
+          "no such file: %s; 'disk create' writes it, and it must stay next to the disk"
+              .formatted(file),
+          e);
+    } catch (MessageFormatException e) {
+      throw new CommandFailure(
+          ExitCode.REFUSED,
+          "%s is not the key file of a disk: %s".formatted(file, e.getMessage()),
+          e);
+    }
+  }
+
+  /** Returns false if the key file exists already. */
+  boolean createKeyFile() throws IOException {
+    return AtomicFile.create(
+        keyFileOf(path),
+        CODEC.encode(content),
+        PosixFilePermissions.asFileAttribute(AtomicFile.PRIVATE));
+  }
+
+  /** The same path for all ways to name the disk's directory. */
+  Path place() throws IOException {
+    return Directories.of(path).toRealPath().resolve(path.getFileName());
+  }
+
+  /** Whether the disk has a backing file. It takes no lock, so a VM may run. */
+  boolean isLinked() throws IOException, CommandFailure {
+    // The header begins with the magic number, the version and the offset of the backing file's
+    // name.
+    int length = 2 * Long.BYTES;
+    try (InputStream input = Files.newInputStream(path)) {
+      ByteBuffer header = ByteBuffer.wrap(input.readNBytes(length));
+      if (header.limit() < length || header.getInt() != Qcow2Layout.MAGIC) {
+        throw new CommandFailure(ExitCode.REFUSED, path + " is not a qcow2 file");
+      }
+      return header.getLong(Long.BYTES) != 0;
+    }
+  }
+}

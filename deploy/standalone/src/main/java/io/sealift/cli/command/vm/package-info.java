@@ -1,0 +1,7 @@
+/**
+ * The commands for the disks of VMs. They start no VM, and read images through {@code cli.remote}.
+ */
+@NullMarked
+package io.sealift.cli.command.vm;
+
+import org.jspecify.annotations.NullMarked;
