@@ -33,7 +33,8 @@
   ];
   const under = ({ keyId, name }) => ({ keyId, keyName: name });
 
-  const web = image('web-frontend', FRANKFURT, 2 * HOUR, { imageId: 'm-4hbn88qc6qi1ctsnam5u', version: 12, label: 'build 4711', tags: { env: 'production', team: 'web' }, sharedWith: ['partner'] });
+  const web = image('web-frontend', FRANKFURT, 2 * HOUR, { imageId: 'm-4hbn88qc6qi1ctsnam5u', version: 12, label: 'build 4711', tags: { env: 'production', team: 'web' }, sharedWith: ['partner'],
+    holds: [{ holdId: 'h-09xe0lmgzbo90b7rmrf9', diskId: '1765cbd4-32e1-417a-a84d-c81413d0db4e', host: 'kvm1', path: '/var/lib/libvirt/images/web1.qcow2', createdAt: ago(HOUR) }] });
   const database = image('postgres-16-primary', FRANKFURT, DAY, { disks: [disk(120), disk(350), disk(350)], ...under(keys[0]) });
   const accounting = image('会計システム-本番-2026年12月', OSAKA, 3 * DAY, { disks: [disk(120)], ...under(keys[2]) });
   const windows = image('windows-server-2025-datacenter-hardened-baseline-with-monitoring-agent-and-antivirus_2026.12.18', VIRGINIA, 9 * DAY, { disks: [disk(127)] });

@@ -56,7 +56,15 @@ public final class VmDiskWriter {
     passphrase.ifPresent(any -> target.put("encrypt.key-secret", "key"));
     run(
         "convert",
-        List.of("-n", "-O", "qcow2", "--target-is-zero", "-t", "writeback", source(from, 0), "json:" + target),
+        List.of(
+            "-n",
+            "-O",
+            "qcow2",
+            "--target-is-zero",
+            "-t",
+            "writeback",
+            source(from, 0),
+            "json:" + target),
         pulse);
   }
 

@@ -48,6 +48,7 @@ final class ConsoleFiles {
           "images/export.js",
           "images/facts.js",
           "images/heading.js",
+          "images/holds.js",
           "images/image.js",
           "images/images.js",
           "images/remove.js",

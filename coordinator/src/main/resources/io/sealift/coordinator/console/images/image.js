@@ -15,6 +15,7 @@ import { Standing, versionsAddress } from '../versions/facts.js';
 import { Copies } from './copies.js';
 import { Export } from './export.js';
 import { isMade, Key, Size, Source, Status } from './facts.js';
+import { Holds } from './holds.js';
 import { DeleteImage } from './remove.js';
 import { ImageSharing } from './sharing.js';
 import { EditTags, Tags } from './tags.js';
@@ -75,6 +76,7 @@ export function Image({ view, session, mayChange: mayChangeOwn }) {
     ${isOwn && html`<${Copies} imageId=${image.imageId} />`}
     <section class="section disks"><h2>${t('image.disks')}</h2>
       <${Table} caption=${t('image.disks')} columns=${DISKS()} rows=${image.disks} rowKey=${(disk) => disk.snapshotId} /></section>
+    ${image.holds && html`<${Holds} image=${image} mayChange=${mayChange} onChanged=${found.again} />`}
     ${isOwn && !session.scope && html`<${ImageSharing} image=${image} mayChange=${mayChange} onChanged=${found.again} />`}
     ${isAvailable && html`<${Export} image=${image} mayChange=${mayChange} onExport=${write} />`}
     ${dialog === 'copy' && html`<${CopyDialog} sources=${[{ ...image, isShared: !isOwn }]} onClose=${close} onSubmitted=${(done) => {

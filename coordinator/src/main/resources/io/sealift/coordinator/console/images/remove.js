@@ -23,6 +23,7 @@ export function DeleteImage({ image, onClose, onDeleted }) {
     ${!found.copies && !found.failure && html`<${Loading} />`}
     ${found.copies && html`<ul class="depends">
       ${unfinished.length > 0 && html`<li class="bad">${t('image.delete.running', { regions: unfinished.map(({ region }) => region).join(', ') })}</li>`}
+      ${image.holds && html`<li class="bad">${t('holds.hint')}</li>`}
       ${image.sharedWith.length > 0 && html`<li>${t('image.delete.shared', { accounts: image.sharedWith.join(', ') })}</li>`}
       <li>${t('image.delete.copies', { n: found.copies.length - unfinished.length })}</li></ul>`}<//>`;
 }

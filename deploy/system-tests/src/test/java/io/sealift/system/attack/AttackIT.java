@@ -110,6 +110,7 @@ class AttackIT {
         new Kind("more than the role allows", accounts::aboveTheirRole),
         new Kind("every action with pull and push keys", scopes::byEveryAction),
         new Kind("a key for another region or image", scopes::outsideTheScope),
+        new Kind("passphrases of disks", new DiskKeyAttacks(scene)::onPassphrases),
         new Kind("an expired access key", scopes::afterTheExpiry),
         new Kind("notes of a shared image", accounts::byAShare),
         new Kind("versions of another account", names::onVersions),

@@ -279,4 +279,15 @@ public final class ClusterClient {
         .pollInterval(POLL)
         .until(() -> get(path), operation -> !operation.path("state").asText().equals("RUNNING"));
   }
+
+  /** Returns a new passphrase for a VM's disk, with its wrapped form. */
+  JsonNode diskKey(String imageId) throws IOException, InterruptedException {
+    return post(
+        "/v1/images/%s/disk-keys".formatted(imageId),
+        object().put("diskId", new UUID(0, 1).toString()));
+  }
+
+  void assertUnwraps(JsonNode diskKey) throws IOException, InterruptedException {
+    assertThat(post("/v1/disk-keys/unwrap", diskKey.path("wrapped"))).isEqualTo(diskKey);
+  }
 }

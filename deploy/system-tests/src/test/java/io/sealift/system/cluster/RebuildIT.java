@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,8 @@ class RebuildIT {
   private static final List<String> ALL = List.of(NORTH, SOUTH, WEST);
   private static final String LEFTOVER = "s-left0ver";
 
+  private final List<JsonNode> diskKeys = new ArrayList<>();
+
   @TempDir private Path work;
 
   /** Three regions with the same image, in the south under a customer's key. Returns that key. */
@@ -43,6 +46,9 @@ class RebuildIT {
       client.awaitSucceeded(
           client.submit(
               ClusterClient.withEncrypted(ClusterClient.copy(imageId, NORTH, WEST), SOUTH, key)));
+      for (String region : ALL) {
+        diskKeys.add(client.diskKey(client.images(region).get(0)));
+      }
       // What a copy leaves that does not end.
       Path file =
           Files.createDirectories(cluster.store(NORTH).resolve("snapshots").resolve(LEFTOVER))
@@ -139,6 +145,7 @@ class RebuildIT {
           .isEqualTo("snapshots: 1 added, 0 known, 0 lost, 0 skipped; keys: 1 added");
       assertThat(client.get("/v1/keys/" + key).path("state").asText()).isEqualTo("ENABLED");
       for (String region : ALL) {
+        client.assertUnwraps(diskKeys.get(ALL.indexOf(region)));
         assertThat(client.images(region)).hasSize(1);
         assertThat(client.get("/v1/images/" + client.images(region).get(0)).path("name").asText())
             .isEqualTo("web");

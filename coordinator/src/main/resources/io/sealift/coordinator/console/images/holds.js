@@ -1,0 +1,27 @@
+// The linked disks that keep an image from deletion.
+import { html, useState } from '../html.js';
+import { api } from '../api.js';
+import { t } from '../i18n.js';
+import { When } from '../parts/basics.js';
+import { Asking } from '../parts/dialog.js';
+import { Table } from '../parts/table.js';
+
+export function Holds({ image, mayChange, onChanged }) {
+  const [ending, setEnding] = useState(null);
+  const remove = async () => {
+    await api.remove(`/v1/images/${encodeURIComponent(image.imageId)}/holds/${encodeURIComponent(ending.holdId)}`);
+    setEnding(null);
+    onChanged();
+  };
+  const columns = [
+    { id: 'name', label: t('holds.file'), cell: (hold) => hold.path },
+    { id: 'host', label: t('holds.host'), isLabelled: true, cell: (hold) => hold.host },
+    { id: 'created', label: t('images.created'), cell: (hold) => html`<${When} at=${hold.createdAt} />` },
+    mayChange && { id: 'hold', label: t('holds.hold'), align: 'end', cell: (hold) => html`<button type="button" class="link danger" aria-label=${t('holds.remove.of', hold)} onClick=${() => setEnding(hold)}>${t('holds.remove')}</button>` },
+  ].filter(Boolean);
+  return html`<section class="section"><h2>${t('holds')}</h2>
+    <${Table} caption=${t('holds')} columns=${columns} rows=${image.holds} rowKey=${(hold) => hold.holdId} />
+    <p class="hint">${t('holds.hint')}</p>
+    ${ending && html`<${Asking} title=${t('holds.remove.of', ending)} go=${t('holds.remove')} ready danger=${t('holds.remove.what')} onClose=${() => setEnding(null)} onDo=${remove} />`}
+  </section>`;
+}
