@@ -127,6 +127,7 @@ class AttackIT {
         new Kind("jobs and usage of other accounts", quotas::asAnAdministrator),
         new Kind("an administrator's hidden look", local.map(dir -> quotas::withoutARecord)),
         new Kind("URLs of the image server", new UrlAttacks(scene, work)::run),
+        new Kind("the socket of the image server", new NbdAttacks(scene, work)::run),
         new Kind("sealed segments", tickets::byBlockPort),
         new Kind("a share that was taken back", rights::afterAShare),
         new Kind("reads after a share has ended", rights::afterASharedRead),
