@@ -15,6 +15,8 @@ import picocli.CommandLine.Option;
 final class BenchOptions {
   private static final String VERSIONS = "versions";
   private static final String DEBIAN = "debian";
+  private static final String SERVE = "serve";
+  private static final String BOOT = "boot";
   private static final String SCALE = "scale";
   private static final Set<Peer> QUICK_PEERS = Set.of(Peer.SOCAT, Peer.OPENSSL);
 
@@ -89,7 +91,8 @@ final class BenchOptions {
       description =
           "Run only cases with one of these texts in their name. debian: only imports and exports"
               + " of a Debian disk. versions: only its new versions. scale: only the limits of a"
-              + " large cluster. Default: all but scale.")
+              + " large cluster. serve: only reads from image serve. boot: only a boot beside a"
+              + " running copy. Default: all but scale.")
   List<String> only = List.of();
 
   /** Whether to measure imports and exports of a Debian disk. */
@@ -102,6 +105,16 @@ final class BenchOptions {
     return only.isEmpty() ? !quick : only.contains(VERSIONS);
   }
 
+  /** Whether to measure reads from {@code image serve}. */
+  boolean wantsServe() {
+    return only.isEmpty() ? !quick : only.contains(SERVE);
+  }
+
+  /** Whether to measure a boot beside a running copy. */
+  boolean wantsBoot() {
+    return only.isEmpty() ? !quick : only.contains(BOOT);
+  }
+
   /** Whether to measure the limits of a large cluster. */
   boolean wantsScale() {
     return only.contains(SCALE);
@@ -109,7 +122,7 @@ final class BenchOptions {
 
   /** Whether to measure copies of whole images. */
   boolean wantsImages() {
-    return only.isEmpty() || !List.of(VERSIONS, DEBIAN, SCALE).containsAll(only);
+    return only.isEmpty() || !List.of(VERSIONS, DEBIAN, SERVE, BOOT, SCALE).containsAll(only);
   }
 
   /** Whether to measure images in this place. A quick run uses only one place. */

@@ -24,7 +24,7 @@ final class BenchRun {
   private static final long GIB = 1L << 30;
 
   /** Space for the image, two copies of it, and some reserve. */
-  private static final long SPACE_FACTOR = 4;
+  static final long SPACE_FACTOR = 4;
 
   private static final String SENT = "bytes sent";
   private static final int ROUNDS = 5;
@@ -68,6 +68,14 @@ final class BenchRun {
     if (options.wantsDebian() || options.wantsVersions()) {
       new VersionRun(options, rounds, progress)
           .measure(inMemory ? options.memoryDirectory : disk, inMemory, this::add);
+    }
+    ServeRun serve =
+        new ServeRun(options, inMemory ? options.memoryDirectory : disk, progress, this::add);
+    if (options.wantsServe()) {
+      serve.reads(rounds, inMemory);
+    }
+    if (options.wantsBoot()) {
+      serve.boot();
     }
     if (options.wantsScale()) {
       add(new ScaleRun(options.quick, progress).measure(disk));

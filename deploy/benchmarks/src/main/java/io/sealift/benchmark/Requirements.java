@@ -30,6 +30,23 @@ final class Requirements {
   /** The share by which the bytes that an import or export sends may differ from a copy's. */
   static final double SENT_DIFFERENCE = 0.1;
 
+  /** Speed of a download from {@code image serve}, divided by that of an export. */
+  static final double SERVED_TO_EXPORT = 0.7;
+
+  /** Calls to the key service for reading a whole disk. */
+  static final double UNWRAPS = 2;
+
+  /** Resident memory of {@code image serve} with 20 readers. */
+  static final double SERVER_MIB = 400;
+
+  /** How much later a guest is up beside its running copy than from a local file. */
+  static final double BOOT_DELAY_SECONDS = 30;
+
+  static final double BOOT_MIB = 100;
+
+  /** Progress is a whole number, so this means less than half. */
+  static final double BOOT_COPY_PERCENT = 49;
+
   private Requirements() {}
 
   /** For an image of random bytes in a memory file system. */

@@ -7,7 +7,7 @@ import io.sealift.copy.RegionId;
  * Names a cluster's agents. The names are the same after each start, so that a restarted agent is
  * recognized.
  */
-final class AgentNames {
+public final class AgentNames {
   private static final int LONGEST_REGION = 30;
 
   private AgentNames() {}
@@ -15,7 +15,7 @@ final class AgentNames {
   /**
    * Returns for example {@code a-1}. Of a long region name, only the beginning and a hash are kept.
    */
-  static AgentId of(RegionId region, int number) {
+  public static AgentId of(RegionId region, int number) {
     String name = region.value();
     if (name.length() > LONGEST_REGION) {
       name =

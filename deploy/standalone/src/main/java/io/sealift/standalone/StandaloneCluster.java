@@ -8,6 +8,7 @@ import io.sealift.audit.AuditSettings;
 import io.sealift.coordinator.Coordinator;
 import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.coordinator.MetricsAddress;
+import io.sealift.copy.AgentId;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.signature.AccessKey;
@@ -20,11 +21,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
@@ -39,6 +40,7 @@ public final class StandaloneCluster implements AutoCloseable {
   private static final int RUNNING_PER_REGION = 5;
 
   private final Deque<AutoCloseable> parts = new ArrayDeque<>();
+  private final Map<AgentId, RegionAgent> agents = new ConcurrentHashMap<>();
   private final ClusterDirectory directory;
   private final KafkaSettings kafka;
   private final Coordinator coordinator;
@@ -98,6 +100,17 @@ public final class StandaloneCluster implements AutoCloseable {
     return "http://%s:%d/metrics".formatted(HOST, coordinator.metricsPort());
   }
 
+  /** The address of a running agent's metrics. */
+  public String metrics(AgentId agent) {
+    return "http://%s/metrics"
+        .formatted(Objects.requireNonNull(agents.get(agent), agent.value()).managementEndpoint());
+  }
+
+  /** Stops a running agent, so that another process can take its place. */
+  public void stopAgent(AgentId agent) {
+    Objects.requireNonNull(agents.remove(agent), agent.value()).close();
+  }
+
   public String kafkaServers() {
     return kafka.bootstrapServers();
   }
@@ -132,7 +145,7 @@ public final class StandaloneCluster implements AutoCloseable {
 
   private void startAgents(ClusterSettings settings, ClusterDirectory directory)
       throws IOException {
-    Queue<RegionAgent> agents = new ConcurrentLinkedQueue<>();
+
     List<Runnable> starts = new ArrayList<>();
     for (RegionId region : settings.regions()) {
       for (int number = 1; number <= settings.agentsPerRegion(); number++) {
@@ -140,10 +153,13 @@ public final class StandaloneCluster implements AutoCloseable {
         Telemetry telemetry = opened(new Telemetry());
         starts.add(
             () ->
-                startAgent(settings, directory, region, ordinal, telemetry).ifPresent(agents::add));
+                startAgent(settings, directory, region, ordinal, telemetry)
+                    .ifPresent(agent -> agents.put(AgentNames.of(region, ordinal), agent)));
       }
     }
-    parts.push(() -> AllAtOnce.run(agents.stream().<Runnable>map(agent -> agent::close).toList()));
+    parts.push(
+        () ->
+            AllAtOnce.run(agents.values().stream().<Runnable>map(agent -> agent::close).toList()));
     try {
       AllAtOnce.run(starts);
     } catch (UncheckedIOException e) {

@@ -1,16 +1,22 @@
 package io.sealift.benchmark.product;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.benchmark.image.TestImage;
 import io.sealift.cli.Sealift;
 import io.sealift.cli.client.ClientSettings;
 import io.sealift.cli.client.RestClient;
+import io.sealift.copy.AgentId;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.StrictJson;
+import io.sealift.standalone.AgentNames;
+import io.sealift.standalone.ClusterFiles;
 import io.sealift.standalone.ClusterSettings;
 import io.sealift.standalone.StandaloneCluster;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.URI;
@@ -23,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 
 /** A cluster with two regions in one directory, used through its API. */
@@ -120,6 +127,47 @@ public final class BenchCluster implements AutoCloseable {
       agents += region.path("agents").asInt();
     }
     return agents;
+  }
+
+  /** Returns the sum of the source agent's series that have this name and contain this label. */
+  double counted(String metric, String label) throws IOException {
+    try (InputStream page =
+        URI.create(running.cluster().metrics(AgentNames.of(SOURCE, 1))).toURL().openStream()) {
+      return new String(page.readAllBytes(), UTF_8)
+          .lines()
+          .filter(line -> line.startsWith(metric + "{") && line.contains(label))
+          .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+          .sum();
+    }
+  }
+
+  /** The bytes that the source agent has sent to exports and servers. */
+  double downloadedBytes() throws IOException {
+    return counted("sealift_bytes_total", "path=\"downloaded\"");
+  }
+
+  /** The requests for blocks that the source agent has got from servers. */
+  double readRequests() throws IOException {
+    return counted("sealift_agent_read_requests_total", "");
+  }
+
+  /** Stops the target's agent, and returns the lines of a configuration for another process. */
+  List<String> handOverTarget() throws IOException {
+    AgentId agent = AgentNames.of(TARGET, 1);
+    running.cluster().stopAgent(agent);
+    ClusterFiles files = new ClusterFiles(directory());
+    return Stream.concat(
+            Stream.of(
+                "agent.id=" + agent,
+                "agent.region=" + TARGET,
+                "agent.store-directory=" + files.store(TARGET),
+                "agent.key-ring-directory=" + files.keyRing(TARGET)),
+            Files.readAllLines(files.kafkaProperties()).stream()
+                .map(
+                    line ->
+                        ("kafka.client." + line)
+                            .replace("client.bootstrap.servers", "bootstrap-servers")))
+        .toList();
   }
 
   RestClient client() {

@@ -43,6 +43,10 @@ public record NewProcesses(BenchCluster cluster, Path directory) {
     return "sealift image " + way.name().toLowerCase(Locale.ROOT) + (isTiny ? ", 1 MB" : "");
   }
 
+  static String launcher() {
+    return System.getProperty(LAUNCHER, "sealift");
+  }
+
   /** The shortest command that calls the cluster. */
   public Case status() {
     return new Command(STATUS, Optional.of(0L), 1, () -> run("status"), () -> run("status"));
@@ -96,7 +100,7 @@ public record NewProcesses(BenchCluster cluster, Path directory) {
   }
 
   private Sample run(String... arguments) throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(List.of(System.getProperty(LAUNCHER, "sealift")));
+    List<String> command = new ArrayList<>(List.of(launcher()));
     command.addAll(List.of(arguments));
     command.addAll(List.of("--dir", cluster.directory().toString()));
     Stopwatch watch = Stopwatch.start();
@@ -104,12 +108,12 @@ public record NewProcesses(BenchCluster cluster, Path directory) {
     return watch.stop();
   }
 
-  private interface Work {
+  interface Work {
     Sample run() throws IOException, InterruptedException, TimeoutException;
   }
 
-  private record Command(
-      String name, Optional<Long> bytes, int warmUps, Work warming, Work measured) implements Case {
+  record Command(String name, Optional<Long> bytes, int warmUps, Work warming, Work measured)
+      implements Case {
     @Override
     public boolean writesImage() {
       return bytes.orElseThrow() > TINY_BYTES;

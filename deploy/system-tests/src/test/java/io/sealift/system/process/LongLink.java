@@ -4,25 +4,22 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import org.awaitility.Awaitility;
 
 /** A separate network with a long delay and packet loss. Both ends have real TCP stacks. */
 final class LongLink implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Path SCRIPT =
+      Path.of("src/test/resources/network/long-link").toAbsolutePath();
 
-  // Several builds may run on one machine. The addresses are reserved for tests of networks.
+  // Several builds may run on one machine.
   private static final long OWN = ProcessHandle.current().pid();
   private static final String NETWORK = "sealift-far-" + OWN;
-  private static final String DEVICE = "far" + OWN;
-  private static final String ADDRESSES = "198.18.%d.".formatted(OWN % 256);
 
   /** This machine's address for the other network. */
-  static final String HERE = ADDRESSES + 1;
+  static final String HERE = "198.18.%d.1".formatted(OWN % 256);
 
   private final Path directory;
   private final Deque<SealiftProcess> processes = new ArrayDeque<>();
@@ -40,41 +37,14 @@ final class LongLink implements AutoCloseable {
       assumeTrue(InstalledProgram.find(program).isPresent(), program + " is not installed");
     }
     assumeTrue(Files.exists(Path.of("/dev/net/tun")), "no network devices here: /dev/net/tun");
-    assumeTrue(Shell.exitCode("ip", "netns", "add", NETWORK) == 0, "no network namespaces here");
+    assumeTrue(Shell.exitCode("unshare", "--net", "true") == 0, "no network namespaces here");
     this.directory = directory;
-    boolean created = false;
-    try {
-      Path near = connect("", DEVICE);
-      Path far = connect(inside(), "eth0");
-      Shell.run("ip", "address", "add", HERE, "dev", DEVICE);
-      Shell.run("ip", "link", "set", DEVICE, "up");
-      Shell.run("ip", "route", "add", there(), "dev", DEVICE, "src", HERE, "congctl", congestion);
-      Shell.run("ip", "-n", NETWORK, "address", "add", there() + "/24", "dev", "eth0");
-      Shell.run("ip", "-n", NETWORK, "link", "set", "eth0", "up");
-      Shell.run("ip", "-n", NETWORK, "link", "set", "lo", "up");
-      start("nice -n -10 wirefilter -v %s:%s %s".formatted(near, far, wire));
-      created = true;
-    } finally {
-      if (!created) {
-        close();
-      }
-    }
+    script("create %s %s".formatted(congestion, wire));
   }
 
-  private static String there() {
-    return ADDRESSES + 2;
-  }
-
-  private static String inside() {
-    return "ip netns exec " + NETWORK + " ";
-  }
-
-  /** Starts a switch with a device of the kernel, and returns its directory of sockets. */
-  private Path connect(String prefix, String device) {
-    Path sockets = directory.resolve(device);
-    start("%snice -n -10 vde_switch -s %s -tap %s".formatted(prefix, sockets, device));
-    Awaitility.await(device).atMost(PATIENCE).until(() -> Files.exists(sockets.resolve("ctl")));
-    return sockets;
+  private void script(String arguments) {
+    start("'%s' %d %s".formatted(SCRIPT, OWN, arguments));
+    processes.element().awaitLine("ready");
   }
 
   /** Starts a command line on this machine. It ends with the link. */
@@ -84,21 +54,20 @@ final class LongLink implements AutoCloseable {
 
   /** Starts a command line in the other network. It ends with the link. */
   SealiftProcess startThere(String line) {
-    SealiftProcess process = SealiftProcess.startShell(directory, Map.of(), inside() + line);
+    SealiftProcess process =
+        SealiftProcess.startShell(
+            directory, Map.of(), "ip netns exec %s %s".formatted(NETWORK, line));
     processes.push(process);
     return process;
   }
 
   /** Lets processes in the other network use a port of this machine's loopback address. */
   void share(int port) {
-    String forward = "socat TCP-LISTEN:%d,bind=%s,fork,nodelay TCP:%s:%1$d,nodelay";
-    start(forward.formatted(port, HERE, "127.0.0.1"));
-    startThere(forward.formatted(port, "127.0.0.1", HERE));
+    script("share " + port);
   }
 
   @Override
   public void close() {
     processes.forEach(SealiftProcess::close);
-    Shell.exitCode("ip", "netns", "delete", NETWORK);
   }
 }

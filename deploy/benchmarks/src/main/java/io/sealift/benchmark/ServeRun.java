@@ -1,0 +1,131 @@
+package io.sealift.benchmark;
+
+import io.sealift.benchmark.image.ImageMaker;
+import io.sealift.benchmark.measure.FirstTouch;
+import io.sealift.benchmark.measure.Group;
+import io.sealift.benchmark.measure.Outcome;
+import io.sealift.benchmark.measure.Rounds;
+import io.sealift.benchmark.measure.WorkDirectory;
+import io.sealift.benchmark.product.BenchCluster;
+import io.sealift.benchmark.product.EarlyBoot;
+import io.sealift.benchmark.product.ServedReads;
+import io.sealift.benchmark.product.SourceImage;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+
+/**
+ * Measures {@code sealift image serve}.
+ *
+ * @param parent gets a new folder for all files
+ */
+record ServeRun(
+    BenchOptions options, Path parent, Consumer<String> progress, Consumer<Group> done) {
+  private static final long GIB = 1L << 30;
+  private static final double MIB = 1 << 20;
+  private static final int BOOT_GIB = 5;
+
+  /** Measures downloads, reads in random order, and many readers. */
+  void reads(Rounds rounds, boolean inMemory)
+      throws IOException, InterruptedException, TimeoutException {
+    long bytes = bytes(1);
+    if (!canRun("image serve", ServedReads.missing(), bytes)) {
+      return;
+    }
+    try (WorkDirectory directory = new WorkDirectory(parent);
+        BenchCluster cluster = BenchCluster.start(directory.path().resolve("cluster"))) {
+      Path work = directory.path();
+      ServedReads reads =
+          new ServedReads(
+              SourceImage.importInto(cluster, new ImageMaker(work).random(bytes)), work);
+      Ratios counts = new Ratios(List.of(), List.of());
+      // This comes first, while the agent has not opened the image.
+      progress.accept("reading in random order");
+      ServedReads.RandomOrder random = reads.inRandomOrder();
+      counts.add(
+          "random order: unwraps", random.unwraps(), "calls", Optional.of(Requirements.UNWRAPS));
+      counts.add(
+          "random order: round trips",
+          random.requestsPerBlock(),
+          "for each block",
+          Optional.of(1.0));
+      counts.add("random order: sent", random.sentShare(), "x the disk", Optional.empty());
+      progress.accept("20 readers");
+      counts.add(
+          "20 readers: memory of the server",
+          reads.mebibytesWithManyReaders(),
+          "MiB",
+          Optional.of(Requirements.SERVER_MIB));
+      counts.report("image serve: costs for %d GiB".formatted(bytes / GIB), done);
+      done.accept(
+          reads.speeds(
+              rounds,
+              Optional.of(new FirstTouch(work, bytes)).filter(any -> inMemory),
+              Requirements.SERVED_TO_EXPORT));
+    }
+  }
+
+  /** Measures one boot beside a running copy. */
+  void boot() throws IOException, InterruptedException, TimeoutException {
+    long bytes = bytes(BOOT_GIB);
+    String title =
+        "boot of Debian with %d GiB of data, 100 Mbit/s and 100 ms away".formatted(bytes / GIB);
+    if (!canRun(title, EarlyBoot.missing(), bytes)) {
+      return;
+    }
+    progress.accept(title);
+    try (WorkDirectory directory = new WorkDirectory(parent);
+        BenchCluster cluster = BenchCluster.start(directory.path().resolve("cluster"))) {
+      Path disks =
+          Files.createDirectories(
+              Objects.requireNonNullElse(options.debianDisks, directory.path()).toAbsolutePath());
+      EarlyBoot.Result boot =
+          new EarlyBoot(cluster, directory.path()).measure(disks.resolve("guest.raw"), bytes);
+      Ratios values = new Ratios(List.of(), List.of());
+      values.add("boot from a local file", boot.localSeconds(), "s", Optional.empty());
+      values.add("boot beside the copy", boot.farSeconds(), "s", Optional.empty());
+      values.add(
+          "up later by",
+          boot.farSeconds() - boot.localSeconds(),
+          "s",
+          Optional.of(Requirements.BOOT_DELAY_SECONDS));
+      values.add(
+          "sent for the boot", boot.sentBytes() / MIB, "MiB", Optional.of(Requirements.BOOT_MIB));
+      values.add("round trips for the boot", boot.requests(), "requests", Optional.empty());
+      values.add(
+          "use of the link, with the copy",
+          boot.linkBytes() * Byte.SIZE / 1e6 / boot.farSeconds(),
+          "Mbit/s",
+          Optional.empty());
+      values.add(
+          "copied when the guest is up",
+          boot.copyPercent(),
+          "%",
+          Optional.of(Requirements.BOOT_COPY_PERCENT));
+      values.report(title, done);
+    }
+  }
+
+  private long bytes(int usualGib) {
+    return GIB * (options.sizes.isEmpty() ? usualGib : options.sizes.get(0));
+  }
+
+  /** Reports the reason if it cannot. */
+  private boolean canRun(String title, Optional<String> missing, long bytes) {
+    Optional<String> obstacle =
+        parent.toFile().getUsableSpace() < BenchRun.SPACE_FACTOR * bytes
+            ? Optional.of("not enough space in " + parent)
+            : missing;
+    obstacle.ifPresent(
+        reason ->
+            done.accept(
+                new Group(
+                    title, List.of(new Outcome.NotMeasured("all cases", reason)), List.of())));
+    return obstacle.isEmpty();
+  }
+}

@@ -1,0 +1,67 @@
+package io.sealift.benchmark.product;
+
+import io.sealift.benchmark.peer.Programs;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** A process of {@code sealift image serve}. Closing kills it. */
+record ImageServer(Programs.Running process, Path socket) implements AutoCloseable {
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  /** Leaves room for native libraries. A temporary copy of a disk would fail. */
+  private static final long MAX_FILE_BYTES = 8 << 20;
+
+  /**
+   * Starts a server for URLs and NBD, and does not wait for it.
+   *
+   * @param prefix a command that runs the server in another network, or nothing
+   */
+  static ImageServer start(
+      BenchCluster cluster, Path work, List<String> prefix, String... arguments)
+      throws IOException {
+    Path own = Files.createTempDirectory(work, "");
+    Path socket = own.resolve("nbd");
+    List<String> command = new ArrayList<>(prefix);
+    command.addAll(
+        List.of("prlimit", "--fsize=" + MAX_FILE_BYTES, NewProcesses.launcher(), "image", "serve"));
+    command.addAll(
+        List.of(
+            "--listen=127.0.0.1:0",
+            "--token-file=token",
+            "--socket=" + socket,
+            "--dir=" + cluster.directory()));
+    command.addAll(List.of(arguments));
+    return new ImageServer(Programs.start(own, command, Map.of()), socket);
+  }
+
+  /** Waits until the server is ready, and returns its first URL. */
+  String url() throws IOException, InterruptedException {
+    return process.awaitText("http://", PATIENCE);
+  }
+
+  /** Waits until the server is ready, and returns the NBD address of an image's system disk. */
+  String nbd(String imageId) throws IOException, InterruptedException {
+    process.awaitText("nbd+unix://", PATIENCE);
+    return "nbd+unix:///%s/0?socket=%s".formatted(imageId, socket);
+  }
+
+  double cpuSeconds() {
+    return process.handle().info().totalCpuDuration().orElse(Duration.ZERO).toMillis() / 1e3;
+  }
+
+  /** The most resident memory so far. */
+  double peakMebibytes() throws IOException {
+    String status = Files.readString(Path.of("/proc/%d/status".formatted(process.handle().pid())));
+    return Long.parseLong(status.replaceFirst("(?s).*VmHWM:\\s*(\\d+) kB.*", "$1")) / 1024.0;
+  }
+
+  @Override
+  public void close() throws IOException {
+    process.close();
+  }
+}

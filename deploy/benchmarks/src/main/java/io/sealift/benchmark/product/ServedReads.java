@@ -1,0 +1,167 @@
+package io.sealift.benchmark.product;
+
+import io.sealift.benchmark.image.ImageMaker;
+import io.sealift.benchmark.limit.Floor;
+import io.sealift.benchmark.measure.Case;
+import io.sealift.benchmark.measure.FirstTouch;
+import io.sealift.benchmark.measure.Group;
+import io.sealift.benchmark.measure.Requirement;
+import io.sealift.benchmark.measure.Rounds;
+import io.sealift.benchmark.measure.Sample;
+import io.sealift.benchmark.measure.Stopwatch;
+import io.sealift.benchmark.peer.Programs;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Random;
+
+/**
+ * Other programs read an image without holes from {@code sealift image serve}.
+ *
+ * @param work takes their files
+ */
+public record ServedReads(SourceImage image, Path work) {
+  private static final Duration PATIENCE = Duration.ofMinutes(15);
+  private static final int READERS = 20;
+  private static final int MIB = 1 << 20;
+  private static final int WARM_UPS = 2;
+  private static final String CURL = "curl --fail --silent --show-error --noproxy 127.0.0.1";
+  private static final String EXPORT = NewProcesses.nameOf(Floor.EXPORT, false);
+
+  /** Why these cases cannot run on this machine. Empty if they can. */
+  public static Optional<String> missing() {
+    return Programs.missing("curl", "curl")
+        .or(() -> Programs.missing("nbdcopy", "libnbd-bin"))
+        .or(() -> Programs.missing("qemu-io", "qemu-utils"));
+  }
+
+  private ImageServer serve() throws IOException {
+    return ImageServer.start(
+        image.cluster(), work, List.of(), image.imageId(), "--region=" + BenchCluster.SOURCE);
+  }
+
+  /**
+   * Compares downloads with an export. Each one writes and syncs a file.
+   *
+   * @param least the required share of the export's speed, for a server that already runs
+   */
+  public Group speeds(Rounds rounds, Optional<FirstTouch> memory, double least)
+      throws IOException, InterruptedException {
+    try (ImageServer running = serve();
+        SourceImage small = SourceImage.forWarmUps(image.cluster(), new ImageMaker(work).small())) {
+      List<Case> cases =
+          new ArrayList<>(
+              List.of(
+                  new NewProcesses(image.cluster(), work).exportOf(EXPORT, "raw", image, small)));
+      List<Requirement> goals = new ArrayList<>();
+      for (Reader reader : Reader.values()) {
+        String name = reader.name().toLowerCase(Locale.ROOT);
+        NewProcesses.Work warm = () -> download(reader, running);
+        NewProcesses.Work cold =
+            () -> {
+              try (ImageServer server = serve()) {
+                return download(reader, server);
+              }
+            };
+        cases.add(
+            new NewProcesses.Command(name, Optional.of(image.dataBytes()), WARM_UPS, warm, warm));
+        cases.add(
+            new NewProcesses.Command(
+                name + ", with the server's start", Optional.of(image.dataBytes()), 0, cold, cold));
+        goals.add(new Requirement.Speed(name, EXPORT, least));
+      }
+      return new Group(
+          "image serve: download of %d MiB".formatted(image.dataBytes() / MIB),
+          rounds.measure(cases, image.dataBytes(), memory),
+          goals);
+    }
+  }
+
+  private enum Reader {
+    CURL,
+    NBDCOPY
+  }
+
+  private Sample download(Reader reader, ImageServer server)
+      throws IOException, InterruptedException {
+    double before = server.cpuSeconds();
+    Stopwatch watch = Stopwatch.start();
+    shell(
+        reader == Reader.CURL
+            ? "%s -o served '%s'".formatted(CURL, server.url())
+            : "nbdcopy '%s' served".formatted(server.nbd(image.imageId())));
+    shell("sync served");
+    Sample sample = watch.stop();
+    Files.delete(work.resolve("served"));
+    return new Sample(sample.seconds(), sample.cpuSeconds() + server.cpuSeconds() - before);
+  }
+
+  /**
+   * The costs of a whole disk in random order.
+   *
+   * @param sentShare the bytes from the agent, divided by those of the disk
+   */
+  public record RandomOrder(double unwraps, double requestsPerBlock, double sentShare) {}
+
+  /**
+   * Reads each block once from a new server. So each read is a miss, unless the server read ahead.
+   */
+  public RandomOrder inRandomOrder() throws IOException, InterruptedException {
+    int block = image.manifest().geometry().blockSizeBytes();
+    List<String> reads = new ArrayList<>();
+    for (long at = 0; at < image.dataBytes(); at += block) {
+      reads.add("read -q %d %d".formatted(at, block));
+    }
+    Collections.shuffle(reads, new Random(1));
+    Files.write(work.resolve("reads"), reads);
+    BenchCluster cluster = image.cluster();
+    double unwraps = unwraps();
+    double requests = cluster.readRequests();
+    double bytes = cluster.downloadedBytes();
+    try (ImageServer server = serve()) {
+      shell("qemu-io -r -f raw '%s' <reads".formatted(server.nbd(image.imageId())));
+    }
+    return new RandomOrder(
+        unwraps() - unwraps,
+        (cluster.readRequests() - requests) / reads.size(),
+        (cluster.downloadedBytes() - bytes) / image.dataBytes());
+  }
+
+  private double unwraps() throws IOException {
+    return image.cluster().counted("sealift_kms_calls_seconds_count", "operation=\"unwrap\"");
+  }
+
+  /**
+   * Returns a server's peak memory. Ten readers use the URL and ten NBD. Each reads another quarter
+   * of the disk.
+   */
+  public double mebibytesWithManyReaders() throws IOException, InterruptedException {
+    long quarter = image.dataBytes() / 4;
+    try (ImageServer server = serve()) {
+      StringBuilder script = new StringBuilder();
+      for (int reader = 0; reader < READERS; reader++) {
+        long start = 3 * quarter * reader / READERS / MIB * MIB;
+        script
+            .append(
+                reader % 2 == 0
+                    ? "%s -o /dev/null -r %d-%d '%s'"
+                        .formatted(CURL, start, start + quarter - 1, server.url())
+                    : "qemu-img bench -f raw -d 16 -s 1M -o %d -c %d '%s'"
+                        .formatted(start, quarter / MIB, server.nbd(image.imageId())))
+            .append(" & all+=($!); ");
+      }
+      shell(script + "for each in ${all[@]}; do wait $each; done");
+      return server.peakMebibytes();
+    }
+  }
+
+  private void shell(String script) throws IOException, InterruptedException {
+    Programs.run(work, List.of("bash", "-ec", script), PATIENCE);
+  }
+}
