@@ -93,6 +93,8 @@ final class ConsoleFiles {
           "snapshots/createimage.js",
           "snapshots/retention.js",
           "snapshots/snapshots.js",
+          "use/dialog.js",
+          "use/recipes.js",
           "versions/actions.js",
           "versions/columns.js",
           "versions/facts.js",

@@ -11,6 +11,7 @@ import { Link } from '../parts/links.js';
 import { Menu } from '../parts/menu.js';
 import { usePolled } from '../parts/polled.js';
 import { Table } from '../parts/table.js';
+import { isReadable, UseDialog } from '../use/dialog.js';
 import { Standing, versionsAddress } from '../versions/facts.js';
 import { Copies } from './copies.js';
 import { Export } from './export.js';
@@ -68,6 +69,7 @@ export function Image({ view, session, mayChange: mayChangeOwn }) {
         ]} />`}
         ${mayChange && isMade(image) && html`<button type="button" class="danger" onClick=${() => setDialog('cancel')}>${t('cancel.copy')}</button>`}
         ${mayChange && ['DAMAGED', 'LOST'].includes(image.status) && html`<button type="button" class="primary" onClick=${repair}>${t('image.repair')}</button>`}
+        ${isReadable(image) && html`<button type="button" onClick=${() => setDialog('use')}>${t('use')}</button>`}
         ${mayChangeOwn && isAvailable && html`<button type="button" class="primary" onClick=${() => setDialog('copy')}>${t('copy.image')}</button>`}</div><//>
     <${Said} said=${said} />
     ${failure && html`<${Alert}>${failureText(failure)}<//>`}
@@ -84,6 +86,7 @@ export function Image({ view, session, mayChange: mayChangeOwn }) {
       setSaid(done);
     }} />`}
     ${dialog === 'cancel' && html`<${Cancel} jobId=${image.jobId} region=${image.region} name=${nameOf(image)} onClose=${close} onCancelled=${() => go(address('jobs', image.jobId))} />`}
+    ${dialog === 'use' && html`<${UseDialog} name=${nameOf(image)} copies=${[{ ...image, state: image.status }]} session=${session} onClose=${close} />`}
     ${dialog === 'tags' && html`<${EditTags} image=${image} onClose=${close} onTags=${tag} />`}
     ${dialog === 'delete' && html`<${DeleteImage} image=${image} onClose=${close} onDeleted=${() => go(address('images'))} />`}`;
 }

@@ -83,18 +83,22 @@ function copyText(text, code) {
   return Promise.resolve();
 }
 
-/** An ID in short form, with a button that copies all of it. */
-export function Id({ id, href }) {
+/** Copies a text. The first element beside the button must show it. */
+function CopyButton({ text, label }) {
   const [copied, setCopied] = useState(false);
   const copy = async (event) => {
-    await copyText(id, event.currentTarget.parentElement.firstElementChild);
+    await copyText(text, event.currentTarget.parentElement.firstElementChild);
     setCopied(true);
     setTimeout(() => setCopied(false), 1500);
   };
+  return html`<button type="button" class="quiet only-icon" aria-label=${label} onClick=${copy}><${Icon} name=${copied ? 'check' : 'copy'} /></button>
+    <span class="unseen" role="status">${copied && t('id.copied')}</span>`;
+}
+
+/** An ID in short form, with a button that copies all of it. */
+export function Id({ id, href }) {
   const text = html`<code title=${id}>${id}</code>`;
-  return html`<span class="id">${href ? html`<a href=${href}>${text}</a>` : text}
-    <button type="button" class="quiet only-icon" aria-label=${t('id.copy', { id })} onClick=${copy}><${Icon} name=${copied ? 'check' : 'copy'} /></button>
-    <span class="unseen" role="status">${copied && t('id.copied')}</span></span>`;
+  return html`<span class="id">${href ? html`<a href=${href}>${text}</a>` : text}<${CopyButton} text=${id} label=${t('id.copy', { id })} /></span>`;
 }
 
 /** A field with its label and a hint. */
@@ -106,12 +110,16 @@ export const Field = ({ id, label, hint, children }) => html`<div class="field">
 /** Shown instead of an empty list, or as the whole page with `page`. */
 export const Empty = ({ title, page, children }) => html`<div class="empty">${page ? html`<h1>${title}</h1>` : html`<h2>${title}</h2>`}${children}</div>`;
 
-// A narrow screen breaks a command only between words, never within "--region".
-const words = (line) => line.split(' ').map((word, i) => html`${i > 0 && ' '}<span class="word">${word}</span>`);
+// A narrow screen breaks a command only between words, and keeps "--region north" together.
+const words = (line) => line.split(/ (?=-)|(?<! --\S+) /).map((word, i) => html`${i > 0 && ' '}<span class="word">${word}</span>`);
 
 // No other computer reaches this address.
 const isLocal = /^(localhost|127\.|\[::1])/.test(location.hostname);
 
-/** Commands that work in a terminal exactly as shown. */
-export const Commands = ({ lines }) => html`<pre tabindex="0"><code>${lines.map((line, i) => html`${i > 0 && '\n'}${words(line)}`)}</code></pre>
-  ${!isLocal && html`<p class="hint">${t('commands.login')} <code>sealift login ${location.origin}</code></p>`}`;
+/** Commands that work in a terminal exactly as shown, with a button that copies them. */
+export const CommandBlock = ({ lines }) => html`<div class="commands"><pre tabindex="0"><code>${lines.map((line) => html`<span class="command">${words(line)}</span>`)}</code></pre>
+  <${CopyButton} text=${lines.join('\n')} label=${t('commands.copy')} /></div>`;
+
+export const LoginHint = () => !isLocal && html`<p class="hint">${t('commands.login')} <code>sealift login ${location.origin}</code></p>`;
+
+export const Commands = ({ lines }) => html`<${CommandBlock} lines=${lines} /><${LoginHint} />`;

@@ -6,6 +6,7 @@ import { t } from '../i18n.js';
 import { Alert, failureText, Said } from '../parts/basics.js';
 import { Asking } from '../parts/dialog.js';
 import { Menu } from '../parts/menu.js';
+import { UseDialog } from '../use/dialog.js';
 import { referenceOf, someOf } from './facts.js';
 import { RuleDialog } from './rule.js';
 
@@ -15,7 +16,7 @@ const RELEASABLE = ['READY', 'SKIPPED', 'WITHDRAWN'];
 export const isUsable = ({ regions }) => regions.some(({ state }) => state === 'AVAILABLE');
 
 /**
- * Returns `act(action, family, version?)`, and the messages and dialogs for the page.
+ * Returns `act(action, family, version?, more?)`, and the messages and dialogs for the page.
  *
  * @param onChanged is called after each change
  */
@@ -28,7 +29,7 @@ export function useActions(accountId, onChanged) {
     setSaid(message);
     onChanged();
   };
-  const act = async (action, family, version) => {
+  const act = async (action, family, version, more) => {
     setSaid(null);
     setFailure(null);
     const name = version ? referenceOf(family, version) : family.name;
@@ -44,7 +45,7 @@ export function useActions(accountId, onChanged) {
         const { families } = await api.get('/v1/families', { name: family.name });
         setOpen({ action, family: families.find((each) => each.name === family.name) || family, version, name });
       } else {
-        setOpen({ action, family, version, name });
+        setOpen({ action, family, version, name, ...more });
       }
     } catch (e) {
       setFailure(e);
@@ -104,4 +105,4 @@ const DeleteAll = (asked) => html`<${Change} ...${asked} path="/v1/versions/dele
 
 const Stop = (asked) => html`<${Change} ...${asked} path="/v1/families/stop" body=${{ name: asked.name }} danger=${t('version.stop.what')} />`;
 
-const DIALOGS = { copy: CopyDialog, rule: RuleDialog, stop: Stop, rollback: Withdraw, withdraw: Withdraw, release: Release, delete: Delete, deleteAll: DeleteAll };
+const DIALOGS = { use: UseDialog, copy: CopyDialog, rule: RuleDialog, stop: Stop, rollback: Withdraw, withdraw: Withdraw, release: Release, delete: Delete, deleteAll: DeleteAll };

@@ -14,6 +14,7 @@ import { Alert, Detail, Empty, failureText, Heading, Icon, Loading } from '../pa
 import { Menu } from '../parts/menu.js';
 import { usePolled } from '../parts/polled.js';
 import { Table } from '../parts/table.js';
+import { columnForUse } from '../use/dialog.js';
 import { isUsable, useActions, VersionMenu } from './actions.js';
 import { factColumns, Label, regionColumns, regionsOf } from './columns.js';
 import { CopyState, isMoving, referenceOf, someOf } from './facts.js';
@@ -52,17 +53,18 @@ export function Family({ view, session, mayChange, narrow }) {
     ${isOwn && session.scope?.allow !== 'PULL' && html`<${Rule} family=${family} act=${isOwner && act} />`}
     <section class="section versions"><h2>${t('versions')}</h2>
       <${Table} caption=${t('versions')} rows=${family.versions.map((version) => ({ family, version }))} rowKey=${({ version }) => referenceOf(family, version)}
-        columns=${columnsFor({ family, opened, isOwn, act: mayChange && act, onOpen: (version) => narrow({ version }) })}
+        columns=${columnsFor({ family, opened, isOwn, use: columnForUse(session, view.query.region, act), act: mayChange && act, onOpen: (version) => narrow({ version }) })}
         below=${({ version }) => version.version === opened && html`<${Copies} family=${family} version=${version} />`} />
       ${family.versionCount > family.versions.length && html`<p><button type="button" class="link" onClick=${() => narrow({ all: 'yes' })}>${t('versions.all', { n: family.versionCount })}</button></p>`}</section>
     ${isOwn && !session.scope && html`<${FamilySharing} family=${family} mayChange=${mayChange} onChanged=${found.again} />`}`;
 }
 
-const columnsFor = ({ family, opened, isOwn, act, onOpen }) => [
+const columnsFor = ({ family, opened, isOwn, use, act, onOpen }) => [
   { id: 'version', label: t('version'), cell: ({ version }) => html`<button type="button" class="link opener" aria-label=${t('version.show', { name: referenceOf(family, version) })} aria-expanded=${version.version === opened}
     onClick=${() => onOpen(version.version === opened ? 0 : version.version)}><${Icon} name="down" />${version.version}</button> <${Label} version=${version} />` },
   ...factColumns(),
   ...regionColumns(regionsOf([family])),
+  use,
   ...(act ? [{ id: 'actions', label: t('actions'), cell: ({ version }) => html`<${VersionMenu} family=${family} version=${version} isOwn=${isOwn} act=${act} />` }] : []),
 ];
 

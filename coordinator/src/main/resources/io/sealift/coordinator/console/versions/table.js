@@ -8,6 +8,7 @@ import { Alert, failureText, Loading } from '../parts/basics.js';
 import { RegionChoice, Search } from '../parts/filters.js';
 import { usePolled } from '../parts/polled.js';
 import { Pages, Table } from '../parts/table.js';
+import { columnForUse } from '../use/dialog.js';
 import { useActions, VersionMenu } from './actions.js';
 import { factColumns, Label, regionColumns, regionsOf } from './columns.js';
 import { isMoving, versionsAddress } from './facts.js';
@@ -38,6 +39,7 @@ export function Images({ view, session, mayChange, narrow }) {
     { id: 'version', label: t('version'), isLabelled: true, cell: ({ family, version }) => html`<a class="cell number" href=${pageOf(family, { version: version.version })}>${version.version}</a> <${Label} version=${version} />` },
     ...factColumns(),
     ...regionColumns(region ? [region] : regionsOf(value.families)),
+    columnForUse(session, region, act, t('use.short')),
     ...(mayChange ? [{ id: 'actions', label: t('actions'), cell: ({ family, version }) => html`<${VersionMenu} family=${family} version=${version} isOwn=${isOwn} act=${act}
       more=${[{ text: t(family.rule ? 'rule.change' : 'rule.set'), onPress: () => act('rule', family) }]} />` }] : []),
   ];

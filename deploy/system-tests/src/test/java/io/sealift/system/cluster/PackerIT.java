@@ -59,7 +59,7 @@ class PackerIT {
     }
   }
 
-  private static boolean hasBuilder() {
+  static boolean hasBuilder() {
     return InstalledProgram.find("packer").isPresent()
         && Shell.exitCode("sh", "-c", "packer version | grep -q 'v1\\.[0-9]\\.'") == 0;
   }

@@ -72,7 +72,8 @@ public final class SealiftProcess implements AutoCloseable {
   }
 
   /** Runs a command line in a shell, as a user who is in this directory. */
-  static SealiftProcess startShell(Path directory, Map<String, String> environment, String line) {
+  public static SealiftProcess startShell(
+      Path directory, Map<String, String> environment, String line) {
     ProcessBuilder builder =
         new ProcessBuilder("env", "--default-signal=INT", "bash", "-c", "exec " + line);
     return start(directory, environment, "shell", builder.directory(directory.toFile()));
@@ -223,7 +224,7 @@ public final class SealiftProcess implements AutoCloseable {
   }
 
   /** Creates {@code sealift} in the directory. It starts the packed program with its launcher. */
-  static void install(Path directory) throws IOException {
+  public static void install(Path directory) throws IOException {
     Path program =
         Files.writeString(
             directory.resolve("sealift"),

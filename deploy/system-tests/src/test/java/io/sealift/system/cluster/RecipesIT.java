@@ -1,0 +1,200 @@
+package io.sealift.system.cluster;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.sealift.system.installation.PageCommands;
+import io.sealift.system.process.DiskImages;
+import io.sealift.system.process.InstalledProgram;
+import io.sealift.system.process.SealiftProcess;
+import io.sealift.system.process.Terminal;
+import io.sealift.system.process.Workplace;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs the recipes of docs/from-ci.md, and those of docs/start-a-vm.md for URLs. The cluster uses
+ * TLS.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class RecipesIT {
+  private static final Path FROM_CI = Path.of("../../docs/from-ci.md");
+  private static final Path START_A_VM = Path.of("../../docs/start-a-vm.md");
+  private static final Pattern EXPRESSION =
+      Pattern.compile("\\$\\{\\{ (?:vars|secrets)\\.(\\w+) }}");
+
+  /** Machine code that switches QEMU's PC off. */
+  private static final String POWER_OFF = "ba0406b80020efebfe";
+
+  private final TestCluster cluster;
+  private final Terminal owner;
+  private final Map<String, String> pushKey;
+  private final Map<String, String> pullKey;
+
+  RecipesIT(@TempDir Path work) throws Exception {
+    cluster =
+        TestCluster.startOn(
+            new SecuredKafka(work.resolve("secured"), "north,south,west"), work.resolve("cluster"));
+    Workplace administrator = new Workplace(work, cluster.client().environment());
+    administrator.run(
+        List.of(
+            "sealift account create images > owner.env",
+            "sealift account key-create images --allow pull --region south > host.env"));
+    administrator.run(PageCommands.of(FROM_CI, "Prepare the runner"));
+    owner = new Terminal(work, environment(work.resolve("owner.env")));
+    pushKey = environment(work.resolve("ci.env"));
+    pullKey = environment(work.resolve("host.env"));
+    owner.here(
+        "image",
+        "import",
+        DiskImages.write(work.resolve("first.raw"), 2, 1).toString(),
+        "--name",
+        "web",
+        "--region",
+        "north");
+    owner.here("image", "copy", "web", "--to", "south", "--wait");
+    owner.here("image", "replicate", "web", "--to", "south,west", "--keep", "3");
+  }
+
+  @BeforeEach
+  void needsQemuImg() {
+    assumeInstalled("qemu-img");
+  }
+
+  private static void assumeInstalled(String program) {
+    assumeTrue(InstalledProgram.find(program).isPresent(), program + " is not installed");
+  }
+
+  @AfterAll
+  void stop() {
+    cluster.close();
+  }
+
+  private Map<String, String> environment(Path key) throws IOException {
+    Map<String, String> variables = new HashMap<>(cluster.client().environment());
+    Files.readAllLines(key).stream()
+        .map(line -> line.split("=", 2))
+        .forEach(pair -> variables.put(pair[0], pair[1]));
+    return variables;
+  }
+
+  private static JsonNode yaml(String section) throws IOException {
+    return new YAMLMapper().readTree(String.join("\n", PageCommands.of(FROM_CI, section)));
+  }
+
+  /** Writes the user's own build, and returns the disk that it makes. */
+  private static Path ownBuild(Path directory, long seed) throws IOException {
+    Path script =
+        Files.writeString(
+            directory.resolve("build-image"),
+            "qemu-img convert -f raw -O qcow2 built.raw \"$1\"\n");
+    Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
+    return DiskImages.write(directory.resolve("built.raw"), 2, seed);
+  }
+
+  @Test
+  void theStepsForGitHubReleaseAVersion(@TempDir Path directory) throws IOException {
+    Path disk = ownBuild(directory, 2);
+    Map<String, String> settings = new HashMap<>(pushKey);
+    settings.put("SEALIFT_CA_PEM", Files.readString(Path.of(settings.remove("SEALIFT_CA"))));
+
+    for (JsonNode step : yaml("GitHub Actions").requiredAt("/jobs/image/steps")) {
+      Workplace runner = new Workplace(directory, Map.of("GITHUB_SHA", "a".repeat(40)));
+      for (Map.Entry<String, JsonNode> variable : step.path("env").properties()) {
+        runner =
+            runner.with(
+                variable.getKey(),
+                EXPRESSION
+                    .matcher(variable.getValue().asText())
+                    .replaceAll(name -> Objects.requireNonNull(settings.get(name.group(1)))));
+      }
+      runner.run(List.of(step.path("run").asText()));
+    }
+
+    owner.assertExportIsSame("web", "west", disk);
+  }
+
+  @Test
+  void theScriptForGitLabReleasesAVersion(@TempDir Path directory) throws IOException {
+    Path disk = ownBuild(directory, 3);
+
+    new Workplace(directory, pushKey)
+        .with("CI_COMMIT_SHA", "b".repeat(40))
+        .run(
+            yaml("GitLab")
+                .requiredAt("/image-web/script")
+                .valueStream()
+                .map(JsonNode::asText)
+                .toList());
+
+    owner.assertExportIsSame("web", "west", disk);
+  }
+
+  @Test
+  void aBuildWithPackerReleasesAVersion(@TempDir Path directory) throws IOException {
+    assumeTrue(PackerIT.hasBuilder(), "Packer with its builders is not installed");
+    assumeInstalled("qemu-system-x86_64");
+    ByteBuffer bootable =
+        ByteBuffer.allocate(1 << 20)
+            .put(HexFormat.of().parseHex(POWER_OFF))
+            .putShort(510, (short) 0x55aa);
+    Path disk = Files.write(directory.resolve("base.raw"), bootable.array());
+    Files.copy(Path.of("src/test/resources/packer/qemu.pkr.hcl"), directory.resolve("a.pkr.hcl"));
+    Files.write(directory.resolve("build.pkr.hcl"), PageCommands.of(FROM_CI, "Packer"));
+
+    new Workplace(directory, pushKey)
+        .with("CHECKPOINT_DISABLE", "1")
+        .run(List.of("packer build ."));
+
+    owner.assertExportIsSame("web", "west", disk);
+  }
+
+  @Test
+  void aDownloadEqualsAnExport(@TempDir Path directory) throws IOException {
+    assumeInstalled("wget");
+    Workplace host = new Workplace(directory, pullKey);
+    // The usual port may be taken.
+    try (SealiftProcess server =
+        host.start(PageCommands.of(START_A_VM, "").get(0) + " --listen 127.0.0.1:0")) {
+      host.with("URL", server.awaitLine("http://")).run(PageCommands.of(START_A_VM, "Download"));
+    }
+
+    Path exported = directory.resolve("exported.qcow2");
+    owner.here("image", "export", "web", "--region", "south", "--output", exported.toString());
+    DiskImages.assertSame(directory.resolve("web.qcow2"), exported);
+  }
+
+  @Test
+  void aUrlForOtherMachinesHasTheNameOfItsCertificate(@TempDir Path directory) throws IOException {
+    assumeInstalled("curl");
+    assumeInstalled("openssl");
+    Workplace host = new Workplace(directory, pullKey);
+    host.run(
+        List.of(
+            "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=images.example -keyout site.key"
+                + " -out site.pem"));
+    String command = String.join("\n", PageCommands.of(START_A_VM, "A URL for other machines"));
+    try (SealiftProcess server = host.start(command.replace(":443", ":0"))) {
+      host.with("URL", server.awaitLine("https://images.example:"))
+          .run(
+              List.of(
+                  "curl -fO --noproxy '*' --cacert site.pem --connect-to ::127.0.0.1: $URL",
+                  "qemu-img check web.qcow2"));
+    }
+  }
+}

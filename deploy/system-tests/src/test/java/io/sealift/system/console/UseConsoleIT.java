@@ -1,0 +1,164 @@
+package io.sealift.system.console;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static io.sealift.system.cluster.TestCluster.NORTH;
+import static io.sealift.system.cluster.TestCluster.SOUTH;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.microsoft.playwright.Locator;
+import io.sealift.signature.AccessKey;
+import io.sealift.system.cluster.ClusterClient;
+import io.sealift.system.cluster.TestCluster;
+import io.sealift.system.installation.PageCommands;
+import io.sealift.system.process.DiskImages;
+import io.sealift.system.process.InstalledProgram;
+import io.sealift.system.process.SealiftProcess;
+import io.sealift.system.process.Terminal;
+import io.sealift.system.process.Workplace;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** "Use this image": the copied commands run in a shell. */
+@InBrowser
+class UseConsoleIT {
+  private final TestCluster cluster;
+  private final Path disk;
+  private final Terminal owner;
+  private final String web;
+  @RegisterExtension final ConsoleUsers users;
+
+  UseConsoleIT(@TempDir Path work) throws Exception {
+    cluster = TestCluster.start(work.resolve("cluster"));
+    users = new ConsoleUsers(cluster::endpoint);
+    owner = new Terminal(work, cluster.client().environment());
+    disk = DiskImages.write(work.resolve("web.raw"), 3, 7);
+    web = cluster.client().importImage(NORTH, "web", disk);
+    cluster.stopAgent(SOUTH, 1); // So the copy never ends.
+    owner.here("image", "copy", "web", "--to", SOUTH);
+  }
+
+  @AfterAll
+  void stop() {
+    cluster.close();
+  }
+
+  private ConsoleUser open(AccessKey key, String view) {
+    ConsoleUser user = users.come("en-GB").open(view).signedIn(key);
+    user.page().context().grantPermissions(List.of("clipboard-read", "clipboard-write"));
+    user.button("Use this image").click();
+    user.page().locator(".steps").waitFor();
+    return user;
+  }
+
+  private static List<String> copySteps(ConsoleUser user, String platform) {
+    user.choose("use-platform", platform);
+    List<String> steps = new ArrayList<>();
+    for (Locator button : user.page().locator(".steps button").all()) {
+      button.click();
+      steps.add((String) user.page().evaluate("navigator.clipboard.readText()"));
+    }
+    return steps;
+  }
+
+  private AccessKey pullKey(String account, String region) {
+    JsonNode key =
+        owner.here("account", "key-create", account, "--allow", "pull", "--region", region);
+    return new AccessKey(
+        key.findPath("accessKeyId").asText(), key.findPath("accessKeySecret").asText());
+  }
+
+  private Workplace host(Path directory, AccessKey key) {
+    return new Workplace(directory, cluster.client().environment())
+        .with("SEALIFT_ACCESS_KEY_ID", key.id())
+        .with("SEALIFT_ACCESS_KEY_SECRET", key.secret());
+  }
+
+  @Test
+  void aPullKeyDownloadsACopyThatStillRuns(@TempDir Path directory) throws IOException {
+    assumeTrue(
+        Stream.of("wget", "qemu-img").allMatch(name -> InstalledProgram.find(name).isPresent()),
+        "wget or qemu-img is not installed");
+    AccessKey key = pullKey(owner.get("/v1/images/" + web).path("owner").asText(), SOUTH);
+    ConsoleUser user = open(key, "#/versions/web");
+    assertThat(user.page().locator("#use-region option")).hasCount(1);
+    assertThat(copySteps(user, "libvirt").get(1)).contains("--linked");
+    user.examine("use-early");
+
+    List<String> steps = copySteps(user, "wget");
+    Workplace host = host(directory, key);
+    try (SealiftProcess server = host.start(steps.get(0) + " --listen 127.0.0.1:0")) {
+      Awaitility.await()
+          .atMost(ClusterClient.PATIENCE)
+          .until(() -> Files.exists(directory.resolve("web-1.urls")) || !server.isAlive());
+      assertThat(server.isAlive()).as(server.err()).isTrue();
+      host.run(List.of(steps.get(1), "qemu-img compare web-1.qcow2 " + disk));
+    }
+  }
+
+  @Test
+  void aPullKeyCreatesADiskFromASharedImage(@TempDir Path directory) throws Exception {
+    assumeTrue(InstalledProgram.find("qemu-img").isPresent(), "qemu-img is not installed");
+    cluster
+        .client()
+        .importImage(
+            NORTH, "base", disk, "--key", cluster.client().createKey(NORTH), "--boot-mode", "uefi");
+    cluster.client().createAccount("partner", "VIEWER");
+    owner.here("image", "share", "base", "partner");
+    AccessKey key = pullKey("partner", NORTH);
+
+    List<String> steps = copySteps(open(key, "#/images?owner=others"), "QEMU");
+
+    assertThat(steps.get(1)).contains("OVMF");
+    host(directory, key).run(steps.subList(0, 1));
+    assertThat(directory.resolve("vm1.qcow2")).isNotEmptyFile();
+  }
+
+  @Test
+  void theUntestedRecipesAreThoseOfTheManual() throws IOException {
+    ConsoleUser user = open(cluster.administratorKey(), "#/versions/web");
+    for (String platform : List.of("KubeVirt", "OpenStack", "Incus", "Proxmox")) {
+      String shown = String.join("\n", copySteps(user, platform));
+      String manual =
+          String.join("\n", PageCommands.of(Path.of("../../docs/start-a-vm.md"), platform));
+      assertThat(shown.replace(web, "web").replace("web-1", "web").replace("size:1Gi", "size:20Gi"))
+          .endsWith(manual.replace("\\\n  ", ""));
+      user.measure(platform);
+    }
+    user.examine("use");
+  }
+
+  @Test
+  void noNameAddsACommandOrAnOption(@TempDir Path directory) throws IOException {
+    ConsoleUser user = users.come("en-GB").open("");
+    String hostile = "a'; touch x; $(touch x) `touch x` \"\\ *";
+    String command =
+        """
+        async (family) => (await import('/console/use/recipes.js')).stepsOf('wget',
+          { family, version: 1, imageId: 'm-1', region: 'north', disks: [{}] }, {})[0].lines[0]
+        """;
+    for (String name : List.of(hostile, "--plain-http", "@file", "a\ntouch x")) {
+      new Workplace(directory, Map.of())
+          .run(
+              List.of(
+                  "sealift() { printf '%s\\n' \"$@\" > words; }",
+                  (String) user.page().evaluate(command, name)));
+      assertThat(Files.readAllLines(directory.resolve("words")))
+          .hasSize(7)
+          .element(2)
+          .isEqualTo(name.equals(hostile) ? name + ":1" : "m-1");
+      assertThat(directory.resolve("x")).doesNotExist();
+    }
+  }
+}

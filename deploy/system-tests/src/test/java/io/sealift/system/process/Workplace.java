@@ -1,0 +1,41 @@
+package io.sealift.system.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A directory in which a user pastes commands into Bash. {@code sealift} is the packed program.
+ *
+ * @param environment names the cluster and the access key
+ */
+public record Workplace(Path directory, Map<String, String> environment) {
+  /** Starts one command that keeps running. */
+  public SealiftProcess start(String line) throws IOException {
+    if (Files.notExists(directory.resolve("sealift"))) {
+      SealiftProcess.install(directory);
+    }
+    return SealiftProcess.startShell(
+        directory, with("PATH", directory + ":" + System.getenv("PATH")).environment, line);
+  }
+
+  /** Runs lines that must all succeed. */
+  public void run(List<String> lines) throws IOException {
+    Files.write(directory.resolve("pasted.sh"), lines);
+    try (SealiftProcess shell = start("bash -euo pipefail pasted.sh")) {
+      assertThat(shell.awaitExit()).as("%s: %s%s", lines, shell.out(), shell.err()).isZero();
+    }
+  }
+
+  /** Returns the same place with one more variable. */
+  public Workplace with(String name, String value) {
+    Map<String, String> more = new HashMap<>(environment);
+    more.put(name, value);
+    return new Workplace(directory, more);
+  }
+}
