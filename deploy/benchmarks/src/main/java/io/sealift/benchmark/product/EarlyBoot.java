@@ -25,8 +25,11 @@ public record EarlyBoot(BenchCluster cluster, Path work) {
   private static final long OWN = ProcessHandle.current().pid();
   private static final List<String> FAR = List.of("ip", "netns", "exec", "sealift-far-" + OWN);
 
-  /** 100 Mbit/s and 50 ms in each direction. The link holds these 50 ms and a queue of 100 ms. */
-  private static final String LINK = "cubic -d 50 -b 12500000 -c 1875000";
+  /**
+   * 100 Mbit/s and 50 ms in each direction. The link holds these 50 ms and a queue of 100 ms. It
+   * drops bursts, so CUBIC would reach only half of its speed.
+   */
+  private static final String LINK = "bbr -d 50 -b 12500000 -c 1875000";
 
   /**
    * One boot from a local file, and one at the far site.
