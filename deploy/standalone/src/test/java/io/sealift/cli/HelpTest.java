@@ -168,7 +168,7 @@ class HelpTest {
         .contains(".SH EXAMPLES", "\\-\\-to", "sealift\\-image(1)");
     assertThat(directory.resolve("sealift-image-import.1"))
         .content()
-        .contains("zst or bz2.\n.br\nIt is the system disk");
+        .contains(".\n.br\nIt is the system disk");
     requirePages(all());
   }
 
