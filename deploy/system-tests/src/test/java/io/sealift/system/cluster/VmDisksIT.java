@@ -50,7 +50,8 @@ class VmDisksIT {
     this.work = work;
     raw =
         Files.writeString(
-            work.resolve("disk.raw"), TEXT.repeat(200_000) + "\0".repeat(20 << 20) + "end");
+            work.resolve("disk.raw"),
+            TEXT.repeat(204_800) + "\0".repeat(20 << 20) + "last".repeat(128));
     cluster = TestCluster.start(work.resolve("cluster"));
     owner = cluster.client();
     JsonNode key =
@@ -107,9 +108,11 @@ class VmDisksIT {
   @Test
   void disksOutliveTheirImageAndARotationButNeedAnEnabledKey() throws Exception {
     String key = owner.createKey(SOUTH);
-    Path data = Files.writeString(work.resolve("data.raw"), "data".repeat(1024));
+    Path data = Files.writeString(work.resolve("data.raw"), "data".repeat(1000));
     owner.importImage(SOUTH, "web", raw, "--key", key, "--data-disk", data.toString());
     String disk = file("web.qcow2");
+    assertRefused(
+        "no multiple of 512", new DiskCreate(host), "web", "-o", disk, "--linked", socket);
     String printed = run(new DiskCreate(host), "web", "-o", disk);
     assertRefused("exists", new DiskCreate(host), "web", "-o", disk);
 

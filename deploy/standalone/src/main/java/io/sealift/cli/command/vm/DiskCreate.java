@@ -52,6 +52,7 @@ import picocli.CommandLine.Option;
     })
 public final class DiskCreate extends ClientCommand {
   private static final String EXTENSION = ".qcow2";
+  private static final int SECTOR_BYTES = 512;
 
   @Mixin private ObjectArgument source = new ObjectArgument();
 
@@ -164,6 +165,13 @@ public final class DiskCreate extends ClientCommand {
     } else {
       NbdAddress export = new NbdAddress(NbdDisks.namesOf(image).get(number), socket);
       long sizeBytes = image.path("disks").path(number).path("sizeBytes").asLong();
+      // QEMU 7.2 crashes in blockpull if the backing file ends within a sector.
+      if (sizeBytes % SECTOR_BYTES != 0) {
+        throw new CommandFailure(
+            ExitCode.REFUSED,
+            "--linked: the size of %s is no multiple of 512 bytes; create the disk without --linked"
+                .formatted(Wording.version(image)));
+      }
       requireServed(export, image, sizeBytes);
       writer.link(export, sizeBytes);
     }
