@@ -1,7 +1,6 @@
 package io.sealift.system.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sealift.protocol.StrictJson;
@@ -88,7 +87,7 @@ class BootIT {
     host.run(recipe.subList(0, 1));
     String start = String.join("\n", recipe.subList(1, recipe.size())).replace("-accel kvm ", "");
     try (SealiftProcess qemu = host.start(start + guest.qemuOptions())) {
-      assertThatCode(guest::awaitBoot).as(qemu::err).doesNotThrowAnyException();
+      guest.awaitBoot(qemu);
     }
     assertNoPlainText();
   }
@@ -112,7 +111,7 @@ class BootIT {
               "qemu-system-x86_64 -m 512 -nodefaults -display none "
                   + disk
                   + guest.qemuOptions())) {
-        assertThatCode(guest::awaitBoot).as(qemu::err).doesNotThrowAnyException();
+        guest.awaitBoot(qemu);
         assertThat(cluster.orElseThrow().job(job).path("state").asText()).isEqualTo("RUNNING");
 
         server.signal("STOP");
@@ -174,8 +173,7 @@ class BootIT {
         recipe.size() - 1,
         List.of(
             "sealift image export vm1 --output again.raw",
-            "qemu-img compare again.raw nbd+unix:///vda?socket=backup.sock",
-            "qemu-img info -U vm1.qcow2.[0-9]* >/work/scratch/nbd-tmp/scratch.txt"));
+            "qemu-img compare again.raw nbd+unix:///vda?socket=backup.sock"));
     libvirt.run(recipe);
   }
 

@@ -30,8 +30,19 @@ record Guest(Path directory) {
         .formatted(directory);
   }
 
-  void awaitBoot() {
+  /** Afterwards, the shell is in memory, and answers without the disk. */
+  void awaitBoot() throws IOException {
     await(UP);
+    run("true");
+  }
+
+  /** Fails at once if QEMU ends. */
+  void awaitBoot(SealiftProcess qemu) throws IOException {
+    Awaitility.await()
+        .atMost(SealiftProcess.PATIENCE)
+        .until(() -> console().contains(UP) || !qemu.isAlive());
+    assertThat(console()).as(qemu.err()).contains(UP);
+    awaitBoot();
   }
 
   /** Starts to read all programs from the disk, and to compare them with their checksums. */

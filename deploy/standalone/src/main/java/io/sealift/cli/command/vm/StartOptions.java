@@ -41,7 +41,8 @@ record StartOptions(Path file, UUID diskId, boolean isLinked, Optional<String> k
     }
     StringBuilder disk =
         new StringBuilder("path=" + file.toString().replaceAll("[,'\"\\\\]", "\\\\$0"));
-    disk.append(",format=qcow2,bus=virtio");
+    // For an existing file, virt-install ignores format=, and may take the file as raw.
+    disk.append(",driver.name=qemu,driver.type=qcow2,bus=virtio");
     for (int i = 0; i < settings.size(); i++) {
       disk.append(",xpath%d.set=./%s".formatted(i + 1, settings.get(i)));
     }
