@@ -4,5 +4,7 @@
     <target>System.err</target>
     <encoder><pattern>%level %logger{0}: %msg %kvp%n%ex{short}</pattern></encoder>
   </appender>
+  <!-- A server among these commands also logs, for example that it cannot read a renewed certificate. -->
+  <logger name="io.sealift" level="${sealift.log.level:-ERROR}"/>
   <root level="ERROR"><appender-ref ref="errors"/></root>
 </configuration>

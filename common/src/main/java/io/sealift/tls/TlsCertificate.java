@@ -7,7 +7,10 @@ import java.security.PrivateKey;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import javax.net.ssl.KeyManagerFactory;
 
 /**
@@ -50,5 +53,22 @@ public record TlsCertificate(List<X509Certificate> chain, PrivateKey key) {
   @Override
   public String toString() {
     return "TlsCertificate[%s]".formatted(certificate().getSubjectX500Principal());
+  }
+
+  /** The host names and addresses in a certificate, sorted. */
+  public static Set<String> hostsOf(X509Certificate certificate) throws IOException {
+    Set<String> hosts = new TreeSet<>();
+    try {
+      Collection<List<?>> names = certificate.getSubjectAlternativeNames();
+      if (names != null) {
+        names.forEach(name -> hosts.add(String.valueOf(name.get(1))));
+      }
+    } catch (GeneralSecurityException e) {
+      throw new IOException(
+          "the certificate of %s has unreadable names"
+              .formatted(certificate.getSubjectX500Principal()),
+          e);
+    }
+    return hosts;
   }
 }

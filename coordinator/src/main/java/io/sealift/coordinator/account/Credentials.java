@@ -5,6 +5,7 @@ import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Suspended;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,6 +22,7 @@ final class Credentials {
   enum Standing {
     ENABLED,
     DISABLED,
+    SUSPENDED,
     UNKNOWN
   }
 
@@ -32,7 +34,8 @@ final class Credentials {
   record Credential(Optional<Identity> identity, Standing standing, String secret) {
     /**
      * Returns the owner if the key is enabled and the signature matches. Otherwise the caller gets
-     * the same text in every case. Only the reason of the refusal tells the cases apart.
+     * the same text, unless it has the secret of a suspended key. Only the reason of the refusal
+     * tells the cases apart.
      */
     Identity require(boolean matches, String field) {
       if (standing == Standing.UNKNOWN) {
@@ -41,7 +44,9 @@ final class Credentials {
       if (!matches) {
         throw new RefusedException(Reason.WRONG_SIGNATURE, field);
       }
-      return identity.orElseThrow(() -> new RefusedException(Reason.DISABLED_ACCESS_KEY, field));
+      Reason reason =
+          standing == Standing.SUSPENDED ? Reason.SUSPENDED_ACCESS_KEY : Reason.DISABLED_ACCESS_KEY;
+      return identity.orElseThrow(() -> new RefusedException(reason, field));
     }
   }
 
@@ -60,22 +65,28 @@ final class Credentials {
         .accessKeys()
         .ownerOf(accessKeyId)
         .flatMap(state::account)
-        .flatMap(account -> stored(account, accessKeyId))
+        .flatMap(account -> stored(state, account, accessKeyId))
         .orElse(nobody);
   }
 
-  private static Optional<Stored> stored(Account account, String accessKeyId) {
+  private static Optional<Stored> stored(ClusterState state, Account account, String accessKeyId) {
     return account.accessKeys().stream()
         .filter(key -> key.id().equals(accessKeyId))
-        .map(key -> stored(account, key))
+        .map(key -> stored(state, account, key))
         .findFirst();
   }
 
-  private static Stored stored(Account account, StoredAccessKey key) {
-    return key.enabled()
-        ? new Stored(
-            Optional.of(Identity.of(account, key)), Standing.ENABLED, key.id(), key.sealedSecret())
-        : new Stored(Optional.empty(), Standing.DISABLED, key.id(), key.sealedSecret());
+  private static Stored stored(ClusterState state, Account account, StoredAccessKey key) {
+    if (key.enabled()) {
+      return new Stored(
+          Optional.of(Identity.of(account, key)), Standing.ENABLED, key.id(), key.sealedSecret());
+    }
+    boolean isSuspended = state.find(Suspended.AccessKey.key(key.id())).isPresent();
+    return new Stored(
+        Optional.empty(),
+        isSuspended ? Standing.SUSPENDED : Standing.DISABLED,
+        key.id(),
+        key.sealedSecret());
   }
 
   Credential open(Stored stored) {

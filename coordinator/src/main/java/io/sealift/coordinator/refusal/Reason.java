@@ -26,6 +26,10 @@ public enum Reason {
   // Callers without a valid signature must not learn which access keys exist.
   UNKNOWN_ACCESS_KEY(Code.UNAUTHENTICATED, Reason.WRONG_KEY),
   DISABLED_ACCESS_KEY(Code.UNAUTHENTICATED, Reason.WRONG_KEY),
+  SUSPENDED_ACCESS_KEY(
+      Code.SUSPENDED,
+      "the cluster was restored; this access key waits until an administrator runs 'sealift"
+          + " confirm-restore'"),
   EXPIRED_ACCESS_KEY(
       Code.UNAUTHENTICATED, "the access key expired on %s; ask an administrator for a new one"),
   WRONG_SIGNATURE(Code.UNAUTHENTICATED, Reason.WRONG_KEY),

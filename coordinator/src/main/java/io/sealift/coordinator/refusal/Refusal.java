@@ -20,6 +20,8 @@ public record Refusal(Reason reason, String field, List<String> details) {
     INVALID,
     /** The sender is unknown, or the signature is wrong. */
     UNAUTHENTICATED,
+    /** The access key is right, but waits for the confirmation of a restore. */
+    SUSPENDED,
     /** A limit or a rule forbids the request. */
     FORBIDDEN,
     /** The object does not exist, or it belongs to another account. */

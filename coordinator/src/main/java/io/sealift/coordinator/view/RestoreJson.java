@@ -8,6 +8,7 @@ import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.FinishedRestore;
 import io.sealift.coordinator.state.HeldFamily;
+import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Suspended;
@@ -82,7 +83,14 @@ public record RestoreJson(
         latest,
         waiting.stream().map(Version::number).toList(),
         rule.keep(),
-        expiring.stream().map(VersionId::number).toList());
+        expiring.stream()
+            .filter(
+                version ->
+                    family
+                        .images(version)
+                        .anyMatch(image -> Hold.needing(family.state(), image).isEmpty()))
+            .map(VersionId::number)
+            .toList());
   }
 
   /**

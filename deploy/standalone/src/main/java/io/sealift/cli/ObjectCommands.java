@@ -28,6 +28,7 @@ import io.sealift.cli.command.vm.DiskCreate;
 import io.sealift.cli.command.vm.DiskDetach;
 import io.sealift.cli.command.vm.DiskHold;
 import io.sealift.cli.command.vm.DiskKeyCommand;
+import io.sealift.cli.command.vm.DiskShow;
 import java.io.InputStream;
 import java.util.Map;
 import picocli.CommandLine;
@@ -83,6 +84,7 @@ record ObjectCommands(Map<String, String> environment, InputStream input) {
   CommandGroup disk() {
     CommandGroup disk = new CommandGroup("disk", "Create encrypted disks for VMs.");
     disk.add("create", () -> new DiskCreate(environment));
+    disk.add("show", () -> new DiskShow(environment));
     disk.add("key", () -> new DiskKeyCommand(environment));
     disk.add("detach", () -> new DiskDetach(environment));
     disk.add("hold", () -> new DiskHold(environment));

@@ -204,7 +204,7 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
   private static int status(Refusal.Code code) {
     return switch (code) {
       case INVALID -> 400;
-      case UNAUTHENTICATED -> 401;
+      case UNAUTHENTICATED, SUSPENDED -> 401;
       case FORBIDDEN, QUOTA_EXCEEDED -> 403;
       case NOT_FOUND -> 404;
       case METHOD_NOT_ALLOWED -> 405;

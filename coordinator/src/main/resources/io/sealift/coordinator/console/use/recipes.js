@@ -20,6 +20,8 @@ function onDisk({ source, stem, isShared, isEarly }, start) {
   return isEarly ? [step('use.serve.socket', `sealift image serve ${source} --socket ${stem}.sock`), step('use.link', `${create} --linked ${stem}.sock`), start] : [step('use.disk', create), start];
 }
 
+const shown = (field) => `$(sealift disk show vm1.qcow2 --json | jq -r ${quoted(field)})`;
+
 const serveHere = ({ source, stem }) => step('use.serve', `sealift image serve ${source} --url-file ${stem}.urls`);
 
 const serveToOthers = (facts) => step('use.serve.others', `${serveHere(facts).lines[0]} --listen :443 --host "$(hostname -f)" --certificate site.pem --private-key site.key`);
@@ -33,8 +35,9 @@ const qemuMachine = ({ isArm, isUefi }) => (isArm ? 'aarch64 -machine virt -bios
 const KUBEVIRT_UEFI = JSON.stringify({ spec: { template: { spec: { domain: { firmware: { bootloader: { efi: { secureBoot: false } } } } } } } });
 
 const RECIPES = {
-  QEMU: (vm) => onDisk(vm, step('use.qemu', `qemu-system-${qemuMachine(vm)} -accel kvm -accel tcg -cpu max -m 2048 -nographic`)),
-  libvirt: (vm) => onDisk(vm, step('use.libvirt', `virt-install --name vm1 --memory 2048 --import --osinfo linux2022 --noautoconsole${vm.isUefi ? ' --boot uefi' : ''}`)),
+  QEMU: (vm) => onDisk(vm, step('use.qemu', `eval "qemu-system-${qemuMachine(vm)} -accel kvm -accel tcg -cpu max -m 2048 -nographic ${shown('.qemu')}"`)),
+  libvirt: (vm) => onDisk(vm, step('use.libvirt', `eval "${shown('.libvirtSecret[]')}"`,
+    `eval "virt-install --name vm1 --memory 2048 --import --osinfo linux2022 --noautoconsole${vm.isUefi ? ' --boot uefi' : ''} ${shown('.virtInstall')}"`)),
   Proxmox: (vm) => [serveHere(vm), withUrl(vm, 'use.proxmox',
     `pvesh create /nodes/localhost/storage/local/download-url --content import --filename ${vm.file} --url "$URL"`,
     'VM=$(pvesh get /cluster/nextid)',

@@ -38,8 +38,15 @@ public final class RestFailure extends IOException {
     return code;
   }
 
-  /** Whether a coordinator has refused. A proxy's error or a limit on the rate may pass. */
+  /** Whether a coordinator has refused. A proxy's error, a limit on the rate and a restore pass. */
   public boolean isDecision() {
-    return refused() && status != TOO_MANY && !code.equals("Http" + status);
+    return refused() && status != TOO_MANY && !Set.of("Http" + status, "SUSPENDED").contains(code);
+  }
+
+  /**
+   * The line for people without the request's field, for a request that the user has not written.
+   */
+  public String reason() {
+    return String.valueOf(getMessage()).replaceFirst("^\\w+: ", "");
   }
 }

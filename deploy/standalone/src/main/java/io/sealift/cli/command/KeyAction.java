@@ -30,9 +30,9 @@ public final class KeyAction extends ClientCommand {
   protected ExitCode run(RestClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     ObjectNode body = StrictJson.mapper().createObjectNode();
-    int days = spec().commandLine().getParseResult().matchedOptionValue(DAYS, 0);
-    if (days != 0) {
-      body.put("days", days);
+    boolean deletes = spec().optionsMap().containsKey(DAYS);
+    if (deletes) {
+      body.put("days", spec().findOption(DAYS).<Integer>getValue());
     }
     String keyId = key.id(client, ObjectFinder.Kind.KEY);
     String path = "/v1/keys/%s/%s".formatted(keyId, action);
@@ -45,6 +45,11 @@ public final class KeyAction extends ClientCommand {
             .put("action", action)
             .put("result", result));
     printout.line(result);
+    if (deletes) {
+      note(
+          "warning: after the deletion, no disk that 'disk create' made under this key opens"
+              + " again");
+    }
     return ExitCode.DONE;
   }
 }

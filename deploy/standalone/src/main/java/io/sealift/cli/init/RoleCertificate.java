@@ -10,11 +10,9 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * One role's directory. It contains the certificate {@code tls.pem}, its key {@code tls.key}, both
@@ -52,16 +50,7 @@ record RoleCertificate(Path directory) {
 
   /** The host names and addresses in the certificate. */
   Set<String> hosts() throws IOException {
-    Set<String> hosts = new TreeSet<>();
-    try {
-      Collection<List<?>> names = read().getSubjectAlternativeNames();
-      if (names != null) {
-        names.forEach(name -> hosts.add(String.valueOf(name.get(1))));
-      }
-    } catch (GeneralSecurityException e) {
-      throw new IOException("%s: has unreadable names".formatted(directory), e);
-    }
-    return hosts;
+    return TlsCertificate.hostsOf(read());
   }
 
   boolean isSignedBy(X509Certificate authority) throws IOException {

@@ -77,10 +77,10 @@ final class ImageAccess {
     }
   }
 
-  /** The reason without the field of the request, which the user has not written. */
-  static String reason(IOException problem) {
-    return String.valueOf(problem.getMessage())
-        .replaceFirst("^(imageId|region|authorization): ", "");
+  private static String reason(IOException problem) {
+    return problem instanceof RestFailure refusal
+        ? refusal.reason()
+        : String.valueOf(problem.getMessage());
   }
 
   private boolean changes(String now) {

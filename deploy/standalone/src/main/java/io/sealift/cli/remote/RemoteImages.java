@@ -191,7 +191,7 @@ public final class RemoteImages implements AutoCloseable {
             if (refusal.status() == NOT_FOUND) {
               return Optional.empty();
             }
-            throw new FailureException(FailureCode.TICKET_REFUSED, ImageAccess.reason(e), e);
+            throw new FailureException(FailureCode.TICKET_REFUSED, refusal.reason(), e);
           }
         }
       }

@@ -53,7 +53,10 @@ record FileRequests(RemoteImages images, FileChecksums checksums) {
   }
 
   private static FailureException noFile() {
-    return new FailureException(FailureCode.SOURCE_GONE, NO_FILE);
+    return new FailureException(
+        FailureCode.SOURCE_GONE,
+        NO_FILE
+            + "; after the secret, write / for the list, /latest/NAME.qcow2 or /VERSION/NAME.raw");
   }
 
   private String list() throws FailureException {

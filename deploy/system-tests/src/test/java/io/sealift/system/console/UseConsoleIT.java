@@ -109,7 +109,9 @@ class UseConsoleIT {
 
   @Test
   void aPullKeyCreatesADiskFromASharedImage(@TempDir Path directory) throws Exception {
-    assumeTrue(InstalledProgram.find("qemu-img").isPresent(), "qemu-img is not installed");
+    assumeTrue(
+        Stream.of("jq", "qemu-img").allMatch(name -> InstalledProgram.find(name).isPresent()),
+        "jq or qemu-img is not installed");
     cluster
         .client()
         .importImage(
@@ -121,7 +123,10 @@ class UseConsoleIT {
     List<String> steps = copySteps(open(key, "#/images?owner=others"), "QEMU");
 
     assertThat(steps.get(1)).contains("OVMF");
-    host(directory, key).run(steps.subList(0, 1));
+    host(directory, key)
+        .run(
+            List.of("qemu-system-x86_64() { echo \"$@\" > options; }", steps.get(0), steps.get(1)));
+    assertThat(directory.resolve("options")).content().contains("/vm1.qcow2,encrypt");
     assertThat(directory.resolve("vm1.qcow2")).isNotEmptyFile();
   }
 

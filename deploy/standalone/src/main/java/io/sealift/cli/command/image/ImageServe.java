@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.command.ObjectFinder;
+import io.sealift.cli.command.ReadableImage;
 import io.sealift.cli.command.Regions;
 import io.sealift.cli.remote.RemoteImages;
 import io.sealift.cli.serve.NbdDisks;
@@ -13,6 +13,7 @@ import io.sealift.cli.serve.UrlServer;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
+import io.sealift.cli.terminal.ShellWord;
 import io.sealift.cli.terminal.Wording;
 import io.sealift.disk.nbd.NbdAddress;
 import io.sealift.disk.nbd.NbdServer;
@@ -23,6 +24,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
@@ -108,6 +110,13 @@ public final class ImageServe extends ClientCommand {
       List<String> lines = new ArrayList<>(http == null ? List.of() : start(http, image));
       if (socket != null) {
         lines.addAll(addresses(socket, image));
+        suggest(
+            "to create a disk on it",
+            "disk create %s --region %s --output vm1.qcow2 --linked %s"
+                .formatted(
+                    Objects.requireNonNullElse(name, "NAME"),
+                    where,
+                    ShellWord.quoted(socket.toString())));
       }
       note("serving %s; Ctrl-C stops".formatted(served));
       print(printout, lines);
@@ -116,16 +125,14 @@ public final class ImageServe extends ClientCommand {
     }
   }
 
-  /** Refuses at once if the server could answer no request. An outage is no reason. */
+  /** Refuses at once if the server could answer no request. */
   private Optional<JsonNode> find(RestClient client, String where)
       throws IOException, InterruptedException, CommandFailure {
     if (name == null) {
       Regions.requireInScope(client, where);
       return Optional.empty();
     }
-    JsonNode image =
-        new ObjectFinder(client).find(ObjectFinder.Kind.IMAGE, name, Optional.of(where));
-    RemoteImages.requireReadable(client, image);
+    JsonNode image = ReadableImage.find(client, name, Optional.of(where));
     noteVersion(image);
     return Optional.of(image);
   }

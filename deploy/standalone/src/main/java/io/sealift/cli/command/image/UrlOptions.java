@@ -12,8 +12,11 @@ import io.sealift.file.Directories;
 import io.sealift.protocol.Endpoint;
 import io.sealift.signature.Hashes;
 import io.sealift.tls.CertificateFiles;
+import io.sealift.tls.Pem;
+import io.sealift.tls.TlsCertificate;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -158,8 +161,20 @@ final class UrlOptions {
     if (host != null) {
       return host;
     }
-    return ALL_ADDRESSES.contains(bound)
-        ? HostName.read().orElseThrow(() -> usage("--host: give this machine's name"))
-        : bound;
+    if (!ALL_ADDRESSES.contains(bound)) {
+      return bound;
+    }
+    Optional<String> own = HostName.read();
+    return certifiedName()
+        .or(() -> own)
+        .orElseThrow(() -> usage("--host: give this machine's name"));
+  }
+
+  private Optional<String> certifiedName() throws IOException {
+    return certificate == null
+        ? Optional.empty()
+        : TlsCertificate.hostsOf(Pem.certificates(certificate).get(0)).stream()
+            .filter(name -> name.matches("[\\w.-]+"))
+            .min(Comparator.comparing(Loopback::isLoopback));
   }
 }

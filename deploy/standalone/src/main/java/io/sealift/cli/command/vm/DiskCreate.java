@@ -7,6 +7,7 @@ import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.CommandFailures;
 import io.sealift.cli.command.ObjectArgument;
 import io.sealift.cli.command.ObjectFinder;
+import io.sealift.cli.command.ReadableImage;
 import io.sealift.cli.command.Regions;
 import io.sealift.cli.remote.RemoteImage;
 import io.sealift.cli.remote.RemoteImages;
@@ -15,7 +16,6 @@ import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.ProgressDisplay;
-import io.sealift.cli.terminal.ShellWord;
 import io.sealift.cli.terminal.Wording;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
@@ -33,14 +33,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.StringJoiner;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 
 /** {@code disk create}: writes the disks of a new VM. */
@@ -109,7 +106,8 @@ public final class DiskCreate extends ClientCommand {
               + " unshares "
               + Wording.version(image));
     }
-    print(printout, image, disks);
+    new DiskReport(spec(), printout)
+        .print(disks, disk -> "created %s from %s".formatted(disk.path(), Wording.version(image)));
     return ExitCode.DONE;
   }
 
@@ -132,8 +130,7 @@ public final class DiskCreate extends ClientCommand {
         ObjectFinder.Kind.IMAGE.isWholeId(source.name())
             ? source.region()
             : Optional.of(Regions.choose(client, source.region()));
-    JsonNode image = new ObjectFinder(client).find(ObjectFinder.Kind.IMAGE, source.name(), region);
-    RemoteImages.requireReadable(client, image);
+    JsonNode image = ReadableImage.find(client, source.name(), region);
     if (image.path("disks").isEmpty()) {
       throw new CommandFailure(
           ExitCode.REFUSED,
@@ -144,10 +141,7 @@ public final class DiskCreate extends ClientCommand {
   }
 
   private Path file(int number) {
-    String name = output.toString();
-    return Path.of(
-        Wording.diskName(name.substring(0, name.length() - EXTENSION.length()), number)
-            + EXTENSION);
+    return VmDiskFile.pathOf(output, number);
   }
 
   private VmDiskFile write(RestClient client, JsonNode image, int number)
@@ -259,62 +253,5 @@ public final class DiskCreate extends ClientCommand {
     } catch (IOException e) {
       return Optional.of(CommandFailures.message(e));
     }
-  }
-
-  private void print(Printout printout, JsonNode image, List<VmDiskFile> disks) throws IOException {
-    ObjectNode result =
-        StrictJson.mapper().createObjectNode().put("imageId", image.path("imageId").asText());
-    List<String> secrets = new ArrayList<>();
-    StringJoiner virtInstall = new StringJoiner(" ");
-    StringJoiner qemu = new StringJoiner(" ");
-    for (VmDiskFile disk : disks) {
-      UUID id = disk.content().diskId();
-      StartOptions options =
-          new StartOptions(
-              disk.place(),
-              id,
-              socket != null,
-              plain ? Optional.empty() : Optional.of(keyCommand(disk.place())));
-      secrets.addAll(options.libvirtSecret());
-      virtInstall.add(options.virtInstall());
-      qemu.add(options.qemu(disks.indexOf(disk)));
-      result
-          .withArrayProperty("disks")
-          .addObject()
-          .put("file", options.file().toString())
-          .put("diskId", id.toString());
-      printout.line(
-          "created %s from %s: %s%s"
-              .formatted(
-                  disk.path(),
-                  Wording.version(image),
-                  plain ? "not encrypted" : "encrypted",
-                  socket == null ? "" : ", linked"));
-    }
-    secrets.forEach(result.putArray("libvirtSecret")::add);
-    printout.result(result.put("virtInstall", virtInstall.toString()).put("qemu", qemu.toString()));
-    section(printout, "Give the passphrase to libvirt:", secrets);
-    section(printout, "Options for virt-install --import:", List.of(virtInstall.toString()));
-    section(printout, "Options for QEMU, in bash:", List.of(qemu.toString()));
-  }
-
-  private static void section(Printout printout, String heading, List<String> lines) {
-    if (!lines.isEmpty()) {
-      printout.line("");
-      printout.line(heading);
-      lines.forEach(line -> printout.line("  " + line));
-    }
-  }
-
-  /** It must find the same cluster as this command. */
-  private String keyCommand(Path disk) {
-    List<String> words =
-        new ArrayList<>(List.of(spec().root().name(), "disk", "key", disk.toString()));
-    for (OptionSpec option : spec().commandLine().getParseResult().matchedOptions()) {
-      if (Set.of("--context", "--dir").contains(option.longestName())) {
-        words.addAll(List.of(option.longestName(), option.originalStringValues().get(0)));
-      }
-    }
-    return words.stream().map(ShellWord::quoted).collect(Collectors.joining(" "));
   }
 }

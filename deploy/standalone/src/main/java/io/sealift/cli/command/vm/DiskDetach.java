@@ -106,8 +106,8 @@ public final class DiskDetach extends ClientCommand {
     if (disk.isLinked()) {
       throw new CommandFailure(
           ExitCode.REFUSED,
-          "%s still has a backing file; run 'virsh blockpull VM vda --wait' or QEMU's block-stream first"
-              .formatted(disk.path()));
+          "%s still has a backing file; run 'virsh blockpull VM %s --wait' or QEMU's block-stream first"
+              .formatted(disk.path(), disk.place()));
     }
   }
 

@@ -3,6 +3,7 @@ package io.sealift.cli.command.vm;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.Wording;
 import io.sealift.copy.ImageId;
 import io.sealift.disk.layout.Qcow2Layout;
 import io.sealift.file.AtomicFile;
@@ -36,6 +37,12 @@ record VmDiskFile(Path path, KeyFile content) {
    */
   @JsonInclude(JsonInclude.Include.NON_ABSENT)
   record KeyFile(UUID diskId, ImageId imageId, Optional<Map<String, String>> wrapped) {}
+
+  /** The file of a VM's disk with this number, beside its system disk {@code NAME.qcow2}. */
+  static Path pathOf(Path system, int number) {
+    return Path.of(
+        Wording.diskName(system.toString().replaceFirst("\\.qcow2$", ""), number) + ".qcow2");
+  }
 
   static Path keyFileOf(Path disk) {
     return CompanionFile.of(disk, ".key");

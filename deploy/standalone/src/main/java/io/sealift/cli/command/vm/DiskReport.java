@@ -1,0 +1,79 @@
+package io.sealift.cli.command.vm;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.cli.terminal.ShellWord;
+import io.sealift.protocol.StrictJson;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.OptionSpec;
+
+/** Prints the disks of one VM, and the options that give them to libvirt or QEMU. */
+record DiskReport(CommandLine.Model.CommandSpec spec, Printout printout) {
+  /** The system disk is first. */
+  void print(List<VmDiskFile> disks, Function<VmDiskFile, String> title)
+      throws IOException, CommandFailure {
+    ObjectNode result =
+        StrictJson.mapper()
+            .createObjectNode()
+            .put("imageId", disks.get(0).content().imageId().value());
+    List<String> secrets = new ArrayList<>();
+    StringJoiner virtInstall = new StringJoiner(" ");
+    StringJoiner qemu = new StringJoiner(" ");
+    for (VmDiskFile disk : disks) {
+      UUID id = disk.content().diskId();
+      Path place = disk.place();
+      StartOptions options =
+          new StartOptions(
+              place, id, disk.isLinked(), disk.content().wrapped().map(any -> keyCommand(place)));
+      secrets.addAll(options.libvirtSecret());
+      virtInstall.add(options.virtInstall());
+      qemu.add(options.qemu(disks.indexOf(disk)));
+      result
+          .withArrayProperty("disks")
+          .addObject()
+          .put("file", place.toString())
+          .put("diskId", id.toString());
+      printout.line(
+          "%s: %s%s"
+              .formatted(
+                  title.apply(disk),
+                  options.keyCommand().isEmpty() ? "not encrypted" : "encrypted",
+                  options.isLinked() ? ", linked" : ""));
+    }
+    secrets.forEach(result.putArray("libvirtSecret")::add);
+    printout.result(result.put("virtInstall", virtInstall.toString()).put("qemu", qemu.toString()));
+    section("Give the passphrase to libvirt:", secrets);
+    section("Options for virt-install --import:", List.of(virtInstall.toString()));
+    section("Options for QEMU, in bash:", List.of(qemu.toString()));
+  }
+
+  private void section(String heading, List<String> lines) {
+    if (!lines.isEmpty()) {
+      printout.line("");
+      printout.line(heading);
+      lines.forEach(line -> printout.line("  " + line));
+    }
+  }
+
+  /** It must find the same cluster as this command. */
+  private String keyCommand(Path disk) {
+    List<String> words =
+        new ArrayList<>(List.of(spec.root().name(), "disk", "key", disk.toString()));
+    for (OptionSpec option : spec.commandLine().getParseResult().matchedOptions()) {
+      if (Set.of("--context", "--dir").contains(option.longestName())) {
+        words.addAll(List.of(option.longestName(), option.originalStringValues().get(0)));
+      }
+    }
+    return words.stream().map(ShellWord::quoted).collect(Collectors.joining(" "));
+  }
+}
