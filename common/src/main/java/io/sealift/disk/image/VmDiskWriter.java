@@ -36,7 +36,7 @@ public final class VmDiskWriter {
   private final Path file;
   private final Optional<String> passphrase;
 
-  /** Overwrites the file, and keeps its mode. Without a passphrase, the disk is not encrypted. */
+  /** The file keeps its mode. Without a passphrase, the disk is not encrypted. */
   public VmDiskWriter(Path file, Optional<String> passphrase) {
     this.file = file.toAbsolutePath();
     this.passphrase = passphrase;
@@ -51,21 +51,26 @@ public final class VmDiskWriter {
   public void copy(NbdAddress from, long sizeBytes, QemuImg.Pulse<IOException> pulse)
       throws IOException, InterruptedException {
     create(sizeBytes);
-    ObjectNode target = StrictJson.mapper().createObjectNode().put("driver", "qcow2");
-    target.putObject("file").put("driver", "file").put("filename", file.toString());
-    passphrase.ifPresent(any -> target.put("encrypt.key-secret", "key"));
     run(
         "convert",
         List.of(
-            "-n",
-            "-O",
-            "qcow2",
-            "--target-is-zero",
-            "-t",
-            "writeback",
-            source(from, 0),
-            "json:" + target),
+            "-n", "-O", "qcow2", "--target-is-zero", "-t", "writeback", source(from, 0), target()),
         pulse);
+  }
+
+  /** Gives an overlay another export with the same bytes. Fails while a VM uses the file. */
+  public void relink(NbdAddress backing) throws IOException, InterruptedException {
+    run(
+        "rebase",
+        List.of("-u", "-F", "raw", "-b", source(backing, RECONNECT_SECONDS), target()),
+        () -> {});
+  }
+
+  private String target() {
+    ObjectNode target = StrictJson.mapper().createObjectNode().put("driver", "qcow2");
+    target.putObject("file").put("driver", "file").put("filename", file.toString());
+    passphrase.ifPresent(any -> target.put("encrypt.key-secret", "key"));
+    return "json:" + target;
   }
 
   private static String source(NbdAddress address, long reconnectSeconds) {

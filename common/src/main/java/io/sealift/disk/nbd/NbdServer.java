@@ -103,10 +103,7 @@ public final class NbdServer implements AutoCloseable {
           connections.stream().filter(NbdConnection::isInHandshake).findFirst();
       if (oldest.isEmpty()) {
         if (!refusing) {
-          LOGGER
-              .atWarn()
-              .addKeyValue("limit", MAX_CONNECTIONS)
-              .log("too many NBD connections; new ones are refused");
+          LOGGER.atWarn().log("too many NBD connections; new ones are refused");
         }
         refusing = true;
         return false;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.account.NonceClaim;
 import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.Suspended;
 import io.sealift.copy.AccountId;
 import io.sealift.signature.AccessKey;
 import java.net.InetAddress;
@@ -244,6 +245,16 @@ final class SignatureTest {
         .containsExactly(
             "401UNAUTHENTICATEDauthorization: the access key is unknown or disabled, or its secret"
                 + " is wrong");
+  }
+
+  @Test
+  void onlyTheHolderOfASuspendedKeyLearnsThatItMustWait() throws Exception {
+    String id = ApiFixture.DISABLED_KEY.id();
+    api.cluster.put(new Suspended.AccessKey(TestCluster.ALICE, id));
+
+    assertThat(api.get(ApiFixture.DISABLED_KEY, "/v1/images").code()).isEqualTo("SUSPENDED");
+    assertThat(api.get(new AccessKey(id, "guess"), "/v1/images").code())
+        .isEqualTo("UNAUTHENTICATED");
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.sealift.coordinator.api.rest;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Response;
@@ -17,6 +19,7 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.Right;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.CommittedSnapshot;
+import io.sealift.signature.Hashes;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
@@ -34,11 +37,15 @@ public record DownloadsResource(ClusterView view, TransferOffers offers, Instant
    *
    * @param region that of the source while the image is a copy that has not finished
    * @param snapshotIds one for each disk. They change after the copy, and after a repair
+   * @param contentIds one for each disk. They are equal in all copies of one import
    * @param notice says that the data comes from the source, and why
    */
   @JsonInclude(JsonInclude.Include.NON_ABSENT)
   private record ReadPlace(
-      RegionId region, List<SnapshotId> snapshotIds, Optional<String> notice) {}
+      RegionId region,
+      List<SnapshotId> snapshotIds,
+      List<String> contentIds,
+      Optional<String> notice) {}
 
   public void addTo(Routes routes) {
     routes
@@ -91,10 +98,19 @@ public record DownloadsResource(ClusterView view, TransferOffers offers, Instant
             state -> {
               Image image = current(state, call, id);
               Image source = source(state, call, image);
-              return new ReadPlace(source.region(), source.snapshots(), notice(image, source));
+              return new ReadPlace(
+                  source.region(),
+                  source.snapshots(),
+                  source.disks(state).map(DownloadsResource::contentId).toList(),
+                  notice(image, source));
             });
     var unused = offers.agentOf(place.region(), clock.instant());
     return Response.ok(place);
+  }
+
+  /** A hash, because the receiver of a share must not learn the ids of other snapshots. */
+  private static String contentId(Snapshot disk) {
+    return Hashes.sha256Hex(disk.origin().value().getBytes(UTF_8));
   }
 
   private static Optional<String> notice(Image image, Image source) {

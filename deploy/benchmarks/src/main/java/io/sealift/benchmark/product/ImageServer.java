@@ -32,7 +32,7 @@ record ImageServer(Programs.Running process, Path socket) implements AutoCloseab
     command.addAll(
         List.of(
             "--listen=127.0.0.1:0",
-            "--token-file=token",
+            "--secret-file=token",
             "--socket=" + socket,
             "--dir=" + cluster.directory()));
     command.addAll(List.of(arguments));

@@ -97,7 +97,9 @@ public final class HttpCall {
     try {
       return await(answer, patience);
     } catch (ExecutionException e) {
-      if (isConnected && e.getCause() instanceof SocketTimeoutException) {
+      // The handshake of TLS reads, too. Only its message tells a read from a failed connect.
+      if (e.getCause() instanceof SocketTimeoutException late
+          && String.valueOf(late.getMessage()).startsWith("Read")) {
         throw stalled(patience, e);
       }
       if (e.getCause() instanceof IOException problem) {

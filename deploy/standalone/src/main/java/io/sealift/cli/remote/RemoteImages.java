@@ -17,6 +17,9 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -60,6 +63,8 @@ public final class RemoteImages implements AutoCloseable {
   private final BlockCache cache =
       new BlockCache(Math.min(CACHE_BYTES, Runtime.getRuntime().maxMemory() * 2 / 3));
   private final Map<ImageId, Opened> opened = new HashMap<>();
+  private final Lock retrying = new ReentrantLock();
+  private final AtomicReference<String> lastRefusal = new AtomicReference<>("");
   private final Schedule sweep = new Schedule("idle-images");
 
   /**
@@ -103,6 +108,20 @@ public final class RemoteImages implements AutoCloseable {
           .forEach(images::add);
     }
     return images;
+  }
+
+  /**
+   * Returns a name for the bytes of each disk. Unlike a version's number, it never means other
+   * bytes after a restore.
+   */
+  public static List<String> contentIds(RestClient client, JsonNode image)
+      throws IOException, InterruptedException {
+    return client
+        .get(ImageAccess.path(image), Map.of())
+        .required("contentIds")
+        .valueStream()
+        .map(JsonNode::asText)
+        .toList();
   }
 
   private static boolean isReadable(JsonNode image) {
@@ -183,20 +202,49 @@ public final class RemoteImages implements AutoCloseable {
 
   private Optional<JsonNode> ask(String path, Map<String, String> query) throws FailureException {
     try {
-      for (Retries retries = new Retries(Backoff.REQUEST); ; retries.pause()) {
-        try {
-          return Optional.of(client.get(path, query));
-        } catch (IOException e) {
-          if (e instanceof RestFailure refusal && refusal.isDecision()) {
-            if (refusal.status() == NOT_FOUND) {
-              return Optional.empty();
-            }
-            throw new FailureException(FailureCode.TICKET_REFUSED, refusal.reason(), e);
-          }
-        }
+      try {
+        return askOnce(path, query);
+      } catch (IOException e) {
+        return askAfterOutage(path, query);
       }
     } catch (InterruptedException e) {
       throw RemoteDisk.interrupted(e);
+    }
+  }
+
+  /** Only one caller tries again and again. The others wait behind it. */
+  private Optional<JsonNode> askAfterOutage(String path, Map<String, String> query)
+      throws FailureException, InterruptedException {
+    retrying.lockInterruptibly();
+    try {
+      Retries retries = new Retries(Backoff.CONNECTION);
+      while (true) {
+        try {
+          return askOnce(path, query);
+        } catch (IOException e) {
+          retries.pause();
+        }
+      }
+    } finally {
+      retrying.unlock();
+    }
+  }
+
+  private Optional<JsonNode> askOnce(String path, Map<String, String> query)
+      throws FailureException, IOException, InterruptedException {
+    try {
+      return Optional.of(client.get(path, query));
+    } catch (RestFailure e) {
+      if (e.isDecision() && e.status() == NOT_FOUND) {
+        return Optional.empty();
+      }
+      if (!lastRefusal.getAndSet(e.reason()).equals(e.reason())) {
+        notes.accept("warning: " + e.reason());
+      }
+      if (e.isDecision()) {
+        throw new FailureException(FailureCode.TICKET_REFUSED, e.reason(), e);
+      }
+      throw e;
     }
   }
 

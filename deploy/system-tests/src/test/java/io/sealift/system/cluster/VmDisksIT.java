@@ -13,6 +13,7 @@ import io.sealift.cli.command.vm.DiskCreate;
 import io.sealift.cli.command.vm.DiskDetach;
 import io.sealift.cli.command.vm.DiskHold;
 import io.sealift.cli.command.vm.DiskKeyCommand;
+import io.sealift.cli.command.vm.DiskShow;
 import io.sealift.cli.remote.RemoteImages;
 import io.sealift.cli.serve.NbdDisks;
 import io.sealift.disk.nbd.NbdServer;
@@ -176,6 +177,33 @@ class VmDisksIT {
     run(new DiskDetach(host), disk, "--force");
 
     assertThat(holds(image)).isEmpty();
+  }
+
+  @Test
+  void aLinkedDiskMovesToANewCopyButNeverToAnotherImport() throws Exception {
+    String source = owner.importImage(NORTH, "again", raw);
+    owner.awaitSucceeded(owner.submit(ClusterClient.copy(source, NORTH, SOUTH)));
+    String disk = file("again.qcow2");
+    String printed = run(new DiskCreate(host), "again", "-o", disk, "--linked", socket, "--json");
+    assertThat(run(new DiskShow(host), disk, "--json").replace("show disk", "create disk"))
+        .isEqualTo(printed);
+    run(new ImageDelete(owner.environment()), "again:1", "--region", SOUTH, "--force");
+    assertRefused(
+        "image copy again:1 --to south",
+        new DiskHold(owner.environment()),
+        disk,
+        "--linked",
+        socket);
+    String job = owner.submit(ClusterClient.copy(source, NORTH, SOUTH));
+
+    run(new DiskHold(host), disk, "--linked", socket);
+
+    qemuImg(disk, COMPARE + raw);
+    assertThat(holds(owner.imageOf(job, SOUTH))).hasSize(1);
+    owner.importImage(SOUTH, "other", raw);
+    Path keyFile = Path.of(disk + ".key");
+    Files.writeString(keyFile, Files.readString(keyFile).replace("again:1", "other:1"));
+    assertRefused("another import", new DiskHold(host), disk, "--linked", socket);
   }
 
   @Test

@@ -20,6 +20,7 @@ import io.sealift.disk.nbd.NbdServer;
 import io.sealift.file.AtomicFile;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,6 +94,12 @@ public final class ImageServe extends ClientCommand {
     String where = Regions.choose(client, Optional.ofNullable(region));
     Optional<JsonNode> image = find(client, where);
     String served = "%s in region %s".formatted(image.map(this::words).orElse("all images"), where);
+    JsonNode caller = client.get("/v1/sessions/current", Map.of());
+    if (caller.has("keyExpiresAt")) {
+      note(
+          "warning: all reads fail when the access key expires, at "
+              + caller.get("keyExpiresAt").asText());
+    }
     try (RemoteImages images =
             new RemoteImages(
                 client,
@@ -105,7 +112,7 @@ public final class ImageServe extends ClientCommand {
                 : NbdServer.start(socket, Optional.ofNullable(socketGroup), new NbdDisks(images));
         UrlServer http =
             socket == null || urls.areGiven()
-                ? new UrlServer(images, secret(client, served))
+                ? new UrlServer(images, secret(caller, served))
                 : null) {
       List<String> lines = new ArrayList<>(http == null ? List.of() : start(http, image));
       if (socket != null) {
@@ -151,22 +158,18 @@ public final class ImageServe extends ClientCommand {
     return Wording.version(image).replaceFirst(":\\d+$", "");
   }
 
-  private UrlSecret secret(RestClient client, String served)
-      throws IOException, InterruptedException, CommandFailure {
-    JsonNode caller = client.get("/v1/sessions/current", Map.of());
+  private UrlSecret secret(JsonNode caller, String served) throws IOException, CommandFailure {
+
     Path file =
-        urls.tokenFile(
+        urls.secretFile(
             environment(),
             String.join(
-                "\n",
-                client.endpoint().getHost(),
-                caller.path("accountId").asText(),
-                caller.path("scope").toString(),
-                served));
+                "\n", caller.path("accountId").asText(), caller.path("scope").toString(), served));
+    String kind = Files.exists(file) ? "the" : "a new";
     UrlSecret secret = UrlSecret.in(file);
     note(
-        "the URLs contain the secret in %s: anybody who has one can read %s"
-            .formatted(file, served));
+        "the URLs contain %s secret from %s: anybody who has one can read %s"
+            .formatted(kind, file, served));
     return secret;
   }
 

@@ -67,17 +67,17 @@ final class UrlOptions {
   private boolean plainHttp;
 
   @Option(
-      names = "--token-file",
+      names = "--secret-file",
       paramLabel = "FILE",
       description =
           "The secret in all URLs; created if it is missing. By default, a file in"
               + " ~/.config/sealift.")
-  private @Nullable Path tokenFile;
+  private @Nullable Path secretFile;
 
   /** Whether the user gave any of these options. */
   boolean areGiven() {
     return plainHttp
-        || Stream.of(listen, host, certificate, privateKey, tokenFile).anyMatch(Objects::nonNull);
+        || Stream.of(listen, host, certificate, privateKey, secretFile).anyMatch(Objects::nonNull);
   }
 
   /** Refuses options that do not fit together. */
@@ -127,14 +127,14 @@ final class UrlOptions {
    *
    * @param served names the served images. By default, servers of other images have other secrets
    */
-  Path tokenFile(Map<String, String> environment, String served)
+  Path secretFile(Map<String, String> environment, String served)
       throws CommandFailure, IOException {
-    if (tokenFile != null) {
-      return tokenFile;
+    if (secretFile != null) {
+      return secretFile;
     }
     Path directory =
         SavedContexts.directory(environment)
-            .orElseThrow(() -> usage("--token-file: must be given, because HOME is not set"))
+            .orElseThrow(() -> usage("--secret-file: must be given, because HOME is not set"))
             .resolve("url-secrets");
     Directories.createPrivate(directory);
     return directory.resolve(Hashes.sha256Hex(served.getBytes(UTF_8)).substring(0, NAME_DIGITS));

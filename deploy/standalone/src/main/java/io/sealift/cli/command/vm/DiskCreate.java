@@ -4,14 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.command.CommandFailures;
 import io.sealift.cli.command.ObjectArgument;
 import io.sealift.cli.command.ObjectFinder;
 import io.sealift.cli.command.ReadableImage;
 import io.sealift.cli.command.Regions;
 import io.sealift.cli.remote.RemoteImage;
 import io.sealift.cli.remote.RemoteImages;
-import io.sealift.cli.serve.NbdDisks;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
@@ -21,13 +19,9 @@ import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.ImageId;
 import io.sealift.disk.image.VmDiskWriter;
-import io.sealift.disk.nbd.NbdAddress;
-import io.sealift.disk.nbd.NbdClient;
 import io.sealift.protocol.ForeignText;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
-import java.net.UnixDomainSocketAddress;
-import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +43,6 @@ import picocli.CommandLine.Option;
     })
 public final class DiskCreate extends ClientCommand {
   private static final String EXTENSION = ".qcow2";
-  private static final int SECTOR_BYTES = 512;
 
   @Mixin private ObjectArgument source = new ObjectArgument();
 
@@ -157,17 +150,8 @@ public final class DiskCreate extends ClientCommand {
     if (socket == null) {
       copy(client, image, number, writer);
     } else {
-      NbdAddress export = new NbdAddress(NbdDisks.namesOf(image).get(number), socket);
-      long sizeBytes = image.path("disks").path(number).path("sizeBytes").asLong();
-      // QEMU 7.2 crashes in blockpull if the backing file ends within a sector.
-      if (sizeBytes % SECTOR_BYTES != 0) {
-        throw new CommandFailure(
-            ExitCode.REFUSED,
-            "--linked: the size of %s is no multiple of 512 bytes; create the disk without --linked"
-                .formatted(Wording.version(image)));
-      }
-      requireServed(export, image, sizeBytes);
-      writer.link(export, sizeBytes);
+      BackingFile backing = BackingFile.at(socket, image, number);
+      writer.link(backing.export(), backing.sizeBytes());
     }
     secret.ifPresent(
         answer ->
@@ -183,6 +167,11 @@ public final class DiskCreate extends ClientCommand {
         new VmDiskFile.KeyFile(
             diskId,
             imageId,
+            Wording.version(image),
+            image.path("region").asText(),
+            socket == null
+                ? Optional.empty()
+                : Optional.of(RemoteImages.contentIds(client, image).get(number)),
             secret.map(
                 answer ->
                     answer
@@ -216,42 +205,6 @@ public final class DiskCreate extends ClientCommand {
           e.code() == FailureCode.TICKET_REFUSED ? ExitCode.REFUSED : ExitCode.FAILED,
           "cannot read %s: %s".formatted(Wording.version(image), e.getMessage()),
           e);
-    }
-  }
-
-  private static void requireServed(NbdAddress export, JsonNode image, long sizeBytes)
-      throws CommandFailure {
-    // Other servers give their disk under any name.
-    Optional<String> problem =
-        problem(export, sizeBytes)
-            .or(
-                () ->
-                    problem(new NbdAddress("none", export.socket()), sizeBytes).isPresent()
-                        ? Optional.empty()
-                        : Optional.of("it belongs to another program"));
-    if (problem.isPresent()) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
-          "--linked: %s does not serve %s (%s); use the socket of 'sealift image serve --region %s --socket PATH'"
-              .formatted(
-                  export.socket(),
-                  Wording.version(image),
-                  problem.get(),
-                  image.path("region").asText()));
-    }
-  }
-
-  /** Waits as long as the server does, for example for the source of a copy. */
-  private static Optional<String> problem(NbdAddress export, long sizeBytes) {
-    try (SocketChannel channel =
-        SocketChannel.open(UnixDomainSocketAddress.of(export.socket().toAbsolutePath()))) {
-      NbdClient server = NbdClient.open(channel, export.export());
-      server.disconnect();
-      return server.isReadOnly() && server.sizeBytes() == sizeBytes
-          ? Optional.empty()
-          : Optional.of("it has another disk");
-    } catch (IOException e) {
-      return Optional.of(CommandFailures.message(e));
     }
   }
 }

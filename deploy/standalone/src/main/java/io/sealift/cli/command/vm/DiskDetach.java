@@ -82,7 +82,7 @@ public final class DiskDetach extends ClientCommand {
                         "there is no image %s for this access key; a deleted image has no holds"
                             .formatted(image)));
     for (JsonNode hold : all) {
-      if (DiskHolds.placeOf(hold).equals(DiskHolds.placeOf(disk))) {
+      if (DiskHolds.isOf(disk, hold)) {
         remove(holds, image, hold.path("holdId").asText(), printout);
         return;
       }
@@ -90,7 +90,7 @@ public final class DiskDetach extends ClientCommand {
     if (!all.isEmpty()) {
       throw new CommandFailure(
           ExitCode.REFUSED,
-          "the hold is for %s; if that file is gone, run: sealift disk detach --image %s --hold %s"
+          "the hold is for a disk that was at %s; if that disk is gone, run: sealift disk detach --image %s --hold %s"
               .formatted(DiskHolds.placeOf(all.get(0)), image, all.get(0).path("holdId").asText()));
     }
     printout.result(StrictJson.mapper().createObjectNode().put("imageId", image));

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Adds and removes the holds of this machine's disks. A copy of a disk needs a hold of its own. */
+/** Adds and removes the holds of this machine's disks. A copy of a disk needs its own hold. */
 record DiskHolds(RestClient client) {
   private static final int NOT_FOUND = 404;
 
@@ -25,16 +25,19 @@ record DiskHolds(RestClient client) {
             .put("path", disk.place().toString()));
   }
 
-  /** Returns the holds of the disk and of its copies. Empty if the access key finds no image. */
+  /**
+   * Returns the holds of the disk, of its copies, and of earlier disks in its place. Empty if the
+   * access key finds no image.
+   */
   Optional<List<JsonNode>> of(VmDiskFile disk) throws IOException, InterruptedException {
+    String place = placeOf(disk);
     try {
       return Optional.of(
           client
               .get("/v1/images/" + disk.content().imageId(), Map.of())
               .path("holds")
               .valueStream()
-              .filter(
-                  hold -> hold.path("diskId").asText().equals(disk.content().diskId().toString()))
+              .filter(hold -> hasId(disk, hold) || placeOf(hold).equals(place))
               .toList());
     } catch (RestFailure e) {
       if (e.status() == NOT_FOUND) {
@@ -44,11 +47,19 @@ record DiskHolds(RestClient client) {
     }
   }
 
+  static boolean isOf(VmDiskFile disk, JsonNode hold) throws IOException {
+    return hasId(disk, hold) && placeOf(hold).equals(placeOf(disk));
+  }
+
+  private static boolean hasId(VmDiskFile disk, JsonNode hold) {
+    return hold.path("diskId").asText().equals(disk.content().diskId().toString());
+  }
+
   static String placeOf(JsonNode hold) {
     return hold.path("host").asText() + ":" + hold.path("path").asText();
   }
 
-  static String placeOf(VmDiskFile disk) throws IOException {
+  private static String placeOf(VmDiskFile disk) throws IOException {
     return host() + ":" + disk.place();
   }
 

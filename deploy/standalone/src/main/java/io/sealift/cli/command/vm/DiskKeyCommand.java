@@ -1,7 +1,6 @@
 package io.sealift.cli.command.vm;
 
 import io.sealift.cli.client.RestClient;
-import io.sealift.cli.client.RestFailure;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
@@ -30,40 +29,19 @@ public final class DiskKeyCommand extends ClientCommand {
   @Override
   protected ExitCode run(RestClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    Map<String, String> wrapped =
+    String passphrase =
         VmDiskFile.read(file)
-            .content()
-            .wrapped()
+            .passphrase(client)
             .orElseThrow(
                 () ->
                     new CommandFailure(
                         ExitCode.REFUSED,
                         file + " was created with --plain, and has no passphrase"));
-    String passphrase = unwrap(client, wrapped);
     printout.result(StrictJson.mapper().createObjectNode().put("passphrase", passphrase));
     if (!printout.asJson()) {
       // A line feed would become a part of the passphrase.
       spec().commandLine().getOut().append(ForeignText.printable(passphrase)).flush();
     }
     return ExitCode.DONE;
-  }
-
-  private String unwrap(RestClient client, Map<String, String> wrapped)
-      throws IOException, InterruptedException, CommandFailure {
-    try {
-      return client
-          .postRepeatable("/v1/disk-keys/unwrap", StrictJson.mapper().valueToTree(wrapped))
-          .required("passphrase")
-          .asText();
-    } catch (RestFailure e) {
-      if (String.valueOf(e.getMessage()).startsWith("ciphertextBlob: ")) {
-        throw new CommandFailure(
-            ExitCode.REFUSED,
-            "cannot unwrap %s: it belongs to another account or cluster, was altered, or the region's key ring lacks its key"
-                .formatted(VmDiskFile.keyFileOf(file)),
-            e);
-      }
-      throw e;
-    }
   }
 }

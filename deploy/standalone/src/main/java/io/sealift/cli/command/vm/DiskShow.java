@@ -39,7 +39,11 @@ public final class DiskShow extends ClientCommand {
     ImageId image = disks.get(0).content().imageId();
     disks.removeIf(disk -> !disk.content().imageId().equals(image));
     new DiskReport(spec(), printout)
-        .print(disks, disk -> "%s from image %s".formatted(disk.path(), image));
+        .print(
+            disks,
+            disk ->
+                "%s from %s in region %s"
+                    .formatted(disk.path(), disk.content().image(), disk.content().region()));
     return ExitCode.DONE;
   }
 }

@@ -64,7 +64,9 @@ final class NewDisks implements AutoCloseable {
 
   private static CommandFailure taken(Path file) {
     return new CommandFailure(
-        ExitCode.REFUSED, "--output: %s exists; choose another name, or delete it".formatted(file));
+        ExitCode.REFUSED,
+        "--output: %s exists; choose another name. To discard the old disk, run 'sealift disk detach FILE --force', then delete it and its key file"
+            .formatted(file));
   }
 
   /**

@@ -1,6 +1,9 @@
 package io.sealift.cli.command.vm;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.cli.client.RestClient;
+import io.sealift.cli.client.RestFailure;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Wording;
@@ -11,6 +14,7 @@ import io.sealift.file.CompanionFile;
 import io.sealift.file.Directories;
 import io.sealift.protocol.JsonMessageCodec;
 import io.sealift.protocol.MessageFormatException;
+import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -33,10 +37,18 @@ record VmDiskFile(Path path, KeyFile content) {
 
   /**
    * @param diskId also the UUID of the disk's secret in libvirt
+   * @param image the version, as {@code web:7}
+   * @param contentId names the bytes of a linked disk's backing file
    * @param wrapped the wrapped passphrase, as the API gave it; empty for a plain disk
    */
   @JsonInclude(JsonInclude.Include.NON_ABSENT)
-  record KeyFile(UUID diskId, ImageId imageId, Optional<Map<String, String>> wrapped) {}
+  record KeyFile(
+      UUID diskId,
+      ImageId imageId,
+      String image,
+      String region,
+      Optional<String> contentId,
+      Optional<Map<String, String>> wrapped) {}
 
   /** The file of a VM's disk with this number, beside its system disk {@code NAME.qcow2}. */
   static Path pathOf(Path system, int number) {
@@ -75,6 +87,20 @@ record VmDiskFile(Path path, KeyFile content) {
         PosixFilePermissions.asFileAttribute(AtomicFile.PRIVATE));
   }
 
+  /** Replaces the key file in one step, so that it names another copy of the image. */
+  VmDiskFile moveTo(JsonNode image) throws IOException {
+    KeyFile moved =
+        new KeyFile(
+            content.diskId(),
+            new ImageId(image.path("imageId").asText()),
+            Wording.version(image),
+            image.path("region").asText(),
+            content.contentId(),
+            content.wrapped());
+    AtomicFile.writePrivate(keyFileOf(path), CODEC.encode(moved));
+    return new VmDiskFile(path, moved);
+  }
+
   /** The same path for all ways to name the disk's directory. */
   Path place() throws IOException {
     return Directories.of(path).toRealPath().resolve(path.getFileName());
@@ -91,6 +117,31 @@ record VmDiskFile(Path path, KeyFile content) {
         throw new CommandFailure(ExitCode.REFUSED, path + " is not a qcow2 file");
       }
       return header.getLong(Long.BYTES) != 0;
+    }
+  }
+
+  /** Asks the region to unwrap the passphrase. Empty for a plain disk. */
+  Optional<String> passphrase(RestClient client)
+      throws IOException, InterruptedException, CommandFailure {
+    if (content.wrapped().isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(
+          client
+              .postRepeatable(
+                  "/v1/disk-keys/unwrap", StrictJson.mapper().valueToTree(content.wrapped().get()))
+              .required("passphrase")
+              .asText());
+    } catch (RestFailure e) {
+      if (String.valueOf(e.getMessage()).startsWith("ciphertextBlob: ")) {
+        throw new CommandFailure(
+            ExitCode.REFUSED,
+            "cannot unwrap %s: it belongs to another account or cluster, was altered, or the region's key ring lacks its key"
+                .formatted(keyFileOf(path)),
+            e);
+      }
+      throw e;
     }
   }
 }
