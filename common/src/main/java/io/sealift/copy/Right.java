@@ -9,6 +9,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
  * tickets that need it become invalid.
  */
 public record Right(@JsonValue String name) {
+  private static final String ACCESS_KEY = "access-key/";
   private static final int MAX_LENGTH = 200;
 
   @JsonCreator
@@ -19,7 +20,11 @@ public record Right(@JsonValue String name) {
   }
 
   public static Right accessKey(String accessKeyId) {
-    return new Right("access-key/" + accessKeyId);
+    return new Right(ACCESS_KEY + accessKeyId);
+  }
+
+  public boolean namesAccessKey() {
+    return name.startsWith(ACCESS_KEY);
   }
 
   public static Right key(KeyId keyId) {

@@ -15,7 +15,6 @@ import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.rules.CopyPlan;
 import io.sealift.coordinator.rules.CopyRules;
 import io.sealift.coordinator.rules.FieldRules;
-import io.sealift.coordinator.rules.HoldRules;
 import io.sealift.coordinator.rules.ImportRules;
 import io.sealift.coordinator.rules.KeyRules;
 import io.sealift.coordinator.rules.QuotaRules;
@@ -100,7 +99,7 @@ final class CommandDecider {
     } else if (command instanceof Command.CompleteImport complete) {
       return completeImport(account, complete);
     } else if (command instanceof Command.ControlJob control) {
-      return control(account, own(account).requireJob(control.jobId().value()), control);
+      return control(own(account).requireJob(control.jobId().value()), control);
     } else if (command instanceof Command.CancelAnyJob cancel) {
       return cancelAny(account, cancel);
     } else if (command instanceof Command.SetQuota quota) {
@@ -151,13 +150,7 @@ final class CommandDecider {
     throw new IllegalStateException("no such command: " + command.getClass().getSimpleName());
   }
 
-  private String control(AccountId caller, CopyJob job, Command.ControlJob control) {
-    // An account's holds do not stop an administrator, who cannot remove them.
-    if (control.action() == Command.Action.CANCEL && caller.equals(job.account())) {
-      state().targets(job).stream()
-          .filter(target -> control.region().map(target.region()::equals).orElse(true))
-          .forEach(target -> HoldRules.requireCancellable(state(), target));
-    }
+  private String control(CopyJob job, Command.ControlJob control) {
     Optional<CopyJobId> again =
         control.action() == Command.Action.RETRY
             ? new Replicator(changes, policy.catalog(), roster, lifecycle, ids, now).retry(job)
@@ -171,10 +164,8 @@ final class CommandDecider {
   private String cancelAny(AccountId caller, Command.CancelAnyJob cancel) {
     own(caller).requireAdministrator();
     AccountId owner = state().job(cancel.jobId()).map(CopyJob::account).orElse(caller);
-    return control(
-        caller,
-        own(owner).requireJob(cancel.jobId().value()),
-        new Command.ControlJob(cancel.jobId(), cancel.region(), Command.Action.CANCEL));
+    return carryOut(
+        owner, new Command.ControlJob(cancel.jobId(), cancel.region(), Command.Action.CANCEL));
   }
 
   private String setQuota(AccountId caller, Command.SetQuota wanted) {

@@ -65,7 +65,9 @@ public enum Reason {
   IMAGE_NOT_AVAILABLE(Code.CONFLICT, "image %s is not available but %s"),
   IMAGE_SHARED(Code.CONFLICT, "image %s is shared with other accounts; stop sharing it first"),
   IMAGE_HELD(
-      Code.CONFLICT, "linked disks hold image %s: %s; run 'sealift disk detach' for them first"),
+      Code.CONFLICT,
+      "linked disks hold image %s: %s; run 'sealift disk detach' for them first (without the file:"
+          + " --image %s --hold %s)"),
   IMAGE_TOO_LARGE(Code.FORBIDDEN, "the image has %s bytes, the limit is %s"),
   TOO_MANY_IMAGES(Code.FORBIDDEN, "the account has %s images in %s, which is its limit"),
   QUOTA_EXCEEDED(

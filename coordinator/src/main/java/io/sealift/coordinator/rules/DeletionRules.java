@@ -32,10 +32,7 @@ public final class DeletionRules {
       throw new RefusedException(Reason.NOT_A_COPY, "imageId", image.imageId());
     }
     return switch (image.status()) {
-      case WAITING, CREATING -> {
-        HoldRules.requireNone(state, image);
-        yield image;
-      }
+      case WAITING, CREATING -> image;
       case AVAILABLE, DAMAGED, LOST -> throw new RefusedException(Reason.COPY_COMPLETED, "imageId");
       case CREATE_FAILED -> throw new RefusedException(Reason.COPY_FAILED, "imageId");
     };

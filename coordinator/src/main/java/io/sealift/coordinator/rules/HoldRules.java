@@ -11,7 +11,6 @@ import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.protocol.ForeignText;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /** The rules for the holds of linked disks. */
 public final class HoldRules {
@@ -19,7 +18,6 @@ public final class HoldRules {
   private static final int MAX_FOR_ACCOUNT = 10_000;
   private static final int MAX_HOST_CHARACTERS = 255;
   private static final int MAX_PATH_CHARACTERS = 512;
-  private static final int NAMED = 3;
   private static final String FIELD = "imageId";
 
   private HoldRules() {}
@@ -29,7 +27,11 @@ public final class HoldRules {
       ClusterState state, Image image, CatalogCommand.AddHold request) {
     requireText("host", request.host(), MAX_HOST_CHARACTERS);
     requireText("path", request.path(), MAX_PATH_CHARACTERS);
-    if (!image.isFinished() && image.source().isEmpty()) {
+    // The first hold of a failed copy would open its source again.
+    boolean readsSource =
+        image.source().isPresent()
+            && (image.isBeingMade() || !Hold.on(state, image.imageId()).isEmpty());
+    if (!image.isFinished() && !readsSource) {
       throw new RefusedException(
           Reason.IMAGE_NOT_AVAILABLE, FIELD, image.imageId(), image.status());
     }
@@ -53,19 +55,19 @@ public final class HoldRules {
   public static void requireNone(ClusterState state, Image image) {
     List<Hold> holds = Hold.needing(state, image);
     if (!holds.isEmpty()) {
-      String more = holds.size() > NAMED ? " and %d more".formatted(holds.size() - NAMED) : "";
+      Hold first = holds.get(0);
+      String more = holds.size() > 1 ? " and %d more".formatted(holds.size() - 1) : "";
       throw new RefusedException(
           Reason.IMAGE_HELD,
           FIELD,
           image.imageId(),
-          holds.stream()
-              .limit(NAMED)
-              .map(hold -> hold.host() + ":" + hold.path())
-              .collect(Collectors.joining(", ", "", more)));
+          first.host() + ":" + first.path() + more,
+          first.imageId(),
+          first.holdId());
     }
   }
 
-  /** Refuses to cancel a running copy that linked disks need. */
+  /** Refuses to delete the stack of a running copy that linked disks need. */
   public static void requireCancellable(ClusterState state, TargetCopy target) {
     target
         .imageId()

@@ -69,7 +69,8 @@ public record KeptVersions(List<VersionId> wanted, Set<VersionId> expired) {
     if (isNewestOfRegion(family, image)) {
       return Optional.of("it is the newest released version in this region");
     }
-    if (!Hold.needing(family.state(), image).isEmpty()) {
+    // A repair of the held image needs the other copies.
+    if (Hold.keeps(family, image.version())) {
       return Optional.of("linked disks hold it");
     }
     try {

@@ -2,6 +2,7 @@ package io.sealift.coordinator.rules;
 
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Unusable;
 import java.util.Optional;
@@ -19,8 +20,8 @@ public final class ReadSource {
   /**
    * Returns the image to read. It may be damaged, because its other blocks are still right.
    *
-   * @param mayRead whether the caller could read an image by itself. Only then does the source of a
-   *     failed copy stay open
+   * @param mayRead whether the caller could read an image by itself. The source of a failed copy
+   *     stays open only for such callers, and while linked disks hold the copy
    * @throws RefusedException "unavailable" if readers should wait, and any other reason if their
    *     reads must fail
    */
@@ -32,12 +33,20 @@ public final class ReadSource {
             .filter(any -> !image.isFinished())
             .flatMap(from -> state.image(from.imageId()))
             .filter(from -> state.images().relation(image.account(), from).isPresent())
-            .filter(from -> image.isBeingMade() || mayRead.test(from))
+            .filter(
+                from ->
+                    image.isBeingMade()
+                        || !Hold.on(state, image.imageId()).isEmpty()
+                        || mayRead.test(from))
             .orElse(image);
     requireEnabledKey(state, source);
     Optional<Unusable> outage = Unusable.ofRegion(state, source.region());
     if (outage.isPresent()) {
       throw RefusedException.unavailable(FIELD, outage.get().reason());
+    }
+    if (source.status() == Image.Status.LOST && !Hold.on(state, image.imageId()).isEmpty()) {
+      throw RefusedException.unavailable(
+          FIELD, "the region has lost the image; repair it, or copy it again");
     }
     UsableImages.requireReadable(state, source);
     return source;

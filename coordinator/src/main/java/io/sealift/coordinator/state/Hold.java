@@ -44,20 +44,24 @@ public record Hold(
    * source, or the copy that replaces it.
    */
   public static List<Hold> needing(ClusterState state, Image image) {
-    if (state.counts().holds(image.account()) == 0) {
-      return List.of();
-    }
-    return new FamilyVersions(state, image.version().family())
-        .images(image.version())
+    return state
+        .counts()
+        .heldImages(image.account())
+        .flatMap(id -> state.image(id).stream())
         .filter(held -> held.imageId().equals(image.imageId()) || standsIn(image, held))
         .flatMap(held -> on(state, held.imageId()).stream())
         .toList();
   }
 
+  /** Whether linked disks need any image of the version. Retention then keeps all of them. */
+  public static boolean keeps(FamilyVersions family, VersionId version) {
+    return family.images(version).anyMatch(image -> !needing(family.state(), image).isEmpty());
+  }
+
   private static boolean standsIn(Image image, Image held) {
     return FamilyVersions.isVacant(held)
         && !FamilyVersions.isVacant(image)
-        && (held.region().equals(image.region())
+        && ((held.region().equals(image.region()) && held.version().equals(image.version()))
             || held.source().filter(from -> from.imageId().equals(image.imageId())).isPresent());
   }
 }

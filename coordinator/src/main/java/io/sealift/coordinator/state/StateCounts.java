@@ -1,6 +1,7 @@
 package io.sealift.coordinator.state;
 
 import io.sealift.copy.AccountId;
+import io.sealift.copy.ImageId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import java.util.Collections;
@@ -10,6 +11,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +26,7 @@ public final class StateCounts {
   private final Map<RegionId, Map<Class<?>, Long>> targets = new TreeMap<>();
   private final Map<KeyReference, Long> images = new HashMap<>();
 
-  private final Map<AccountId, Long> holdsOfAccounts = new HashMap<>();
+  private final Map<AccountId, Map<ImageId, Long>> holdsOfAccounts = new HashMap<>();
   private final Map<RegionId, Long> holdsInRegions = new HashMap<>();
 
   void changed(@Nullable Entity before, @Nullable Entity after) {
@@ -38,7 +40,9 @@ public final class StateCounts {
     } else if (entity instanceof Image image && FINISHED.contains(image.status())) {
       images.merge(image.keyReference(), more, StateCounts::sum);
     } else if (entity instanceof Hold hold) {
-      holdsOfAccounts.merge(hold.account(), more, StateCounts::sum);
+      holdsOfAccounts
+          .computeIfAbsent(hold.account(), any -> new TreeMap<>())
+          .merge(hold.imageId(), more, StateCounts::sum);
       holdsInRegions.merge(hold.region(), more, StateCounts::sum);
     } else if (entity instanceof TargetCopy target) {
       targets
@@ -67,7 +71,13 @@ public final class StateCounts {
   }
 
   public long holds(AccountId account) {
-    return holdsOfAccounts.getOrDefault(account, 0L);
+    return holdsOfAccounts.getOrDefault(account, Map.of()).values().stream()
+        .mapToLong(Long::longValue)
+        .sum();
+  }
+
+  Stream<ImageId> heldImages(AccountId account) {
+    return holdsOfAccounts.getOrDefault(account, Map.of()).keySet().stream();
   }
 
   public long holds(RegionId region) {

@@ -84,11 +84,7 @@ public record RestoreJson(
         waiting.stream().map(Version::number).toList(),
         rule.keep(),
         expiring.stream()
-            .filter(
-                version ->
-                    family
-                        .images(version)
-                        .anyMatch(image -> Hold.needing(family.state(), image).isEmpty()))
+            .filter(version -> !Hold.keeps(family, version))
             .map(VersionId::number)
             .toList());
   }

@@ -5,12 +5,15 @@ import static io.sealift.coordinator.job.TestCluster.BOLD;
 import static io.sealift.coordinator.job.TestCluster.NORTH;
 import static io.sealift.coordinator.job.TestCluster.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.FamilyCommand;
+import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.HoldRules;
-import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.rules.ReadSource;
+import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
 import io.sealift.copy.FailureCode;
@@ -67,11 +70,11 @@ class HoldsTest {
   }
 
   @Test
-  void retentionWaitsForAHoldOnlyInItsRegion() {
+  void retentionKeepsAHeldVersionInAllRegions() {
     web.set(TestRule.to(SOUTH).keep(1).noGrace());
     Command detach = hold(web.image(1, SOUTH));
     web.imported();
-    assertThat(web.availableIn(NORTH)).containsExactly(2);
+    assertThat(web.availableIn(NORTH)).containsExactly(1, 2);
     assertThat(web.availableIn(SOUTH)).containsExactly(1, 2);
 
     web.run(detach);
@@ -94,21 +97,29 @@ class HoldsTest {
   }
 
   @Test
-  void onlyAnotherAdministratorCancelsAHeldCopyAndItsIdStays() {
+  void aCancelledCopyReadsItsSourceUntilItsLastHoldEnds() {
+    Image copy = runningCopy();
+    Command detach = hold(copy);
+
+    web.run(new Command.ControlJob(copy.jobId(), Optional.empty(), Command.Action.CANCEL));
+
+    Image failed = web.image(1, SOUTH);
+    assertThat(failed).isEqualTo(copy.with(Image.Status.CREATE_FAILED));
+    assertThat(ReadSource.of(cluster.state, failed, source -> false)).isEqualTo(first);
+    web.run(detach);
+    assertThatThrownBy(() -> ReadSource.of(cluster.state, failed, source -> false))
+        .isInstanceOf(RefusedException.class);
+    assertThat(web.refusal(add(failed, "/vm2"))).contains("not available");
+  }
+
+  @Test
+  void aFailedCopyUnderAnotherNameKeepsItsSource() {
     Image copy = runningCopy();
     hold(copy);
-    assertThat(
-            web.refusal(
-                new Command.ControlJob(copy.jobId(), Optional.empty(), Command.Action.CANCEL)))
-        .contains(HELD);
-    assertThat(web.refusal(new CatalogCommand.CancelCopy(SOUTH.value(), copy.imageId().value())))
-        .contains(HELD);
-    Account administrator = TestAccounts.account(BOLD, Account.Role.ADMINISTRATOR);
-    cluster.state.apply(administrator.key(), administrator);
+    web.run(new Command.ControlJob(copy.jobId(), Optional.empty(), Command.Action.CANCEL));
+    cluster.state.apply(copy.key(), web.image(1, SOUTH).as(new FamilyId(ACME, "other").version(1)));
 
-    cluster.done(BOLD, new Command.CancelAnyJob(copy.jobId(), Optional.empty()));
-
-    assertThat(web.image(1, SOUTH)).isEqualTo(copy.with(Image.Status.CREATE_FAILED));
+    assertThat(cluster.refusal(ACME, delete(first, false))).contains(HELD);
   }
 
   @Test
@@ -151,6 +162,6 @@ class HoldsTest {
     }
 
     assertThat(web.refusal(add(first, "/vm1"))).contains("can have 1000 holds");
-    assertThat(web.refusal(delete(first, false))).contains("and 997 more");
+    assertThat(web.refusal(delete(first, false))).contains("and 999 more");
   }
 }

@@ -1,7 +1,6 @@
 package io.sealift.agent.server;
 
 import io.sealift.connection.FairPlaces;
-import io.sealift.copy.AccountId;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -11,18 +10,18 @@ import java.util.concurrent.RejectedExecutionException;
 
 /**
  * Runs users' transfers on a limited number of threads. A user who sends or reads slowly keeps a
- * thread for a long time, so the transfers of one account leave threads for others. Transfers
- * without a thread wait. Safe for use by many threads.
+ * thread for a long time, so the transfers of one user leave threads for others. Transfers without
+ * a thread wait. Safe for use by many threads.
  */
 final class TransferThreads implements AutoCloseable {
   private static final int MAX_WAITING = 64;
 
-  private record Waiting(AccountId account, Runnable transfer) {}
+  private record Waiting(Object user, Runnable transfer) {}
 
   private final ExecutorService threads =
       Executors.newCachedThreadPool(task -> new Thread(task, "user-transfer"));
-  private final FairPlaces<AccountId> runningPlaces;
-  private final FairPlaces<AccountId> waitingPlaces = new FairPlaces<>(MAX_WAITING);
+  private final FairPlaces<Object> runningPlaces;
+  private final FairPlaces<Object> waitingPlaces = new FairPlaces<>(MAX_WAITING);
   private final List<Waiting> waiting = new ArrayList<>();
 
   /** Runs up to {@code most} transfers at once. */
@@ -31,19 +30,19 @@ final class TransferThreads implements AutoCloseable {
   }
 
   /** Runs a transfer, now or later. Throws if too many are waiting. */
-  synchronized void execute(AccountId account, Runnable transfer) {
-    if (!waitingPlaces.take(account)) {
+  synchronized void execute(Object user, Runnable transfer) {
+    if (!waitingPlaces.take(user)) {
       throw new RejectedExecutionException("too many transfers at once");
     }
-    waiting.add(new Waiting(account, transfer));
+    waiting.add(new Waiting(user, transfer));
     startWaiting();
   }
 
   /** Takes a transfer out of the queue. Returns false if it has started. */
-  synchronized boolean withdraw(AccountId account, Runnable transfer) {
-    boolean waited = waiting.remove(new Waiting(account, transfer));
+  synchronized boolean withdraw(Object user, Runnable transfer) {
+    boolean waited = waiting.remove(new Waiting(user, transfer));
     if (waited) {
-      waitingPlaces.free(account);
+      waitingPlaces.free(user);
     }
     return waited;
   }
@@ -52,9 +51,9 @@ final class TransferThreads implements AutoCloseable {
     Iterator<Waiting> oldest = waiting.iterator();
     while (oldest.hasNext()) {
       Waiting next = oldest.next();
-      if (runningPlaces.take(next.account())) {
+      if (runningPlaces.take(next.user())) {
         oldest.remove();
-        waitingPlaces.free(next.account());
+        waitingPlaces.free(next.user());
         threads.execute(() -> run(next));
       }
     }
@@ -64,12 +63,12 @@ final class TransferThreads implements AutoCloseable {
     try {
       started.transfer().run();
     } finally {
-      ended(started.account());
+      ended(started.user());
     }
   }
 
-  private synchronized void ended(AccountId account) {
-    runningPlaces.free(account);
+  private synchronized void ended(Object user) {
+    runningPlaces.free(user);
     if (!threads.isShutdown()) {
       startWaiting();
     }

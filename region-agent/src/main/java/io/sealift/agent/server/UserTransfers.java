@@ -8,6 +8,7 @@ import io.sealift.agent.transfer.TicketGate;
 import io.sealift.cipher.TransferCipher;
 import io.sealift.copy.AttemptId;
 import io.sealift.copy.FailureException;
+import io.sealift.copy.Right;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.StopSignal;
 import io.sealift.copy.TraceParent;
@@ -232,7 +233,7 @@ public final class UserTransfers implements AutoCloseable {
     void run() throws Exception;
   }
 
-  /** Runs work in a place of the ticket's account. {@code end} follows, also after a refusal. */
+  /** Runs work in a place of the ticket's user. {@code end} follows, also after a refusal. */
   // Every exception must end the request. Otherwise the client would wait until its timeout.
   @SuppressWarnings("checkstyle:IllegalCatch")
   private void run(
@@ -241,6 +242,11 @@ public final class UserTransfers implements AutoCloseable {
       Answers answers,
       Work work,
       Runnable end) {
+    // One host must not stop the VMs of the others, which usually have the same account.
+    Object user =
+        threads == reads
+            ? ticket.rights().stream().filter(Right::namesAccessKey).toList()
+            : ticket.account();
     Runnable busy =
         () -> {
           answers.refuse(new HttpRefusalException(429, "the agent is busy with other transfers"));
@@ -266,12 +272,12 @@ public final class UserTransfers implements AutoCloseable {
         vertx.setTimer(
             MAX_WAIT.toMillis(),
             late -> {
-              if (threads.withdraw(ticket.account(), transfer)) {
+              if (threads.withdraw(user, transfer)) {
                 busy.run();
               }
             }));
     try {
-      threads.execute(ticket.account(), transfer);
+      threads.execute(user, transfer);
     } catch (RejectedExecutionException e) {
       vertx.cancelTimer(timer.get());
       busy.run();

@@ -117,7 +117,7 @@ public record DownloadsResource(ClusterView view, TransferOffers offers, Instant
     String text =
         image.isBeingMade()
             ? "reading from region %s until the copy is available"
-            : "the copy has failed; reading from region %s";
+            : "the copy has failed; reading from region %s until you retry or repeat it";
     return image.isFinished() ? Optional.empty() : Optional.of(text.formatted(source.region()));
   }
 

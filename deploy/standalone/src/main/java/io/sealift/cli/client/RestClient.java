@@ -106,15 +106,28 @@ public final class RestClient {
     return repeat("GET", path, query, new byte[0]);
   }
 
+  /** Reads an object with a single request, whose answer is useless after this time. */
+  public JsonNode getWithin(Duration timeout, String path)
+      throws IOException, InterruptedException {
+    return once("GET", path, Map.of(), new byte[0], timeout);
+  }
+
+  /** Like {@link #getWithin}, for a {@code POST} without a body. */
+  public JsonNode postWithin(Duration timeout, String path)
+      throws IOException, InterruptedException {
+    return once("POST", path, Map.of(), "{}".getBytes(StandardCharsets.UTF_8), timeout);
+  }
+
   /** Deletes an object. This is not repeated, because a second try may find nothing. */
   public JsonNode delete(String path, Map<String, String> query)
       throws IOException, InterruptedException {
-    return once("DELETE", path, query, new byte[0]);
+    return once("DELETE", path, query, new byte[0], ANSWER_TIMEOUT);
   }
 
   /** Requests a change that must not be repeated. */
   public JsonNode post(String path, JsonNode body) throws IOException, InterruptedException {
-    return once("POST", path, Map.of(), StrictJson.mapper().writeValueAsBytes(body));
+    return once(
+        "POST", path, Map.of(), StrictJson.mapper().writeValueAsBytes(body), ANSWER_TIMEOUT);
   }
 
   /** Requests a change that can be repeated safely, for example because of its request token. */
@@ -128,7 +141,7 @@ public final class RestClient {
     Retries retries = new Retries(Backoff.REQUEST, patience);
     for (int attempt = 1; ; attempt++) {
       try {
-        JsonNode answer = once(method, path, query, body);
+        JsonNode answer = once(method, path, query, body, ANSWER_TIMEOUT);
         outage.ended(settings.endpoint());
         return answer;
       } catch (IOException e) {
@@ -154,7 +167,8 @@ public final class RestClient {
         || (refusal.status() == UNAUTHORIZED && attempt == 1);
   }
 
-  private JsonNode once(String method, String path, Map<String, String> query, byte[] body)
+  private JsonNode once(
+      String method, String path, Map<String, String> query, byte[] body, Duration timeout)
       throws IOException, InterruptedException {
     List<Map.Entry<String, String>> parameters = List.copyOf(query.entrySet());
     URI uri = URI.create(settings.endpoint().resolve(path) + queryText(parameters));
@@ -174,7 +188,7 @@ public final class RestClient {
     HttpCall call = new HttpCall(method, uri, headers, trust, proxies);
     HttpCall.Answer answer;
     try {
-      answer = call.send(body, MAX_ANSWER_BYTES, ANSWER_TIMEOUT);
+      answer = call.send(body, MAX_ANSWER_BYTES, timeout);
     } catch (IOException e) {
       throw call.isConnected() || e instanceof SSLException
           ? unreachable(reason(e), e)

@@ -38,9 +38,15 @@ public final class RestFailure extends IOException {
     return code;
   }
 
-  /** Whether a coordinator has refused. A proxy's error, a limit on the rate and a restore pass. */
+  /**
+   * Whether a coordinator has refused the caller. That excludes a proxy's error, a limit on the
+   * rate, a restore, a wrong clock, and the nonce of a request that the JDK has sent twice.
+   */
   public boolean isDecision() {
-    return refused() && status != TOO_MANY && !Set.of("Http" + status, "SUSPENDED").contains(code);
+    return refused()
+        && status != TOO_MANY
+        && !Set.of("Http" + status, "SUSPENDED").contains(code)
+        && !String.valueOf(getMessage()).startsWith("x-acs-");
   }
 
   /**

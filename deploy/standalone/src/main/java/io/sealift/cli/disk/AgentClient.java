@@ -126,9 +126,7 @@ public final class AgentClient {
   public ReadSession read(TransferOffer.OfferedDisk disk) throws IOException, InterruptedException {
     byte[] key = new byte[TransferCipher.KEY_LENGTH];
     return new ReadSession(
-        announce(disk, ReadRequest.PREFIX + disk.snapshotId(), Optional.empty(), key),
-        key,
-        timeouts());
+        announce(disk, ReadRequest.PREFIX + disk.snapshotId(), Optional.empty(), key), key);
   }
 
   /** Fills the array with a new key, and gives it to the agent. */

@@ -31,7 +31,6 @@ public final class ReadSession implements AutoCloseable {
 
   private final SegmentTransfer.Ready ready;
   private final byte[] key;
-  private final BlockConnection.Timeouts timeouts;
   private final AtomicLong requests = new AtomicLong();
   private final LinkSpeed link = new LinkSpeed();
 
@@ -39,10 +38,9 @@ public final class ReadSession implements AutoCloseable {
   private final Deque<Idle> idle = new ArrayDeque<>();
   private boolean closed;
 
-  ReadSession(SegmentTransfer.Ready ready, byte[] key, BlockConnection.Timeouts timeouts) {
+  ReadSession(SegmentTransfer.Ready ready, byte[] key) {
     this.ready = ready;
     this.key = key;
-    this.timeouts = timeouts;
   }
 
   /**
@@ -101,7 +99,8 @@ public final class ReadSession implements AutoCloseable {
         return idle.removeFirst().connection();
       }
     }
-    return BlockConnection.open(ready.endpoint(), timeouts, StopSignal.NONE);
+    return BlockConnection.open(
+        ready.endpoint(), BlockConnection.Timeouts.DEFAULT, StopSignal.NONE);
   }
 
   private synchronized void release(BlockConnection connection, boolean isReusable) {

@@ -7,10 +7,8 @@ import io.sealift.cli.terminal.Wording;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotId;
-import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -49,12 +47,12 @@ final class ImageAccess {
 
   /** Returns an agent, and a new ticket for each disk. */
   JsonNode offer() throws IOException, InterruptedException {
-    return client.post(path, StrictJson.mapper().createObjectNode());
+    return client.postWithin(ReadLease.VALID, path);
   }
 
   private List<SnapshotId> ask() throws FailureException, IOException, InterruptedException {
     try {
-      JsonNode place = client.get(path, Map.of());
+      JsonNode place = client.getWithin(ReadLease.VALID, path);
       String notice = place.path("notice").asText();
       if (changes(notice)) {
         note(notice.isEmpty() ? "reading from region " + place.path("region").asText() : notice);

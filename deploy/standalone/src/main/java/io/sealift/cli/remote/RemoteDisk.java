@@ -33,7 +33,8 @@ import java.util.concurrent.TimeoutException;
  * at an interrupt.
  */
 public final class RemoteDisk implements FileDisk.Bytes {
-  private static final int CONNECTIONS = 6;
+  /** Fewer than an agent gives one access key, so that a stalled host leaves places for others. */
+  private static final int CONNECTIONS = 4;
 
   /** The most requests that run ahead of a reader who reads in order. */
   private static final int REQUESTS_AHEAD = 3;

@@ -4,11 +4,9 @@ import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
-import io.vertx.core.net.impl.ConnectionBase;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -81,7 +79,7 @@ final class Reply implements ComputedFile.Sink {
    */
   void text(int status, String lines, Map<CharSequence, String> headers) {
     if (response.headWritten() || response.closed()) {
-      cut(request.connection());
+      WatchedTransport.cut(WatchedTransport.channelOf(request));
       return;
     }
     Buffer body = Buffer.buffer(lines + "\n");
@@ -99,10 +97,5 @@ final class Reply implements ComputedFile.Sink {
     all.put(HttpHeaders.CONNECTION, "close");
     text(status, line, all);
     request.connection().close();
-  }
-
-  /** Vert.x would first wait until the client has read all that was written. */
-  static void cut(HttpConnection connection) {
-    var unused = ((ConnectionBase) connection).channelHandlerContext().close();
   }
 }

@@ -1,6 +1,7 @@
 package io.sealift.cli.serve;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.netty.channel.Channel;
 import io.sealift.cli.remote.RemoteImages;
 import io.sealift.connection.ConnectionGuard;
 import io.sealift.connection.FairPlaces;
@@ -10,7 +11,6 @@ import io.sealift.tls.TlsCertificate;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
-import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServer;
@@ -18,6 +18,7 @@ import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.KeyCertOptions;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -47,15 +48,18 @@ public final class UrlServer implements AutoCloseable {
   private static final int START_SECONDS = 30;
 
   private final Vertx vertx =
-      Vertx.vertx(
-          new VertxOptions()
-              .setEventLoopPoolSize(1)
-              .setFileSystemOptions(
-                  new FileSystemOptions()
-                      .setClassPathResolvingEnabled(false)
-                      .setFileCachingEnabled(false)));
-  private final ConnectionGuard<HttpConnection> guard =
-      new ConnectionGuard<>(LIMITS, this::timer, Reply::cut);
+      Vertx.builder()
+          .withTransport(new WatchedTransport(this::opened))
+          .with(
+              new VertxOptions()
+                  .setEventLoopPoolSize(1)
+                  .setFileSystemOptions(
+                      new FileSystemOptions()
+                          .setClassPathResolvingEnabled(false)
+                          .setFileCachingEnabled(false)))
+          .build();
+  private final ConnectionGuard<Channel> guard =
+      new ConnectionGuard<>(LIMITS, this::timer, WatchedTransport::cut);
   private final FairPlaces<String> places = new FairPlaces<>(MAX_REQUESTS);
   private final ExecutorService threads =
       Executors.newCachedThreadPool(task -> new Thread(task, "url-request"));
@@ -83,7 +87,7 @@ public final class UrlServer implements AutoCloseable {
     HttpServer server =
         vertx
             .createHttpServer(options(shown))
-            .connectionHandler(this::opened)
+            .connectionHandler(connection -> connection.exceptionHandler(gone -> {}))
             .requestHandler(this::handle)
             .exceptionHandler(handshake -> {});
     try {
@@ -142,9 +146,9 @@ public final class UrlServer implements AutoCloseable {
     return () -> vertx.cancelTimer(timer);
   }
 
-  private void opened(HttpConnection connection) {
-    connection.closeHandler(closed -> guard.closed(connection)).exceptionHandler(gone -> {});
-    guard.opened(connection, connection.remoteAddress().hostAddress());
+  private void opened(Channel connection) {
+    guard.opened(connection, ((InetSocketAddress) connection.remoteAddress()).getHostString());
+    var unused = connection.closeFuture().addListener(closed -> guard.closed(connection));
   }
 
   private void handle(HttpServerRequest request) {
@@ -159,12 +163,13 @@ public final class UrlServer implements AutoCloseable {
       reply.refuse(
           503, "too many downloads at once; try again later", Map.of(HttpHeaders.RETRY_AFTER, "5"));
     } else {
-      guard.arrived(request.connection());
+      Channel connection = WatchedTransport.channelOf(request);
+      guard.arrived(connection);
       FutureTask<Boolean> work = new FutureTask<>(() -> answer(request, path.get(), reply));
       request
           .response()
           .closeHandler(gone -> work.cancel(true))
-          .endHandler(ended -> guard.answered(request.connection()));
+          .endHandler(ended -> guard.answered(connection));
       threads.execute(
           () -> {
             work.run();

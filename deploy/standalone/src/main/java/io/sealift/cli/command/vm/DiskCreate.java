@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -98,6 +99,11 @@ public final class DiskCreate extends ClientCommand {
           "warning: a shared image cannot be held; the disk stops working if its owner deletes or"
               + " unshares "
               + Wording.version(image));
+    }
+    if (image.path("bootMode").asText().toLowerCase(Locale.ROOT).startsWith("uefi")) {
+      note(
+          "warning: this image needs UEFI; add --boot uefi to virt-install, or -bios"
+              + " /usr/share/ovmf/OVMF.fd to QEMU");
     }
     new DiskReport(spec(), printout)
         .print(disks, disk -> "created %s from %s".formatted(disk.path(), Wording.version(image)));
