@@ -175,4 +175,9 @@ final class Answers {
         .onSuccess(this::json)
         .onFailure(this::fail);
   }
+
+  /** Runs an action a while after the client has left without its answer. */
+  void whenAbandoned(Runnable action) {
+    request.response().closeHandler(closed -> vertx.setTimer(DISCARD_MILLIS, late -> action.run()));
+  }
 }

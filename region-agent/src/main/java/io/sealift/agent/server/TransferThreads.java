@@ -23,6 +23,7 @@ final class TransferThreads implements AutoCloseable {
   private final FairPlaces<Object> runningPlaces;
   private final FairPlaces<Object> waitingPlaces = new FairPlaces<>(MAX_WAITING);
   private final List<Waiting> waiting = new ArrayList<>();
+  private final List<Waiting> running = new ArrayList<>();
 
   /** Runs up to {@code most} transfers at once. */
   TransferThreads(int most) {
@@ -54,6 +55,7 @@ final class TransferThreads implements AutoCloseable {
       if (runningPlaces.take(next.user())) {
         oldest.remove();
         waitingPlaces.free(next.user());
+        running.add(next);
         threads.execute(() -> run(next));
       }
     }
@@ -63,11 +65,17 @@ final class TransferThreads implements AutoCloseable {
     try {
       started.transfer().run();
     } finally {
-      ended(started.user());
+      release(started.user(), started.transfer());
     }
   }
 
-  private synchronized void ended(Object user) {
+  /**
+   * Frees the place of a started transfer, also if its thread still waits for a disk that hangs.
+   */
+  synchronized void release(Object user, Runnable transfer) {
+    if (!running.remove(new Waiting(user, transfer))) {
+      return;
+    }
     runningPlaces.free(user);
     if (!threads.isShutdown()) {
       startWaiting();

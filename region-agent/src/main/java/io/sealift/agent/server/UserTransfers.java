@@ -268,6 +268,10 @@ public final class UserTransfers implements AutoCloseable {
                     end.run();
                   }
                 });
+    if (threads == reads) {
+      // A read ends with its connection, unless a file hangs. The store limits such threads.
+      answers.whenAbandoned(() -> reads.release(user, transfer));
+    }
     timer.set(
         vertx.setTimer(
             MAX_WAIT.toMillis(),

@@ -126,7 +126,7 @@ public final class RemoteImages implements AutoCloseable {
 
   private static boolean isReadable(JsonNode image) {
     return switch (image.path("status").asText()) {
-      case "AVAILABLE", "UNREACHABLE" -> true;
+      case "AVAILABLE", "DAMAGED", "UNREACHABLE" -> true;
       case "WAITING", "CREATING" -> image.has("sourceImageId");
       default -> false;
     };

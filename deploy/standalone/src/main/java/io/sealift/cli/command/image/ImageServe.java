@@ -112,7 +112,7 @@ public final class ImageServe extends ClientCommand {
                 : NbdServer.start(socket, Optional.ofNullable(socketGroup), new NbdDisks(images));
         UrlServer http =
             socket == null || urls.areGiven()
-                ? new UrlServer(images, secret(caller, served))
+                ? new UrlServer(images, secret(caller, where, served))
                 : null) {
       List<String> lines = new ArrayList<>(http == null ? List.of() : start(http, image));
       if (socket != null) {
@@ -158,13 +158,18 @@ public final class ImageServe extends ClientCommand {
     return Wording.version(image).replaceFirst(":\\d+$", "");
   }
 
-  private UrlSecret secret(JsonNode caller, String served) throws IOException, CommandFailure {
+  private UrlSecret secret(JsonNode caller, String where, String served)
+      throws IOException, CommandFailure {
 
     Path file =
         urls.secretFile(
             environment(),
             String.join(
-                "\n", caller.path("accountId").asText(), caller.path("scope").toString(), served));
+                "\n",
+                caller.path("accountId").asText(),
+                caller.at("/scope/images").toString(),
+                Objects.toString(name, ""),
+                where));
     String kind = Files.exists(file) ? "the" : "a new";
     UrlSecret secret = UrlSecret.in(file);
     note(

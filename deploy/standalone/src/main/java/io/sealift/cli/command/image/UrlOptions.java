@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
 
 /** The options of {@code image serve} for HTTP. */
 final class UrlOptions {
-  private static final String DEFAULT_ADDRESS = "127.0.0.1:9180";
+  private static final String DEFAULT_PORT = ":9180";
   private static final Pattern ADDRESS = Pattern.compile("(.*):(\\d{1,5})");
   private static final Set<String> ALL_ADDRESSES = Set.of("", "0.0.0.0", "[::]");
   private static final int NAME_DIGITS = 12;
@@ -38,9 +38,8 @@ final class UrlOptions {
       names = "--listen",
       paramLabel = "[HOST]:PORT",
       description =
-          "The address for URLs; "
-              + DEFAULT_ADDRESS
-              + " by default, and none with --socket. :443 means all addresses.")
+          "The address for URLs; :443 means all addresses. By default 127.0.0.1:9180, or :9180 with"
+              + " --certificate or --plain-http. --socket alone serves no URLs.")
   private @Nullable String listen;
 
   @Option(
@@ -99,7 +98,11 @@ final class UrlOptions {
   }
 
   private Matcher address() throws CommandFailure {
-    Matcher parts = ADDRESS.matcher(Objects.requireNonNullElse(listen, DEFAULT_ADDRESS));
+    Matcher parts =
+        ADDRESS.matcher(
+            Objects.requireNonNullElse(
+                listen,
+                certificate != null || plainHttp ? DEFAULT_PORT : "127.0.0.1" + DEFAULT_PORT));
     if (!parts.matches()) {
       throw usage("--listen: must be HOST:PORT or :PORT");
     }
