@@ -52,7 +52,7 @@ public record ReadRequest(
         + (isCompressed ? "/compressed" : "/plain");
   }
 
-  /** The header {@code Authorization}. It proves that the client has the session's key. */
+  /** The header {@code Authorization}. It proves that the client knows the session's key. */
   public String authorization(byte[] sessionKey) {
     return "Sealift-Read " + HexFormat.of().formatHex(derive(sessionKey, "proof"));
   }

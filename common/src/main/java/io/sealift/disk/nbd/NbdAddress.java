@@ -18,7 +18,7 @@ public record NbdAddress(String export, Path socket) {
     return text.matches("(?is)nbds?(\\+\\w+)?://.*");
   }
 
-  /** Whether a text has the supported form, which has no place for a secret. */
+  /** Whether a text is in the supported form, which has no place for a secret. */
   public static boolean hasForm(String text) {
     return FORM.matcher(text).matches();
   }

@@ -15,7 +15,7 @@ public interface NbdExports {
   /** Opens a disk for one connection. The name is untrusted, and may be empty. */
   Export open(String name) throws FailureException;
 
-  /** A disk whose bytes never change. Its holes are zeros. */
+  /** A disk that never changes. Its holes are zeros. */
   interface Export extends FileDisk.Bytes, AutoCloseable {
     /** The server calls this once, after the last read has ended. */
     @Override

@@ -19,7 +19,7 @@ record NbdWire(ByteChannel channel) {
     return buffer.flip();
   }
 
-  /** Receives the data of an option or of its reply, whose length the peer has chosen. */
+  /** Receives the data of an option or of its reply. The peer has chosen its length. */
   ByteBuffer receiveOption(int bytes) throws IOException {
     require(bytes >= 0 && bytes <= Nbd.MAX_OPTION_BYTES, "a message is too long");
     return receive(bytes);

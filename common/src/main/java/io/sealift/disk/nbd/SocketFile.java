@@ -53,7 +53,7 @@ final class SocketFile {
     }
   }
 
-  /** Nobody can reach the socket in its private directory before it has its permissions. */
+  /** No client can reach the socket in its private directory before it has its permissions. */
   private static void bindPrivately(ServerSocketChannel listener, Path path, Optional<String> group)
       throws IOException {
     byte[] random = new byte[3];

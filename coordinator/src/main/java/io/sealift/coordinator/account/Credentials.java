@@ -34,7 +34,7 @@ final class Credentials {
   record Credential(Optional<Identity> identity, Standing standing, String secret) {
     /**
      * Returns the owner if the key is enabled and the signature matches. Otherwise the caller gets
-     * the same text, unless it has the secret of a suspended key. Only the reason of the refusal
+     * the same text, unless it knows the secret of a suspended key. Only the reason of the refusal
      * tells the cases apart.
      */
     Identity require(boolean matches, String field) {

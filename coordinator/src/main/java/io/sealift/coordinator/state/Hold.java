@@ -40,8 +40,8 @@ public record Hold(
   }
 
   /**
-   * Returns the holds whose disks may read this image. The disks of a failed or lost copy read its
-   * source, or the copy that replaces it.
+   * Returns the holds of disks that may read this image. The disks of a failed or lost copy read
+   * its source, or the copy that replaces it.
    */
   public static List<Hold> needing(ClusterState state, Image image) {
     return state

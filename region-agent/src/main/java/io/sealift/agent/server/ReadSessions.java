@@ -23,7 +23,7 @@ final class ReadSessions {
   /** Requests on several connections may overtake each other by this many numbers. */
   private static final int WINDOW = 256;
 
-  /** {@code used} has the highest number of a request for each remainder by {@link #WINDOW}. */
+  /** {@code used} stores the highest number of a request for each remainder by {@link #WINDOW}. */
   private record Session(Announced announced, AtomicLongArray used) {}
 
   private final Cache<String, Session> sessions =

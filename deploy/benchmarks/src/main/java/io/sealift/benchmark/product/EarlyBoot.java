@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Boots Debian at a far site whose copy was just requested. The site has the target's agent and the
- * server. They share one link to the source, the coordinator and Kafka.
+ * Boots Debian at a far site, right after its copy was requested. The site runs the target's agent
+ * and the server. They share one link to the source, the coordinator and Kafka.
  *
  * @param cluster has no agent in its target region afterwards
  */

@@ -106,7 +106,7 @@ public final class RestClient {
     return repeat("GET", path, query, new byte[0]);
   }
 
-  /** Reads an object with a single request, whose answer is useless after this time. */
+  /** Reads an object with a single request. Gives up after this time. */
   public JsonNode getWithin(Duration timeout, String path)
       throws IOException, InterruptedException {
     return once("GET", path, Map.of(), new byte[0], timeout);

@@ -33,6 +33,11 @@ public final class RestFailure extends IOException {
     return refused() && !RIGHTS_OR_RATE.contains(status);
   }
 
+  /** The field or header that caused the refusal. Empty if it names none. */
+  public String field() {
+    return String.valueOf(getMessage()).replaceFirst("(?s)^(?:([\\w-]+): )?.*", "$1");
+  }
+
   /** The machine-readable reason. */
   public String code() {
     return code;
@@ -46,7 +51,7 @@ public final class RestFailure extends IOException {
     return refused()
         && status != TOO_MANY
         && !Set.of("Http" + status, "SUSPENDED").contains(code)
-        && !String.valueOf(getMessage()).startsWith("x-acs-");
+        && !field().startsWith("x-acs-");
   }
 
   /**

@@ -88,7 +88,7 @@ record FilePath(String version, String owner, String stem, ImageFormat format, b
 
   /** The path of the same file that follows the releases of this image's name. */
   FilePath latestOf(JsonNode image) {
-    String name = Wording.version(image);
+    String name = Wording.family(image);
     return new FilePath(LATEST, name.substring(0, name.indexOf('/') + 1), stem, format, isChecksum);
   }
 

@@ -184,7 +184,7 @@ public final class UrlServer implements AutoCloseable {
       files.answer(request, path, reply);
       return true;
     } finally {
-      // After a defect, the client must not wait for ever.
+      // After a defect, the client still needs an answer.
       if (!request.response().ended()) {
         reply.text(500, "internal error");
       }

@@ -46,12 +46,20 @@ public final class Wording {
    * only its name.
    */
   public static String version(JsonNode object) {
+    return family(object) + (object.has("version") ? ":" + object.path("version").asText() : "");
+  }
+
+  /**
+   * The name of an image's versions as users type it: {@code web}, or {@code ACCOUNT/web} if it is
+   * shared.
+   */
+  public static String family(JsonNode object) {
     String name = object.path("family").asText(object.path("name").asText("-"));
     // Only the owner sees the key of an image.
     if (object.has("imageId") && object.has("owner") && !object.has("keyName")) {
       name = object.get("owner").asText() + "/" + name;
     }
-    return object.has("version") ? name + ":" + object.path("version").asText() : name;
+    return name;
   }
 
   /** The label of a field: {@code Created} for {@code createdAt}. */

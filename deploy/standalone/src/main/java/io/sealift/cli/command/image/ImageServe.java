@@ -146,16 +146,12 @@ public final class ImageServe extends ClientCommand {
 
   /** Names an image's version, or only its name if all versions are served. */
   private String words(JsonNode image) {
-    return followsReleases(image) ? familyOf(image) : Wording.version(image);
+    return followsReleases(image) ? Wording.family(image) : Wording.version(image);
   }
 
   private boolean followsReleases(JsonNode image) {
     String given = String.valueOf(name).replaceFirst(":latest$", "");
     return given.substring(given.indexOf('/') + 1).equals(image.path("family").asText());
-  }
-
-  private static String familyOf(JsonNode image) {
-    return Wording.version(image).replaceFirst(":\\d+$", "");
   }
 
   private UrlSecret secret(JsonNode caller, String where, String served)

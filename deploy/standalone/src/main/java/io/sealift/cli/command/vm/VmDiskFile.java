@@ -134,7 +134,7 @@ record VmDiskFile(Path path, KeyFile content) {
               .required("passphrase")
               .asText());
     } catch (RestFailure e) {
-      if (String.valueOf(e.getMessage()).startsWith("ciphertextBlob: ")) {
+      if (e.field().equals("ciphertextBlob")) {
         throw new CommandFailure(
             ExitCode.REFUSED,
             "cannot unwrap %s: it belongs to another account or cluster, was altered, or the region's key ring lacks its key"
