@@ -1,0 +1,27 @@
+package io.sealift.agent.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class HungTransferTest {
+  @Test
+  void aReleasedTransferLeavesItsPlaceThoughItsThreadStillHangs() throws Exception {
+    Semaphore disk = new Semaphore(0);
+    Runnable hung = disk::acquireUninterruptibly;
+    CountDownLatch next = new CountDownLatch(1);
+    try (TransferThreads threads = new TransferThreads(1)) {
+      threads.execute("host", hung);
+      threads.execute("host", next::countDown);
+
+      threads.release("host", hung);
+
+      assertThat(next.await(1, TimeUnit.MINUTES)).isTrue();
+    } finally {
+      disk.release();
+    }
+  }
+}
