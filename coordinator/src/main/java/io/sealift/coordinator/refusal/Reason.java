@@ -26,6 +26,9 @@ public enum Reason {
   // Callers without a valid signature must not learn which access keys exist.
   UNKNOWN_ACCESS_KEY(Code.UNAUTHENTICATED, Reason.WRONG_KEY),
   DISABLED_ACCESS_KEY(Code.UNAUTHENTICATED, Reason.WRONG_KEY),
+  WRONG_KEY_OR_HOST(
+      Code.UNAUTHENTICATED,
+      Reason.WRONG_KEY + "; or a proxy has changed the host, which arrived as \"%s\""),
   SUSPENDED_ACCESS_KEY(
       Code.SUSPENDED,
       "the cluster was restored; this access key waits until an administrator runs 'sealift"

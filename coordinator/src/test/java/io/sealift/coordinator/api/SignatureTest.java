@@ -242,9 +242,11 @@ final class SignatureTest {
     Set<String> answers = new HashSet<>();
     replies.forEach(reply -> answers.add(reply.status() + reply.code() + reply.message()));
     assertThat(answers)
-        .containsExactly(
+        .singleElement()
+        .asString()
+        .matches(
             "401UNAUTHENTICATEDauthorization: the access key is unknown or disabled, or its secret"
-                + " is wrong");
+                + " is wrong; or a proxy has changed the host, which arrived as \"[\\w.]+:\\d+\"");
   }
 
   @Test

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** Ports on the loopback address that stay the same after a restart. */
-final class FreePort {
+public final class FreePort {
   // These ports are below the ones that Linux, macOS and Windows use for outgoing connections. Such
   // a connection could take the port after this check and before the server starts.
   private static final int FIRST = 20_000;
@@ -21,7 +21,7 @@ final class FreePort {
   private FreePort() {}
 
   /** Returns any free port that no outgoing connection will use. */
-  static int any() throws IOException {
+  public static int any() throws IOException {
     for (int tries = 1; ; tries++) {
       int port = ThreadLocalRandom.current().nextInt(FIRST, LAST);
       try (ServerSocket socket = bound(port)) {
@@ -35,7 +35,7 @@ final class FreePort {
   }
 
   /** Returns any free port but this one, which nothing listens on yet. */
-  static int anyBut(int chosen) throws IOException {
+  public static int anyBut(int chosen) throws IOException {
     int port = any();
     while (port == chosen) {
       port = any();

@@ -3,6 +3,7 @@ package io.sealift.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.tls.Pem;
+import io.sealift.tls.TlsCertificate;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -180,6 +181,18 @@ class InitCertificatesTest {
                 + " --rotate agent-a replaces it");
     assertThat(files()).isEqualTo(before);
     initDone("--host", "coordinator=api.example", "--rotate", "coordinator");
+  }
+
+  @Test
+  void aRotationKeepsTheHosts() throws Exception {
+    initDone("--host", "coordinator=api.example,10.0.0.1");
+    X509Certificate old = certificate("coordinator");
+
+    initDone("--rotate", "coordinator");
+
+    assertThat(certificate("coordinator")).isNotEqualTo(old);
+    assertThat(TlsCertificate.hostsOf(certificate("coordinator")))
+        .containsExactly("10.0.0.1", "api.example");
   }
 
   @Test

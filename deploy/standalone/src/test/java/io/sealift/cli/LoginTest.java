@@ -87,6 +87,21 @@ class LoginTest {
   }
 
   @Test
+  void anotherPathIsRefused() {
+    CliRun login =
+        CliRun.withInput(
+            environment,
+            SECRET,
+            "login",
+            coordinator.endpoint() + "/sealift",
+            "--access-key",
+            "AKtest");
+
+    assertThat(login.exitCode()).isEqualTo(2);
+    assertThat(login.err()).contains("must have no path");
+  }
+
+  @Test
   void theConsolesAddressIsTheClusters() {
     CliRun login =
         CliRun.withInput(

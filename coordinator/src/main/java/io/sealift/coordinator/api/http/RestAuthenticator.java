@@ -30,6 +30,8 @@ record RestAuthenticator(
     SessionCookie cookie,
     InstantSource clock,
     IdSource ids) {
+  private static final Set<Reason> WRONG_KEY =
+      Set.of(Reason.UNKNOWN_ACCESS_KEY, Reason.WRONG_SIGNATURE, Reason.DISABLED_ACCESS_KEY);
   private static final AccessKey NO_KEY = new AccessKey("", "none");
 
   /** Who may call an endpoint. */
@@ -97,8 +99,23 @@ record RestAuthenticator(
             now ->
                 TokenAuthenticator.isToken(authorization)
                     ? authenticator.tokens().authenticate(authorization, now)
-                    : authenticator.authenticate(head.signed(), Set.of(), now));
+                    : ofSignature(head, now));
     return new Caller(Optional.of(authentication), Optional.empty(), authorization);
+  }
+
+  /** A signature covers the host, so a proxy that changes it makes a right key look wrong. */
+  private Authentication ofSignature(RequestHead head, Instant now) {
+    try {
+      return authenticator.authenticate(head.signed(), Set.of(), now);
+    } catch (RefusedException e) {
+      if (!WRONG_KEY.contains(e.refusal().reason())) {
+        throw e;
+      }
+      throw new RefusedException(
+          Reason.WRONG_KEY_OR_HOST,
+          e.refusal().field(),
+          head.signed().headers().getOrDefault("host", ""));
+    }
   }
 
   private Caller ofSession(HttpExchange exchange, RequestHead head, RequestAudit audit) {

@@ -67,7 +67,7 @@ public record ClientSettings(URI endpoint, AccessKey accessKey, Optional<Path> a
   }
 
   /**
-   * Reads an address. A path is ignored, so that the console's address works, too.
+   * Reads an address. The console's address works, too. Any other path is refused.
    *
    * @param name of the option or variable that has it, for the message of a refusal
    */
@@ -76,6 +76,12 @@ public record ClientSettings(URI endpoint, AccessKey accessKey, Optional<Path> a
       URI uri = URI.create(text.contains("://") ? text : "http://" + text);
       boolean web = "http".equals(uri.getScheme()) || "https".equals(uri.getScheme());
       if (web && uri.getHost() != null && uri.getUserInfo() == null) {
+        if (!String.valueOf(uri.getPath()).matches("/*|/console(/.*)?")) {
+          throw new CommandFailure(
+              ExitCode.USAGE,
+              name
+                  + ": must have no path; behind a proxy, Sealift needs its own host name or port");
+        }
         return uri.resolve("/");
       }
     } catch (IllegalArgumentException e) {

@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.CertificateExpiredException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -221,6 +222,12 @@ public final class RestClient {
   }
 
   private static String reason(IOException e) {
+    for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+      if (cause instanceof CertificateExpiredException) {
+        return "its certificate expired on %s; renew it, or check this machine's clock"
+            .formatted(String.valueOf(cause.getMessage()).replace("NotAfter: ", ""));
+      }
+    }
     if (e instanceof SSLException && String.valueOf(e.getMessage()).contains("PKIX")) {
       return "its certificate is not trusted; name the cluster's ca.pem with 'sealift login --ca'"
           + " or SEALIFT_CA";

@@ -55,8 +55,8 @@ public final class InitCertificates implements Callable<Integer> {
       names = "--host",
       paramLabel = "NAME=HOST,HOST",
       description =
-          "Host names and addresses of a role; by default the role's name and localhost. Can be"
-              + " repeated.")
+          "Host names and addresses of a role; by default its present ones, or its name and"
+              + " localhost. Can be repeated.")
   private List<String> hosts = List.of();
 
   @Option(
@@ -124,8 +124,15 @@ public final class InitCertificates implements Callable<Integer> {
     return names;
   }
 
-  private static Set<String> hostsOf(String name, Map<String, Set<String>> given) {
-    return given.getOrDefault(name, Set.of(name, "localhost"));
+  /** Without {@code --host}, a new certificate keeps the names of the one that it replaces. */
+  private static Set<String> hostsOf(
+      CertificateDirectory certificates, String name, Map<String, Set<String>> given)
+      throws IOException {
+    if (given.containsKey(name)) {
+      return given.get(name);
+    }
+    RoleCertificate role = certificates.role(name);
+    return role.isPresent() ? role.hosts() : Set.of(name, "localhost");
   }
 
   /** Checks all existing certificates before any is changed, and reports all problems at once. */
@@ -141,13 +148,13 @@ public final class InitCertificates implements Callable<Integer> {
       if (!role.isPresent() || rotate.contains(name)) {
         continue;
       }
-      if (!role.hosts().equals(hostsOf(name, given))) {
+      if (!role.hosts().equals(hostsOf(certificates, name, given))) {
         problems.add(
             "%s: its certificate is for %s, not for %s; --rotate %s replaces it"
                 .formatted(
                     name,
                     String.join(", ", role.hosts()),
-                    String.join(", ", new TreeSet<>(hostsOf(name, given))),
+                    String.join(", ", new TreeSet<>(hostsOf(certificates, name, given))),
                     name));
       }
       if (role.expiresAt().isBefore(now)) {
@@ -188,7 +195,7 @@ public final class InitCertificates implements Callable<Integer> {
     }
     for (String name : names) {
       if (!certificates.role(name).isPresent() || rotate.contains(name)) {
-        certificates.issue(name, hostsOf(name, given));
+        certificates.issue(name, hostsOf(certificates, name, given));
       }
     }
     if (forget) {

@@ -5,17 +5,29 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+import io.sealift.agent.certificate.CertificateAuthority;
 import io.sealift.protocol.StrictJson;
 import io.sealift.signature.AccessKey;
+import io.sealift.tls.Pem;
+import io.sealift.tls.TlsCertificate;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Calls of servers that do not answer as a coordinator does. */
 class RestClientTest {
@@ -24,6 +36,38 @@ class RestClientTest {
   @AfterEach
   void stop() {
     server.stop(0);
+  }
+
+  @Test
+  void anExpiredCertificateIsNamedWithItsDate(@TempDir Path directory) throws Exception {
+    Instant past = Instant.parse("2020-06-01T00:00:00Z");
+    TlsCertificate authority = CertificateAuthority.create("ca", past, Duration.ofDays(36_500));
+    SSLContext tls = SSLContext.getInstance("TLS");
+    tls.init(
+        new CertificateAuthority(authority)
+            .issue("api", List.of("127.0.0.1"), past, Duration.ofDays(9))
+            .keyManagers()
+            .getKeyManagers(),
+        null,
+        null);
+    Path trusted = Files.writeString(directory.resolve("ca.pem"), Pem.of(authority.chain()));
+    HttpsServer expired = HttpsServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    expired.setHttpsConfigurator(new HttpsConfigurator(tls));
+    expired.start();
+    try {
+      RestClient client =
+          new RestClient(
+              new ClientSettings(
+                  URI.create("https://127.0.0.1:" + expired.getAddress().getPort()),
+                  new AccessKey("ak-1", "secret"),
+                  Optional.of(trusted)),
+              Duration.ZERO);
+
+      assertThatThrownBy(() -> client.get("/v1/images", Map.of()))
+          .hasMessageMatching(".*its certificate expired on .*Jun .*2020; renew it.*");
+    } finally {
+      expired.stop(0);
+    }
   }
 
   @Test

@@ -4,9 +4,16 @@ import static io.sealift.system.cluster.TestCluster.NORTH;
 import static io.sealift.system.cluster.TestCluster.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.sealift.cli.client.ClientSettings;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.Principals;
+import io.sealift.standalone.FreePort;
+import io.sealift.system.installation.PageCommands;
+import io.sealift.system.process.InstalledProgram;
+import io.sealift.system.process.SealiftProcess;
+import io.sealift.system.process.Workplace;
 import io.sealift.tls.Pem;
 import io.sealift.tls.TrustedAuthorities;
 import java.io.IOException;
@@ -21,6 +28,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -220,5 +229,58 @@ class TransportSecurityIT {
     URI broker = URI.create("ssl://" + kafka.bootstrapServers());
     X509Certificate wanted = onDisk(Principals.broker(1));
     awaitShown(broker, wanted);
+  }
+
+  @Test
+  void theManualsProxyWorksAndAChangedHostIsNamed(@TempDir Path directory) throws Exception {
+    assumeTrue(InstalledProgram.find("nginx").isPresent(), "nginx is not installed");
+    String server =
+        String.join(
+                "\n",
+                PageCommands.of(Path.of("../../docs/deploy/cluster.md"), "Behind a reverse proxy"))
+            .replace("/etc/nginx/sealift", kafka.certificates(Principals.COORDINATOR).toString())
+            .replace(
+                "north.example:8080",
+                "127.0.0.1:%d; proxy_ssl_name localhost".formatted(cluster.endpoint().getPort()));
+    int right = FreePort.any();
+    int wrong = FreePort.anyBut(right);
+    String temporary =
+        Stream.of("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
+            .map(kind -> kind + "_temp_path tmp;")
+            .collect(Collectors.joining());
+    Files.writeString(
+        directory.resolve("nginx.conf"),
+        "daemon off; master_process off; pid nginx.pid; events {} http { access_log off; %s %s %s }"
+            .formatted(
+                temporary,
+                server.replace("listen 443", "listen 127.0.0.1:" + right),
+                server
+                    .replace("listen 443", "listen 127.0.0.1:" + wrong)
+                    .replace("$http_host", "$host")));
+    try (SealiftProcess nginx =
+        new Workplace(directory, Map.of()).start("nginx -e stderr -p \"$PWD\" -c nginx.conf")) {
+      Awaitility.await()
+          .atMost(PATIENCE)
+          .until(() -> Files.exists(directory.resolve("nginx.pid")) || !nginx.isAlive());
+      assertThat(nginx.isAlive()).as(nginx.err()).isTrue();
+      Path disk = new TestDisk(24, 1, 1).write(directory.resolve("disk.raw"));
+
+      String image = clientAt(right).importImage(NORTH, "proxied", disk);
+
+      assertThat(
+              Files.mismatch(
+                  clientAt(right).exportImage(image, NORTH, directory.resolve("out.raw")), disk))
+          .isEqualTo(-1);
+      assertThatThrownBy(() -> clientAt(wrong).rest().get("/v1/images", Map.of()))
+          .hasMessageEndingWith("arrived as \"localhost\"");
+    }
+  }
+
+  private ClusterClient clientAt(int port) {
+    return new ClusterClient(
+        new ClientSettings(
+            URI.create("https://localhost:" + port),
+            cluster.administratorKey(),
+            kafka.authorities()));
   }
 }
