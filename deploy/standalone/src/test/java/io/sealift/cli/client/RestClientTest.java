@@ -51,7 +51,8 @@ class RestClientTest {
         null,
         null);
     Path trusted = Files.writeString(directory.resolve("ca.pem"), Pem.of(authority.chain()));
-    HttpsServer expired = HttpsServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    HttpsServer expired =
+        HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     expired.setHttpsConfigurator(new HttpsConfigurator(tls));
     expired.start();
     try {

@@ -8,6 +8,7 @@ import io.sealift.tls.TlsCertificate;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.KeyCertOptions;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,7 +30,7 @@ class WatchedTransportTest {
     Vertx vertx = Vertx.builder().withTransport(new WatchedTransport(accepted::complete)).build();
     try (Socket silent =
         new Socket(
-            "127.0.0.1",
+            InetAddress.getLoopbackAddress(),
             vertx
                 .createHttpServer(options)
                 .requestHandler(request -> {})
