@@ -6,6 +6,7 @@ import io.sealift.protocol.AgentRegistry;
 import io.sealift.protocol.MessageFormatException;
 import java.time.InstantSource;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
@@ -18,6 +19,7 @@ public final class AgentListener implements RecordHandler {
   private final AgentRegistry agents;
   private final InstantSource steady;
   private final RecordAge age;
+  private Consumer<AgentMessage> observer = message -> {};
 
   /**
    * Listens to the agents of all regions.
@@ -29,6 +31,12 @@ public final class AgentListener implements RecordHandler {
     this.agents = agents;
     this.steady = steady;
     this.age = new RecordAge(clock);
+  }
+
+  /** Also gives each message to the observer. Must be called before the first record. */
+  public AgentListener observedBy(Consumer<AgentMessage> other) {
+    observer = observer.andThen(other);
+    return this;
   }
 
   @Override
@@ -46,9 +54,13 @@ public final class AgentListener implements RecordHandler {
     try {
       if (record.value() == null) {
         agents.left(RegionCodec.agent(record));
-      } else if (codec.decode(record) instanceof AgentRegistered agent) {
+        return;
+      }
+      AgentMessage message = codec.decode(record);
+      if (message instanceof AgentRegistered agent) {
         agents.heard(agent, steady.instant().minus(age.of(record)));
       }
+      observer.accept(message);
     } catch (MessageFormatException e) {
       LOGGER
           .atWarn()

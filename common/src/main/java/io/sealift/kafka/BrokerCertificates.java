@@ -3,14 +3,15 @@ package io.sealift.kafka;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.schedule.Schedule;
 import io.sealift.telemetry.CertificateGauges;
+import io.sealift.tls.Expiry;
 import io.sealift.tls.Pem;
 import io.sealift.tls.ShownCertificate;
 import io.sealift.tls.TlsCertificate;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collections;
 import java.util.Map;
@@ -21,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks once an hour when the certificates of the bootstrap servers expire, because brokers do not
- * warn about this. Has a thread.
+ * Checks once a minute when the certificates of the bootstrap servers expire, because brokers do
+ * not warn about this. Has a thread.
  */
 public final class BrokerCertificates implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(BrokerCertificates.class);
@@ -32,7 +33,7 @@ public final class BrokerCertificates implements AutoCloseable {
   private final MeterRegistry meters;
   private final InstantSource clock;
   // If a server does not answer, its last value stays.
-  private final Map<String, Instant> expiries = new ConcurrentHashMap<>();
+  private final Map<String, X509Certificate> shown = new ConcurrentHashMap<>();
   private final Schedule repeating = new Schedule("broker-certificates");
 
   private BrokerCertificates(KafkaSettings settings, MeterRegistry meters, InstantSource clock) {
@@ -49,37 +50,46 @@ public final class BrokerCertificates implements AutoCloseable {
       KafkaSettings settings, MeterRegistry meters, InstantSource clock) {
     BrokerCertificates certificates = new BrokerCertificates(settings, meters, clock);
     if (settings.hasTls()) {
-      certificates.repeating.repeat(Duration.ZERO, Duration.ofHours(1), certificates::look);
+      certificates.repeating.repeat(Duration.ZERO, Duration.ofMinutes(1), certificates::look);
     }
     return certificates;
   }
 
   private void look() {
-    boolean first = expiries.isEmpty();
+    boolean first = shown.isEmpty();
     for (String server : settings.bootstrapServers().split(",", -1)) {
       try {
-        expiries.put(server, expiry(server.strip()));
+        shown.put(server.strip(), read(settings, server));
       } catch (IOException | IllegalArgumentException e) {
         LOGGER
-            .atWarn()
+            .atDebug()
             .addKeyValue("address", server)
             .addKeyValue("reason", e.getMessage())
             .log("cannot see a broker's certificate");
       }
     }
-    if (first && !expiries.isEmpty()) {
+    if (first && !shown.isEmpty()) {
       CertificateGauges.register(
-          meters, "kafka-broker", clock, () -> Collections.min(expiries.values()));
+          meters,
+          "kafka-broker",
+          clock,
+          () -> Collections.min(shown.values().stream().map(Expiry::of).toList()));
     }
   }
 
-  private Instant expiry(String server) throws IOException {
-    InetSocketAddress address = new InetSocketAddress(Utils.getHost(server), Utils.getPort(server));
-    return ShownCertificate.of(address, own(), PATIENCE).getNotAfter().toInstant();
+  /** The certificate that each broker showed last, by address. */
+  public Map<String, X509Certificate> shown() {
+    return Map.copyOf(shown);
+  }
+
+  private static X509Certificate read(KafkaSettings settings, String server) throws IOException {
+    InetSocketAddress address =
+        new InetSocketAddress(Utils.getHost(server.strip()), Utils.getPort(server.strip()));
+    return ShownCertificate.of(address, own(settings), PATIENCE);
   }
 
   // Without it, brokers that require a client certificate would log a failure for each check.
-  private Optional<TlsCertificate> own() throws IOException {
+  private static Optional<TlsCertificate> own(KafkaSettings settings) throws IOException {
     Optional<Path> file = settings.clientCertificate();
     return file.isEmpty()
         ? Optional.empty()

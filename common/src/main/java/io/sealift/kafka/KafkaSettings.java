@@ -5,10 +5,7 @@ import io.sealift.config.ConfigKey;
 import io.sealift.config.ConfigType;
 import io.sealift.config.Loopback;
 import io.sealift.config.OpenKeys;
-import io.sealift.tls.Pem;
-import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -226,21 +223,8 @@ public final class KafkaSettings {
             .allMatch(Loopback::isLoopback);
   }
 
-  /**
-   * When the clients' certificate expires, if they have one in a PEM file. Clients read the file
-   * only when they are created.
-   *
-   * @throws IOException if the file cannot be read
-   */
-  public Optional<Instant> clientCertificateExpiry() throws IOException {
-    Optional<Path> file = clientCertificate();
-    return file.isEmpty()
-        ? Optional.empty()
-        : Optional.of(Pem.certificates(file.get()).get(0).getNotAfter().toInstant());
-  }
-
   /** The PEM file with the clients' certificate and key, if they have one. */
-  Optional<Path> clientCertificate() {
+  public Optional<Path> clientCertificate() {
     return Optional.ofNullable(extra.get(SslConfigs.SSL_KEYSTORE_LOCATION_CONFIG))
         .filter(file -> "PEM".equalsIgnoreCase(extra.get(SslConfigs.SSL_KEYSTORE_TYPE_CONFIG)))
         .map(Path::of);
@@ -322,6 +306,10 @@ public final class KafkaSettings {
 
   private Map<String, Object> with(Map<String, Object> fixed) {
     Map<String, Object> properties = new HashMap<>(CLIENT);
+    if (hasTls()) {
+      properties.put(
+          SslConfigs.SSL_ENGINE_FACTORY_CLASS_CONFIG, ReloadingSslEngines.class.getName());
+    }
     properties.putAll(extra);
     properties.putAll(fixed);
     properties.put(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, bootstrapServers);

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.AgentName;
 import io.sealift.copy.RegionId;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -96,6 +97,26 @@ public sealed interface AgentMessage extends RegionMessage {
       implements AgentMessage {
     public AgentName name() {
       return new AgentName(region, agentId);
+    }
+  }
+
+  /**
+   * The agent's certificate for Kafka. Coordinators warn before it expires. If they have the
+   * authority, they answer with {@link DirectiveMessage.CertificateRenewed} when it is due.
+   *
+   * @param certificate in PEM, at most 16,384 characters
+   */
+  record CertificateHeld(AgentId agentId, RegionId region, String certificate)
+      implements AgentMessage {
+    /** The longest time between two of these messages. */
+    public static final Duration INTERVAL = Duration.ofMinutes(1);
+
+    private static final int MAX_CHARACTERS = 16 << 10;
+
+    public CertificateHeld {
+      if (certificate.length() > MAX_CHARACTERS) {
+        throw new IllegalArgumentException("a certificate has at most 16,384 characters");
+      }
     }
   }
 }

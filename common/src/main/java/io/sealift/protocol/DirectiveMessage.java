@@ -132,4 +132,20 @@ public sealed interface DirectiveMessage {
       return KIND + description.keyId();
     }
   }
+
+  /**
+   * A new certificate for the agents of a region that have its private key.
+   *
+   * @param certificate in PEM
+   */
+  record CertificateRenewed(RegionId region, String certificate) implements DirectiveMessage {
+    @Override
+    public String key() {
+      return key(region);
+    }
+
+    public static String key(RegionId region) {
+      return "certificate/" + region;
+    }
+  }
 }

@@ -24,9 +24,7 @@ public record CertificateFiles(Path certificate, Path key) {
     if (!belongTogether(chain.get(0).getPublicKey(), loaded.key())) {
       throw new IOException("%s: is not the key to %s".formatted(key, certificate));
     }
-    if (!loaded.expiresAt().isAfter(now)) {
-      throw new IOException("%s: expired at %s".formatted(certificate, loaded.expiresAt()));
-    }
+    Expiry.requireValid(certificate, loaded.expiresAt(), now);
     return loaded;
   }
 

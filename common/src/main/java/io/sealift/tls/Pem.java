@@ -71,24 +71,33 @@ public final class Pem {
    * @throws IOException if the file cannot be read, or contains no certificate
    */
   public static List<X509Certificate> certificates(Path file) throws IOException {
+    return certificates(file.toString(), new String(read(file), StandardCharsets.US_ASCII));
+  }
+
+  /**
+   * Reads the certificates in a text.
+   *
+   * @param source names the text in messages
+   */
+  public static List<X509Certificate> certificates(String source, String text) throws IOException {
     try {
       CertificateFactory factory = CertificateFactory.getInstance("X.509");
       List<X509Certificate> certificates = new ArrayList<>();
       for (Certificate found :
-          factory.generateCertificates(new ByteArrayInputStream(blocks(file)))) {
+          factory.generateCertificates(new ByteArrayInputStream(blocks(text)))) {
         certificates.add((X509Certificate) found);
       }
       if (certificates.isEmpty()) {
-        throw new IOException("%s: has no certificate".formatted(file));
+        throw new IOException("%s: has no certificate".formatted(source));
       }
       return List.copyOf(certificates);
     } catch (CertificateException e) {
-      throw new IOException("%s: is not a PEM file of certificates".formatted(file), e);
+      throw new IOException("%s: is not a PEM file of certificates".formatted(source), e);
     }
   }
 
-  private static byte[] blocks(Path file) throws IOException {
-    Matcher matcher = CERTIFICATE.matcher(new String(read(file), StandardCharsets.US_ASCII));
+  private static byte[] blocks(String text) {
+    Matcher matcher = CERTIFICATE.matcher(text);
     StringBuilder blocks = new StringBuilder();
     while (matcher.find()) {
       blocks.append(matcher.group());

@@ -29,7 +29,7 @@ public final class ShownCertificate {
       InetSocketAddress server, Optional<TlsCertificate> own, Duration patience)
       throws IOException {
     int millis = Math.toIntExact(patience.toMillis());
-    try (SSLSocket socket = (SSLSocket) context(own).getSocketFactory().createSocket()) {
+    try (SSLSocket socket = (SSLSocket) trustingAll(own).getSocketFactory().createSocket()) {
       socket.connect(server, millis);
       socket.setSoTimeout(millis);
       socket.startHandshake();
@@ -37,8 +37,8 @@ public final class ShownCertificate {
     }
   }
 
-  // Accepts every certificate, so that the handshake succeeds and the certificate can be read.
-  private static SSLContext context(Optional<TlsCertificate> own) {
+  /** Returns a context that accepts every certificate. Its user must send no secret. */
+  public static SSLContext trustingAll(Optional<TlsCertificate> own) {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(

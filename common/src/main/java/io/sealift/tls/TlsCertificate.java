@@ -71,4 +71,23 @@ public record TlsCertificate(List<X509Certificate> chain, PrivateKey key) {
     }
     return hosts;
   }
+
+  /** The name of a certificate's holder, which is its role in Kafka. */
+  public static String commonNameOf(X509Certificate certificate) {
+    return certificate.getSubjectX500Principal().getName().replaceFirst("^.*CN=([^,]+).*$", "$1");
+  }
+
+  /** Whether one of the authorities has signed the certificate. Ignores all dates. */
+  public static boolean isSignedBy(X509Certificate certificate, List<X509Certificate> authorities) {
+    return authorities.stream().anyMatch(authority -> verifies(certificate, authority));
+  }
+
+  private static boolean verifies(X509Certificate certificate, X509Certificate authority) {
+    try {
+      certificate.verify(authority.getPublicKey());
+      return true;
+    } catch (GeneralSecurityException e) {
+      return false;
+    }
+  }
 }

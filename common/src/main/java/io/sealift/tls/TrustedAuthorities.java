@@ -19,7 +19,11 @@ public final class TrustedAuthorities {
    * @throws IOException if the file cannot be read; the message names it
    */
   public static SSLContext context(Path file) throws IOException {
-    List<X509Certificate> authorities = Pem.certificates(file);
+    return context(Pem.certificates(file));
+  }
+
+  /** The same for authorities in memory. */
+  public static SSLContext context(List<X509Certificate> authorities) throws IOException {
     try {
       KeyStore trusted = KeyStore.getInstance("PKCS12");
       trusted.load(null, null);

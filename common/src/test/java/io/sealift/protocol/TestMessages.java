@@ -210,6 +210,7 @@ final class TestMessages {
             true,
             List.of(KEY)),
         new DirectiveMessage.KeyKnown(DESCRIBED.withoutText(), List.of(1), Optional.of(NOON)),
+        new DirectiveMessage.CertificateRenewed(SOUTH, "-----BEGIN CERTIFICATE-----"),
         new DirectiveMessage.RightWithdrawn(Right.accessKey("ak-1")));
   }
 
@@ -232,6 +233,7 @@ final class TestMessages {
             "bc-lts-native",
             7_500_000_000L,
             NOON),
+        new AgentMessage.CertificateHeld(AGENT, SOUTH, "-----BEGIN CERTIFICATE-----"),
         new AgentMessage.StoreOffered(AGENT, SOUTH, Optional.of(STORE), NOON));
   }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -65,7 +66,9 @@ class CertificateFilesTest {
     write(made);
 
     assertThatThrownBy(() -> files.load(now))
-        .hasMessage("%s: expired at %s", files.certificate(), made.expiresAt());
+        .hasMessageStartingWith(
+            "%s: expired on %s",
+            files.certificate(), made.expiresAt().atOffset(ZoneOffset.UTC).toLocalDate());
   }
 
   @Test

@@ -63,6 +63,7 @@ import io.sealift.telemetry.Telemetry;
 import io.sealift.ticket.TicketSigner;
 import io.sealift.tls.CertificateFiles;
 import io.sealift.tls.CertificateMonitor;
+import io.sealift.tls.OwnCertificate;
 import io.sealift.tls.TlsCertificate;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -210,10 +211,9 @@ public final class Coordinator implements AutoCloseable {
     meters.gauge(MetricNames.KAFKA_UNDERREPLICATED, topics, TopicMonitor::underreplicated);
     opened(TaskLag.start(kafka, settings.regions(), meters));
     opened(BrokerCertificates.start(kafka, meters, clock));
-    kafka
-        .clientCertificateExpiry()
+    OwnCertificate.open(kafka.clientCertificate(), clock.instant())
         .ifPresent(
-            expiry -> CertificateGauges.register(meters, "kafka-client", clock, () -> expiry));
+            own -> CertificateGauges.register(meters, "kafka-client", clock, own::expiresAt));
   }
 
   /**

@@ -5,11 +5,8 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.agent.certificate.ServerCertificate;
 import io.sealift.agent.envelope.SealSelfTest;
 import io.sealift.agent.store.StoreSpace;
-import io.sealift.kafka.KafkaSettings;
 import io.sealift.telemetry.CertificateGauges;
 import io.sealift.telemetry.MetricNames;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Clock;
 import java.util.function.Supplier;
 
@@ -21,7 +18,6 @@ final class AgentGauges {
       MeterRegistry registry,
       Supplier<StoreSpace> space,
       ServerCertificate certificate,
-      KafkaSettings kafka,
       SealSelfTest selfTest,
       Clock clock) {
     Gauge.builder(MetricNames.STORE_FREE, () -> space.get().freeBytes())
@@ -31,15 +27,6 @@ final class AgentGauges {
         .baseUnit("bytes")
         .register(registry);
     CertificateGauges.register(registry, "agent-control", clock, certificate::expiresAt);
-    try {
-      // Read once: Kafka clients keep the certificate that they loaded when they started.
-      kafka
-          .clientCertificateExpiry()
-          .ifPresent(
-              expiry -> CertificateGauges.register(registry, "kafka-client", clock, () -> expiry));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
     Gauge.builder(MetricNames.SEAL_SPEED, selfTest, SealSelfTest::bytesPerSecond)
         .baseUnit("bytes_per_second")
         .register(registry);

@@ -177,8 +177,7 @@ final class AgentServices implements AutoCloseable {
             new BlockServer.Packing(packed(snapshots), memory.answers()),
             transfers::carry,
             telemetry.registry());
-    AgentGauges.register(
-        telemetry.registry(), this::space, certificate, settings.kafka(), selfTest, clock);
+    AgentGauges.register(telemetry.registry(), this::space, certificate, selfTest, clock);
     RegionAgentSettings.Ports ports = settings.ports();
     this.blockEndpoint = endpoint(blockServer.listen(settings.bindHost(), ports.block()));
     this.controlServer =

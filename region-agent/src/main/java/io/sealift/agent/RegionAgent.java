@@ -1,6 +1,7 @@
 package io.sealift.agent;
 
 import io.sealift.agent.attempt.RunningAttempts;
+import io.sealift.agent.intake.CertificateRenewal;
 import io.sealift.agent.intake.DirectiveListener;
 import io.sealift.agent.intake.Heartbeat;
 import io.sealift.agent.intake.KafkaReporter;
@@ -26,15 +27,18 @@ import io.sealift.kafka.Topics;
 import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.SnapshotCheck;
 import io.sealift.schedule.Schedule;
+import io.sealift.telemetry.CertificateGauges;
 import io.sealift.telemetry.Telemetry;
 import io.sealift.ticket.CoordinatorTime;
 import io.sealift.ticket.SteadyClock;
+import io.sealift.tls.OwnCertificate;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -69,12 +73,20 @@ public final class RegionAgent implements AutoCloseable {
   private final List<TopicReader> readers = new ArrayList<>();
   private final TaskConsumer tasks;
   private final Heartbeat heartbeat;
+  private final Optional<CertificateRenewal> renewal;
   // The other timers read the store, so they may hang together with an attempt.
   private final Schedule stalls = new Schedule("stalls");
   private @Nullable TopicMonitor watch;
 
   private RegionAgent(RegionAgentSettings settings, Telemetry telemetry, AuditTrail audit)
-      throws StoreException {
+      throws StoreException, IOException {
+    Clock clock = Clock.systemUTC();
+    Optional<OwnCertificate> certificate =
+        OwnCertificate.open(settings.kafka().clientCertificate(), clock.instant());
+    certificate.ifPresent(
+        own ->
+            CertificateGauges.register(
+                telemetry.registry(), "kafka-client", clock, own::expiresAt));
     this.audit = audit;
     this.ready = new AtomicBoolean();
     this.stopGrace = settings.limits().stopGrace();
@@ -106,9 +118,11 @@ public final class RegionAgent implements AutoCloseable {
                 services.runner().running()::hangsAt),
             health,
             telemetry.registry());
+    AgentName name = new AgentName(settings.region(), settings.agentId());
+    this.renewal = certificate.map(own -> new CertificateRenewal(name, own, reporter, clock));
     this.heartbeat =
         new Heartbeat(
-            new AgentName(settings.region(), settings.agentId()),
+            name,
             reporter,
             services.runner().running(),
             () -> services.registration(tasks.freeSlots()));
@@ -194,12 +208,13 @@ public final class RegionAgent implements AutoCloseable {
                 List.of(Topics.DIRECTIVES),
                 health,
                 new DirectiveListener(
-                    services.tickets(),
-                    services.directives(),
-                    services.admission(),
-                    knownKeys,
-                    time,
-                    Clock.systemUTC())));
+                        services.tickets(),
+                        services.directives(),
+                        services.admission(),
+                        knownKeys,
+                        time,
+                        Clock.systemUTC())
+                    .observedBy(message -> renewal.ifPresent(own -> own.heard(message)))));
     TopicReader agents =
         reading(
             TopicReader.fromBeginningOfAll(
@@ -222,6 +237,7 @@ public final class RegionAgent implements AutoCloseable {
             });
     awaitStoreAndKeyRing();
     heartbeat.start();
+    renewal.ifPresent(CertificateRenewal::start);
     Duration second = RunningAttempts.WATCH_INTERVAL;
     stalls.repeat(second, second, () -> services.watch(settings.limits().stallTimeout()));
     tasks.start();
@@ -318,6 +334,7 @@ public final class RegionAgent implements AutoCloseable {
     }
     services.drain(Duration.ofNanos(Math.max(0, deadline - System.nanoTime())));
     readers.forEach(TopicReader::close);
+    renewal.ifPresent(CertificateRenewal::close);
     services.close();
     reporter.close();
     audit.close();

@@ -3,7 +3,7 @@ package io.sealift.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.agent.certificate.CertificateAuthority;
+import io.sealift.authority.CertificateAuthority;
 import io.sealift.config.ConfigException;
 import io.sealift.tls.CertificateFiles;
 import io.sealift.tls.Pem;

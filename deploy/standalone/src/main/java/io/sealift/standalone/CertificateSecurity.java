@@ -1,6 +1,7 @@
 package io.sealift.standalone;
 
 import io.sealift.kafka.Principals;
+import io.sealift.kafka.ReloadingSslEngines;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -27,6 +28,7 @@ public record CertificateSecurity(Path keyStore, Path authorities) implements Br
     settings.put("ssl.keystore.location", keyStore.toString());
     settings.put("ssl.truststore.type", "PEM");
     settings.put("ssl.truststore.location", authorities.toString());
+    settings.put("ssl.engine.factory.class", ReloadingSslEngines.class.getName());
     settings.put("ssl.client.auth", "required");
     // The broker reaches its controller by a loopback address, which no certificate has to contain.
     settings.put("listener.name.controller.ssl.endpoint.identification.algorithm", "");

@@ -4,7 +4,7 @@ import static io.sealift.cli.download.WebServer.cut;
 import static io.sealift.cli.download.WebServer.file;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.agent.certificate.CertificateAuthority;
+import io.sealift.authority.CertificateAuthority;
 import io.sealift.cli.download.WebServer;
 import io.sealift.tls.TlsCertificate;
 import java.io.IOException;

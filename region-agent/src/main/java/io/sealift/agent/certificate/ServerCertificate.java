@@ -1,5 +1,6 @@
 package io.sealift.agent.certificate;
 
+import io.sealift.authority.CertificateAuthority;
 import io.sealift.copy.AgentId;
 import io.sealift.tls.CertificateTrust;
 import io.sealift.tls.TlsCertificate;
@@ -23,7 +24,7 @@ public final class ServerCertificate {
 
   public static ServerCertificate create(AgentId agentId, Clock clock) {
     return new ServerCertificate(
-        new CertificateTemplate(agentId.value()).selfSigned(clock.instant(), VALID));
+        CertificateAuthority.selfSigned(agentId.value(), clock.instant(), VALID));
   }
 
   public Instant expiresAt() {

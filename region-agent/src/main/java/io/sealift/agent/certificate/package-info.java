@@ -1,7 +1,4 @@
-/**
- * The certificates that Sealift creates: one per agent, which its clients pin, and those of a
- * cluster's authority. Does not handle other kinds of keys, and stores nothing.
- */
+/** The certificates of the control port, which agents pin. Stores nothing. */
 @NullMarked
 package io.sealift.agent.certificate;
 

@@ -22,6 +22,7 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,7 @@ public final class DirectiveListener implements RecordHandler {
   private final KnownKeys keys;
   private final CoordinatorTime time;
   private final RecordAge age;
+  private Consumer<DirectiveMessage> observer = message -> {};
 
   /** For each coordinator, how often the others have announced their keys since it did. */
   private final Map<String, Map<String, Integer>> missed = new HashMap<>();
@@ -61,6 +63,12 @@ public final class DirectiveListener implements RecordHandler {
     this.age = new RecordAge(clock);
   }
 
+  /** Also gives each message to the observer. Must be called before the first record. */
+  public DirectiveListener observedBy(Consumer<DirectiveMessage> other) {
+    observer = observer.andThen(other);
+    return this;
+  }
+
   @Override
   public void readingFrom(Map<TopicPartition, Long> ends) {
     age.readingFrom(ends);
@@ -78,6 +86,7 @@ public final class DirectiveListener implements RecordHandler {
           throw new MessageFormatException("the record's key must be " + message.key());
         }
         apply(message, age.of(record));
+        observer.accept(message);
       } else if (key.startsWith(CopyJobId.PREFIX)) {
         directives.forget(new CopyJobId(key));
       } else if (key.startsWith(TicketKey.KIND)) {

@@ -99,6 +99,12 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
     sendAndForget(record(agentsTopic, store));
   }
 
+  /** Shows the agent's certificate to the coordinators. Its own record key survives compaction. */
+  void show(AgentMessage.CertificateHeld held) {
+    sendAndForget(
+        new ProducerRecord<>(agentsTopic, "certificate/" + held.agentId(), agents.encode(held)));
+  }
+
   private ProducerRecord<String, byte[]> record(String topic, AgentMessage message) {
     return new ProducerRecord<>(topic, message.agentId().value(), agents.encode(message));
   }

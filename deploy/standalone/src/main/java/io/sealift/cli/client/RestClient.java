@@ -6,13 +6,13 @@ import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
 import io.sealift.signature.Acs3Signature;
 import io.sealift.signature.SignedRequest;
+import io.sealift.tls.Expiry;
 import io.sealift.tls.TrustedAuthorities;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.security.cert.CertificateExpiredException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -222,11 +222,9 @@ public final class RestClient {
   }
 
   private static String reason(IOException e) {
-    for (Throwable cause = e; cause != null; cause = cause.getCause()) {
-      if (cause instanceof CertificateExpiredException) {
-        return "its certificate expired on %s; renew it, or check this machine's clock"
-            .formatted(String.valueOf(cause.getMessage()).replace("NotAfter: ", ""));
-      }
+    Optional<String> expired = Expiry.causeOf(e);
+    if (expired.isPresent()) {
+      return "its certificate %s; renew it, or check this machine's clock".formatted(expired.get());
     }
     if (e instanceof SSLException && String.valueOf(e.getMessage()).contains("PKIX")) {
       return "its certificate is not trusted; name the cluster's ca.pem with 'sealift login --ca'"

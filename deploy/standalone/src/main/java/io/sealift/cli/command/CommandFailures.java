@@ -5,6 +5,7 @@ import io.sealift.cli.download.Address;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.protocol.ForeignText;
+import io.sealift.tls.Expiry;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -108,6 +109,11 @@ public final class CommandFailures
     }
     if (problem instanceof InterruptedException) {
       return "interrupted";
+    }
+    Optional<String> expired = Expiry.causeOf(problem);
+    if (expired.isPresent() && !String.valueOf(problem.getMessage()).contains(expired.get())) {
+      return "%s: the server's certificate %s"
+          .formatted(firstLine(String.valueOf(problem.getMessage())), expired.get());
     }
     if (problem instanceof CommandFailure) {
       return String.valueOf(problem.getMessage());

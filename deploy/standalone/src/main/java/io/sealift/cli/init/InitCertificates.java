@@ -1,12 +1,15 @@
 package io.sealift.cli.init;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.authority.CertificateDirectory;
+import io.sealift.authority.RoleCertificate;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.Principals;
 import io.sealift.protocol.StrictJson;
+import io.sealift.tls.Expiry;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -132,7 +135,7 @@ public final class InitCertificates implements Callable<Integer> {
       return given.get(name);
     }
     RoleCertificate role = certificates.role(name);
-    return role.isPresent() ? role.hosts() : Set.of(name, "localhost");
+    return role.isPresent() ? role.hosts() : CertificateDirectory.defaultHosts(name);
   }
 
   /** Checks all existing certificates before any is changed, and reports all problems at once. */
@@ -159,8 +162,8 @@ public final class InitCertificates implements Callable<Integer> {
       }
       if (role.expiresAt().isBefore(now)) {
         problems.add(
-            "%s: its certificate expired at %s; --rotate %s replaces it"
-                .formatted(name, role.expiresAt(), name));
+            "%s: its certificate %s; --rotate %s replaces it"
+                .formatted(name, Expiry.words(role.expiresAt(), now), name));
       }
       if (!isTrusted(certificates, role)) {
         problems.add(
@@ -179,12 +182,7 @@ public final class InitCertificates implements Callable<Integer> {
       return false;
     }
     List<X509Certificate> authorities = certificates.authorities();
-    for (X509Certificate authority : forget ? authorities.subList(0, 1) : authorities) {
-      if (role.isSignedBy(authority)) {
-        return true;
-      }
-    }
-    return false;
+    return role.isSignedBy(forget ? authorities.subList(0, 1) : authorities);
   }
 
   private void create(

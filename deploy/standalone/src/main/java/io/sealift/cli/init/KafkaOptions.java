@@ -1,5 +1,6 @@
 package io.sealift.cli.init;
 
+import io.sealift.authority.RoleCertificate;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.kafka.KafkaSettings;

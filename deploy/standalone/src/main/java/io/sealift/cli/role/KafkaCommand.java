@@ -11,9 +11,11 @@ import io.sealift.protocol.StrictJson;
 import io.sealift.standalone.CertificateSecurity;
 import io.sealift.standalone.EmbeddedKafka;
 import io.sealift.telemetry.LogFormat;
+import io.sealift.tls.OwnCertificate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -85,6 +87,7 @@ public final class KafkaCommand extends RoleCommand {
     Path keyStore = readable(values.get(CERTIFICATE).resolve("kafka.pem"));
     Path authorities = readable(values.get(CERTIFICATE).resolve("ca.pem"));
     try {
+      OwnCertificate unused = OwnCertificate.open(keyStore, Instant.now());
       return EmbeddedKafka.reachable(
           values.get(DATA),
           values.get(HOST),

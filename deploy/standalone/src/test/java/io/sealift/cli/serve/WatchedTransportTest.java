@@ -3,7 +3,7 @@ package io.sealift.cli.serve;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.Channel;
-import io.sealift.agent.certificate.CertificateAuthority;
+import io.sealift.authority.CertificateAuthority;
 import io.sealift.tls.TlsCertificate;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerOptions;

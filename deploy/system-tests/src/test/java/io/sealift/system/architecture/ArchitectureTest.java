@@ -50,6 +50,7 @@ class ArchitectureTest {
 
   private static final String[] COMMON = {
     "io.sealift.audit..",
+    "io.sealift.authority..",
     "io.sealift.cipher..",
     "io.sealift.config..",
     "io.sealift.connection..",
@@ -208,7 +209,7 @@ class ArchitectureTest {
             .resideOutsideOfPackages(
                 "io.sealift.cipher..",
                 "io.sealift.ticket..",
-                "io.sealift.agent.certificate..",
+                "io.sealift.authority..",
                 "io.sealift.agent.envelope..",
                 "io.sealift.agent.grant..",
                 "io.sealift.agent.kms..")

@@ -1,7 +1,7 @@
 package io.sealift.system.cluster;
 
-import io.sealift.agent.certificate.CertificateAuthority;
 import io.sealift.agent.certificate.ServerCertificate;
+import io.sealift.authority.CertificateAuthority;
 import io.sealift.copy.AgentId;
 import io.sealift.tls.Pem;
 import io.sealift.tls.TlsCertificate;

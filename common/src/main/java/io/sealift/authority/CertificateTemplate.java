@@ -1,4 +1,4 @@
-package io.sealift.agent.certificate;
+package io.sealift.authority;
 
 import io.sealift.tls.TlsCertificate;
 import java.io.IOException;
@@ -7,6 +7,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
+import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
@@ -26,12 +27,11 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/** Builds a certificate for a new P-256 key. */
+/** Builds a certificate. New keys use the curve P-256. */
 final class CertificateTemplate {
   private static final Duration CLOCK_TOLERANCE = Duration.ofDays(1);
   private static final int SERIAL_BITS = 120;
 
-  private final KeyPair keyPair = newKeyPair();
   private final X500Name subject;
   private final Map<ASN1ObjectIdentifier, ASN1Encodable> critical = new LinkedHashMap<>();
   private final Map<ASN1ObjectIdentifier, ASN1Encodable> extensions = new LinkedHashMap<>();
@@ -51,11 +51,15 @@ final class CertificateTemplate {
   }
 
   TlsCertificate selfSigned(Instant now, Duration valid) {
-    return sign(subject, keyPair.getPrivate(), now, now.plus(valid));
+    KeyPair keys = newKeyPair();
+    return new TlsCertificate(
+        List.of(sign(keys.getPublic(), subject, keys.getPrivate(), now, now.plus(valid))),
+        keys.getPrivate());
   }
 
   /** Signs the certificate with an authority's key. It expires no later than the authority. */
-  TlsCertificate signedBy(TlsCertificate authority, Instant now, Duration valid) {
+  X509Certificate signedBy(
+      TlsCertificate authority, PublicKey holder, Instant now, Duration valid) {
     Instant end = authority.certificate().getNotAfter().toInstant();
     try {
       with(
@@ -67,10 +71,11 @@ final class CertificateTemplate {
     X500Name issuer =
         X500Name.getInstance(authority.certificate().getSubjectX500Principal().getEncoded());
     Instant wanted = now.plus(valid);
-    return sign(issuer, authority.key(), now, wanted.isBefore(end) ? wanted : end);
+    return sign(holder, issuer, authority.key(), now, wanted.isBefore(end) ? wanted : end);
   }
 
-  private TlsCertificate sign(X500Name issuer, PrivateKey key, Instant now, Instant end) {
+  private X509Certificate sign(
+      PublicKey holder, X500Name issuer, PrivateKey key, Instant now, Instant end) {
     JcaX509v3CertificateBuilder builder =
         new JcaX509v3CertificateBuilder(
             issuer,
@@ -78,7 +83,7 @@ final class CertificateTemplate {
             Date.from(now.minus(CLOCK_TOLERANCE)),
             Date.from(end),
             subject,
-            keyPair.getPublic());
+            holder);
     try {
       for (var extension : critical.entrySet()) {
         builder.addExtension(extension.getKey(), true, extension.getValue());
@@ -87,15 +92,14 @@ final class CertificateTemplate {
         builder.addExtension(extension.getKey(), false, extension.getValue());
       }
       var signer = new JcaContentSignerBuilder("SHA256withECDSA").build(key);
-      X509Certificate certificate =
-          new JcaX509CertificateConverter().getCertificate(builder.build(signer));
-      return new TlsCertificate(List.of(certificate), keyPair.getPrivate());
+      return new JcaX509CertificateConverter().getCertificate(builder.build(signer));
+
     } catch (GeneralSecurityException | OperatorCreationException | IOException e) {
       throw new IllegalStateException("cannot make a certificate", e);
     }
   }
 
-  private static KeyPair newKeyPair() {
+  static KeyPair newKeyPair() {
     try {
       KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
       generator.initialize(new ECGenParameterSpec("secp256r1"));

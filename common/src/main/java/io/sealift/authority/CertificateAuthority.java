@@ -1,9 +1,16 @@
-package io.sealift.agent.certificate;
+package io.sealift.authority;
 
+import io.sealift.tls.Expiry;
 import io.sealift.tls.TlsCertificate;
+import java.io.IOException;
+import java.security.KeyPair;
+import java.security.PublicKey;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
@@ -39,6 +46,39 @@ public record CertificateAuthority(TlsCertificate self) {
    */
   public TlsCertificate issue(
       String commonName, Collection<String> hosts, Instant now, Duration valid) {
+    KeyPair keys = CertificateTemplate.newKeyPair();
+    return new TlsCertificate(
+        List.of(sign(commonName, hosts, keys.getPublic(), now, valid)), keys.getPrivate());
+  }
+
+  /** Creates a key, and a certificate that no authority has signed. */
+  public static TlsCertificate selfSigned(String commonName, Instant now, Duration valid) {
+    return new CertificateTemplate(commonName).selfSigned(now, valid);
+  }
+
+  /**
+   * Signs the same names and key again, when less than two thirds of the lifetime are left.
+   *
+   * @return empty if it is too early, or if the authority itself ends first
+   */
+  Optional<X509Certificate> renewed(X509Certificate old, Instant now, Duration lifetime)
+      throws IOException {
+    Instant end = Expiry.of(old);
+    boolean isDue = end.isBefore(now.plus(lifetime.multipliedBy(2).dividedBy(3)));
+    return isDue && end.isBefore(self.expiresAt())
+        ? Optional.of(
+            sign(
+                TlsCertificate.commonNameOf(old),
+                TlsCertificate.hostsOf(old),
+                old.getPublicKey(),
+                now,
+                lifetime))
+        : Optional.empty();
+  }
+
+  /** Like {@link #issue}, for a key that stays with its holder. */
+  public X509Certificate sign(
+      String commonName, Collection<String> hosts, PublicKey holder, Instant now, Duration valid) {
     CertificateTemplate template =
         new CertificateTemplate(commonName)
             .critical(Extension.basicConstraints, new BasicConstraints(false))
@@ -54,7 +94,7 @@ public record CertificateAuthority(TlsCertificate self) {
     if (names.length > 0) {
       template.with(Extension.subjectAlternativeName, new GeneralNames(names));
     }
-    return template.signedBy(self, now, valid);
+    return template.signedBy(self, holder, now, valid);
   }
 
   private static GeneralName name(String host) {

@@ -1,4 +1,4 @@
-package io.sealift.agent.certificate;
+package io.sealift.authority;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

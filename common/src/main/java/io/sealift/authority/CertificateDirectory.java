@@ -1,6 +1,5 @@
-package io.sealift.cli.init;
+package io.sealift.authority;
 
-import io.sealift.agent.certificate.CertificateAuthority;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
 import io.sealift.tls.Pem;
@@ -14,51 +13,53 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * A cluster's certificates: the authority in {@code ca/}, and a directory for each role. While an
  * authority is replaced, {@code ca.pem} contains the new one and the old one, in this order. All
  * roles trust both until every role has a certificate of the new one.
  */
-final class CertificateDirectory {
+public final class CertificateDirectory {
   /** The authority's name in options and directories. */
-  static final String AUTHORITY = "ca";
+  public static final String AUTHORITY = "ca";
 
-  private static final Duration AUTHORITY_VALID = Duration.ofDays(3650);
+  private static final Duration AUTHORITY_VALID = Duration.ofDays(30 * 365);
 
   private final Path root;
   private final Instant now;
   private final Duration valid;
   private final List<String> done = new ArrayList<>();
 
-  CertificateDirectory(Path root, Instant now, Duration valid) {
+  public CertificateDirectory(Path root, Instant now, Duration valid) {
     this.root = root;
     this.now = now;
     this.valid = valid;
   }
 
   /** The changes so far, as lines for people. */
-  List<String> done() {
+  public List<String> done() {
     return List.copyOf(done);
   }
 
-  RoleCertificate role(String name) {
+  public RoleCertificate role(String name) {
     return new RoleCertificate(root.resolve(name));
   }
 
-  boolean hasAuthority() {
+  public boolean hasAuthority() {
     return Files.exists(authorityCertificates());
   }
 
   /** The authority that signs, and then the old ones that are still trusted. */
-  List<X509Certificate> authorities() throws IOException {
+  public List<X509Certificate> authorities() throws IOException {
     return Pem.certificates(authorityCertificates());
   }
 
   /** Creates an authority. The old ones stay trusted until they are removed. */
-  void createAuthority() throws IOException {
+  public void createAuthority() throws IOException {
     Path directory = root.resolve(AUTHORITY);
     Directories.create(root);
     if (!Files.exists(directory)) {
@@ -79,7 +80,7 @@ final class CertificateDirectory {
   }
 
   /** Trusts only the authority that signs now. */
-  void removeOldAuthorities() throws IOException {
+  public void removeOldAuthorities() throws IOException {
     List<X509Certificate> authorities = authorities();
     if (authorities.size() > 1) {
       AtomicFile.writePublic(authorityCertificates(), Pem.of(authorities.subList(0, 1)));
@@ -88,17 +89,14 @@ final class CertificateDirectory {
   }
 
   /** Creates a new key and certificate for a role. */
-  void issue(String name, Set<String> hosts) throws IOException {
-    TlsCertificate authority =
-        new TlsCertificate(
-            authorities().subList(0, 1), Pem.privateKey(root.resolve(AUTHORITY).resolve("ca.key")));
+  public void issue(String name, Set<String> hosts) throws IOException {
     RoleCertificate role = role(name);
     done.add((role.isPresent() ? "replaced " : "created ") + name);
-    role.write(new CertificateAuthority(authority).issue(name, hosts, now, valid));
+    role.write(authority().issue(name, hosts, now, valid));
   }
 
   /** Writes the current authorities into each role's directory. */
-  void writeAuthorities(Iterable<String> names) throws IOException {
+  public void writeAuthorities(Iterable<String> names) throws IOException {
     List<X509Certificate> authorities = authorities();
     Set<String> changed = new TreeSet<>();
     for (String name : names) {
@@ -109,6 +107,45 @@ final class CertificateDirectory {
     if (!changed.isEmpty()) {
       done.add("wrote ca.pem for " + String.join(", ", changed));
     }
+  }
+
+  /** The hosts of a role that nobody calls by its real name. */
+  public static Set<String> defaultHosts(String name) {
+    return Set.of(name, "localhost");
+  }
+
+  /** Reads the authority that signs, with its key. */
+  public CertificateAuthority authority() throws IOException {
+    return new CertificateAuthority(
+        new TlsCertificate(
+            authorities().subList(0, 1),
+            Pem.privateKey(root.resolve(AUTHORITY).resolve("ca.key"))));
+  }
+
+  /** Whether the certificate comes from one of the authorities. */
+  public boolean hasIssued(X509Certificate certificate) throws IOException {
+    return TlsCertificate.isSignedBy(certificate, authorities());
+  }
+
+  /** Returns a new certificate for the same key, if this one is the cluster's and is due. */
+  public Optional<X509Certificate> renewed(X509Certificate old) throws IOException {
+    return hasIssued(old) ? authority().renewed(old, now, valid) : Optional.empty();
+  }
+
+  /** The names of all roles that have a certificate here, sorted. */
+  public List<String> roles() throws IOException {
+    try (Stream<Path> all = Files.list(root)) {
+      return all.map(path -> String.valueOf(path.getFileName()))
+          .filter(name -> role(name).isPresent())
+          .sorted()
+          .toList();
+    }
+  }
+
+  /** Renews a role's certificate if it is due, even after its expiry. Returns whether it did. */
+  public boolean renewIfDue(String name) throws IOException {
+    Optional<X509Certificate> renewed = renewed(role(name).read());
+    return renewed.isPresent() && role(name).renew(renewed.get());
   }
 
   private Path authorityCertificates() {

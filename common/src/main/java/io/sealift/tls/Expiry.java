@@ -1,0 +1,52 @@
+package io.sealift.tls;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import java.util.Optional;
+
+/** The end of certificates, and the words for it. */
+public final class Expiry {
+  /** Users are warned this long before a certificate expires. */
+  public static final Duration WARNING = Duration.ofDays(30);
+
+  private static final DateTimeFormatter DATE =
+      DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm 'UTC'", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+  private Expiry() {}
+
+  public static Instant of(X509Certificate certificate) {
+    return certificate.getNotAfter().toInstant();
+  }
+
+  /** Returns "expired on DATE" or "expires on DATE". */
+  public static String words(Instant end, Instant now) {
+    return (end.isAfter(now) ? "expires on " : "expired on ") + DATE.format(end);
+  }
+
+  /** Returns "expired on DATE", if an expired certificate is a cause of the failure. */
+  public static Optional<String> causeOf(Throwable failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof CertificateExpiredException) {
+        return Optional.of(
+            "expired on " + String.valueOf(cause.getMessage()).replace("NotAfter: ", ""));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Refuses the certificate of a file if it has expired, and says how to get a new one. */
+  public static void requireValid(Path file, Instant end, Instant now) throws IOException {
+    if (!end.isAfter(now)) {
+      throw new IOException(
+          "%s: %s; replace it, or repeat 'sealift server init' at the server, or 'sealift join' with a new token at a site"
+              .formatted(file, words(end, now)));
+    }
+  }
+}

@@ -1,0 +1,96 @@
+package io.sealift.agent.intake;
+
+import io.sealift.authority.RoleCertificate;
+import io.sealift.copy.AgentName;
+import io.sealift.protocol.AgentMessage;
+import io.sealift.protocol.DirectiveMessage;
+import io.sealift.schedule.Schedule;
+import io.sealift.tls.Expiry;
+import io.sealift.tls.ExpiryLog;
+import io.sealift.tls.OwnCertificate;
+import io.sealift.tls.Pem;
+import java.io.IOException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+
+/**
+ * Shows the agent's certificate for Kafka to the coordinators, and stores the renewed one. Only
+ * public data travels. Has a thread.
+ */
+public final class CertificateRenewal implements AutoCloseable {
+  private static final Duration CHECK = Duration.ofSeconds(5);
+
+  /** A certificate with less time than this is shown at every check. */
+  private static final Duration HURRY = Duration.ofHours(1);
+
+  private final AgentName agent;
+  private final OwnCertificate own;
+  private final KafkaReporter reporter;
+  private final InstantSource clock;
+  private final Schedule timer = new Schedule("certificate-renewal");
+  private final ExpiryLog warnings = new ExpiryLog();
+  private long checks;
+  private boolean wasRenewed;
+
+  public CertificateRenewal(
+      AgentName agent, OwnCertificate own, KafkaReporter reporter, InstantSource clock) {
+    this.agent = agent;
+    this.own = own;
+    this.reporter = reporter;
+    this.clock = clock;
+  }
+
+  /** Shows the certificate at once, and then repeatedly. */
+  public void start() {
+    timer.repeat(Duration.ZERO, CHECK, this::check);
+  }
+
+  private void check() {
+    Instant now = clock.instant();
+    Instant end = own.expiresAt();
+    boolean isTurn = checks % AgentMessage.CertificateHeld.INTERVAL.dividedBy(CHECK) == 0;
+    if (isTurn || end.isBefore(now.plus(HURRY))) {
+      show();
+    }
+    // Not at the start, when a renewal may be on its way.
+    if (isTurn && checks > 0 && end.isBefore(wasRenewed ? now : now.plus(Expiry.WARNING))) {
+      warnings.warn(own.file().toString(), end, now);
+    }
+    checks++;
+  }
+
+  private void show() {
+    reporter.show(
+        new AgentMessage.CertificateHeld(
+            agent.agentId(), agent.region(), Pem.of(List.of(own.current()))));
+  }
+
+  /** Takes every directive, and ignores all but the renewals of this agent's certificate. */
+  public void heard(DirectiveMessage message) {
+    if (message instanceof DirectiveMessage.CertificateRenewed renewed
+        && renewed.region().equals(agent.region())) {
+      timer.once(() -> store(renewed.certificate()));
+    }
+  }
+
+  private void store(String text) {
+    try {
+      X509Certificate renewed = Pem.certificates("the renewal", text).get(0);
+      if (new RoleCertificate(own.file().toAbsolutePath().resolveSibling("")).renew(renewed)) {
+        wasRenewed = true;
+        ExpiryLog.renewed(own.file(), Expiry.of(renewed));
+        show();
+      }
+    } catch (IOException e) {
+      ExpiryLog.notRenewed(e);
+    }
+  }
+
+  @Override
+  public void close() {
+    timer.close();
+  }
+}
