@@ -126,6 +126,15 @@ x-coordinator: &coordinator
     - coordinator:/var/lib/sealift/coordinator
     - audit-coordinator:/var/lib/sealift/audit
     - tls-coordinator:/var/lib/sealift/tls:ro
+    # Coordinators sign the certificates of new regions, and renew all certificates.
+    - authority:/var/lib/sealift/authority
+    - tls-broker-1:/var/lib/sealift/authority/broker-1
+    - tls-broker-2:/var/lib/sealift/authority/broker-2
+    - tls-broker-3:/var/lib/sealift/authority/broker-3
+    - tls-coordinator:/var/lib/sealift/authority/coordinator
+    - tls-producer:/var/lib/sealift/authority/producer
+    - tls-monitor:/var/lib/sealift/authority/monitor
+    - tls-admin:/var/lib/sealift/authority/admin
   depends_on: *after-kafka
   healthcheck:
     test: ["CMD-SHELL", "curl -fsS -o /dev/null --cacert /var/lib/sealift/tls/ca.pem https://$$SEALIFT_COORDINATOR_BIND_HOST:8080/health/ready"]
@@ -140,6 +149,8 @@ x-coordinator-environment: &coordinator-environment
   SEALIFT_REGIONS: north,south,west
   SEALIFT_COORDINATOR_TLS_CERTIFICATE: /var/lib/sealift/tls/tls.pem
   SEALIFT_COORDINATOR_TLS_KEY: /var/lib/sealift/tls/tls.key
+  SEALIFT_AUTHORITY_DIRECTORY: /var/lib/sealift/authority
+  SEALIFT_COORDINATOR_KAFKA_ADMIN_CONFIG: /var/lib/sealift/authority/admin
   # Not published: metrics need no login.
   SEALIFT_COORDINATOR_METRICS_PORT: 9104
   SEALIFT_COORDINATOR_DATA_DIRECTORY: /var/lib/sealift/coordinator
@@ -185,7 +196,7 @@ x-agent-environment: &agent-environment
   SEALIFT_LOG_AUDIT_FILE: /var/lib/sealift/audit/
 
 services:
-  # Creates the cluster's authority, and a certificate for each role in a volume that only this role mounts.
+  # Creates the cluster's authority, and a certificate for each role in its own volume.
   # Existing certificates stay.
   init-certificates:
     <<: *init
@@ -328,7 +339,7 @@ services:
       - store-north:/var/lib/sealift/store
       - keys-north:/var/lib/sealift/keys
       - audit-north:/var/lib/sealift/audit
-      - tls-agent-north:/var/lib/sealift/tls:ro
+      - tls-agent-north:/var/lib/sealift/tls
     networks:
       region-north: { aliases: [agents.region] }
       backbone:
@@ -340,7 +351,7 @@ services:
       - store-south:/var/lib/sealift/store
       - keys-south:/var/lib/sealift/keys
       - audit-south:/var/lib/sealift/audit
-      - tls-agent-south:/var/lib/sealift/tls:ro
+      - tls-agent-south:/var/lib/sealift/tls
     networks:
       region-south: { aliases: [agents.region] }
       backbone:
@@ -352,7 +363,7 @@ services:
       - store-west:/var/lib/sealift/store
       - keys-west:/var/lib/sealift/keys
       - audit-west:/var/lib/sealift/audit
-      - tls-agent-west:/var/lib/sealift/tls:ro
+      - tls-agent-west:/var/lib/sealift/tls
     networks:
       region-west: { aliases: [agents.region] }
       backbone:

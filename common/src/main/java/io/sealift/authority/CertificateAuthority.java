@@ -1,4 +1,6 @@
 package io.sealift.authority;
+import org.bouncycastle.asn1.sec.SECObjectIdentifiers;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 
 import io.sealift.tls.Expiry;
 import io.sealift.tls.TlsCertificate;
@@ -97,7 +99,15 @@ public record CertificateAuthority(TlsCertificate self) {
     return template.signedBy(self, holder, now, valid);
   }
 
-  private static GeneralName name(String host) {
+  /** Reads a key in X.509 encoding and base64. Empty unless it is a P-256 key. */
+public static Optional<PublicKey> publicKey(String text) {
+try {
+PublicKey key = KeyFactory.getInstance("EC").generatePublic(new X509EncodedKeySpec(Base64.getDecoder().decode(text)));
+return Optional.of(key).filter(found -> SECObjectIdentifiers.secp256r1.equals(SubjectPublicKeyInfo.getInstance(found.getEncoded()).getAlgorithm().getParameters()));
+} catch (GeneralSecurityException | IllegalArgumentException e) { return Optional.empty(); }
+}
+
+private static GeneralName name(String host) {
     return new GeneralName(
         ADDRESS.matcher(host).matches() ? GeneralName.iPAddress : GeneralName.dNSName, host);
   }

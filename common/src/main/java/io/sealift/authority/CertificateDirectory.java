@@ -95,7 +95,13 @@ public final class CertificateDirectory {
     role.write(authority().issue(name, hosts, now, valid));
   }
 
-  /** Writes the current authorities into each role's directory. */
+  /** Creates a key and a certificate in a role's directory, unless it has the cluster's for these hosts. */
+public void ensure(String name, String commonName, Set<String> hosts) throws IOException {
+RoleCertificate role = role(name);
+if (!role.isPresent() || !hasIssued(role.read()) || !role.hosts().containsAll(hosts)) { role.write(authority().issue(commonName, hosts, now, valid)); }
+}
+
+/** Writes the current authorities into each role's directory. */
   public void writeAuthorities(Iterable<String> names) throws IOException {
     List<X509Certificate> authorities = authorities();
     Set<String> changed = new TreeSet<>();
@@ -109,9 +115,9 @@ public final class CertificateDirectory {
     }
   }
 
-  /** The hosts of a role that nobody calls by its real name. */
+  /** A name, and {@code localhost}. */
   public static Set<String> defaultHosts(String name) {
-    return Set.of(name, "localhost");
+    return new TreeSet<>(List.of(name, "localhost"));
   }
 
   /** Reads the authority that signs, with its key. */
@@ -133,7 +139,7 @@ public final class CertificateDirectory {
   }
 
   /** The names of all roles that have a certificate here, sorted. */
-  public List<String> roles() throws IOException {
+  private List<String> roles() throws IOException {
     try (Stream<Path> all = Files.list(root)) {
       return all.map(path -> String.valueOf(path.getFileName()))
           .filter(name -> role(name).isPresent())
@@ -142,13 +148,20 @@ public final class CertificateDirectory {
     }
   }
 
-  /** Renews a role's certificate if it is due, even after its expiry. Returns whether it did. */
-  public boolean renewIfDue(String name) throws IOException {
-    Optional<X509Certificate> renewed = renewed(role(name).read());
-    return renewed.isPresent() && role(name).renew(renewed.get());
-  }
+  /** Renews all certificates here that are due, even after their expiry. Logs what it cannot renew. */
+public void renewAll() throws IOException {
+for (String name : roles()) {
+RoleCertificate role = role(name);
+try {
+Optional<X509Certificate> renewed = renewed(role.read());
+if (renewed.isPresent() && role.renew(renewed.get())) {
+done.add("renewed " + name);
+ExpiryLog.renewed(role.directory(), role.expiresAt());
+}
+} catch (IOException e) { ExpiryLog.notRenewed(e); }
+}}
 
-  private Path authorityCertificates() {
+private Path authorityCertificates() {
     return root.resolve(AUTHORITY).resolve("ca.pem");
   }
 }

@@ -81,7 +81,7 @@ public record RoleCertificate(Path directory) {
     }
     try (FileChannel channel =
             FileChannel.open(
-                directory.resolve(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+                directory.resolve(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
         FileLock lock = channel.lock()) {
       write(new TlsCertificate(List.of(renewed), Pem.privateKey(directory.resolve(BOTH))));
     }

@@ -22,14 +22,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks once a minute when the certificates of the bootstrap servers expire, because brokers do
+ * Checks regularly when the certificates of the bootstrap servers expire, because brokers do
  * not warn about this. Has a thread.
  */
 public final class BrokerCertificates implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(BrokerCertificates.class);
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
-  private final KafkaSettings settings;
+  /** A quarter of the shortest lifetime, so that a renewal is seen before it is overdue. */
+private static final Duration INTERVAL = Duration.ofSeconds(15);
+
+private final KafkaSettings settings;
   private final MeterRegistry meters;
   private final InstantSource clock;
   // If a server does not answer, its last value stays.
@@ -50,7 +53,7 @@ public final class BrokerCertificates implements AutoCloseable {
       KafkaSettings settings, MeterRegistry meters, InstantSource clock) {
     BrokerCertificates certificates = new BrokerCertificates(settings, meters, clock);
     if (settings.hasTls()) {
-      certificates.repeating.repeat(Duration.ZERO, Duration.ofMinutes(1), certificates::look);
+      certificates.repeating.repeat(Duration.ZERO, INTERVAL, certificates::look);
     }
     return certificates;
   }
@@ -59,7 +62,7 @@ public final class BrokerCertificates implements AutoCloseable {
     boolean first = shown.isEmpty();
     for (String server : settings.bootstrapServers().split(",", -1)) {
       try {
-        shown.put(server.strip(), read(settings, server));
+        shown.put("Kafka at " + server.strip(), read(settings, server));
       } catch (IOException | IllegalArgumentException e) {
         LOGGER
             .atDebug()
@@ -77,7 +80,7 @@ public final class BrokerCertificates implements AutoCloseable {
     }
   }
 
-  /** The certificate that each broker showed last, by address. */
+  /** The certificate that each broker showed last, by words that name the broker. */
   public Map<String, X509Certificate> shown() {
     return Map.copyOf(shown);
   }

@@ -141,10 +141,7 @@ public sealed interface DirectiveMessage {
   record CertificateRenewed(RegionId region, String certificate) implements DirectiveMessage {
     @Override
     public String key() {
-      return key(region);
-    }
-
-    public static String key(RegionId region) {
+      
       return "certificate/" + region;
     }
   }

@@ -40,9 +40,14 @@ public final class RefusalLimit {
     return new RefusalLimit(USUAL, meters);
   }
 
-  /** Counts a refusal. Returns whether the address is still within its limit. */
+  /** Counts a refusal. Returns it, or above the limit one without the reason. */
+public RefusedException counted(RefusedException refusal, String address, Instant now) {
+return count(address, now) ? refusal : new RefusedException(Reason.TOO_MANY_REQUESTS, "authorization", "too many failed attempts from this address, try again in a minute");
+}
+
+/** Counts a refusal. Returns whether the address is still within its limit. */
   public boolean count(String address, Instant now) {
-    int count = counted(address, Math.floorDiv(now.getEpochSecond(), MINUTE_SECONDS));
+    int count = increment(address, Math.floorDiv(now.getEpochSecond(), MINUTE_SECONDS));
     refusals.increment();
     if (count == most + 1) {
       throttled.increment();
@@ -54,7 +59,7 @@ public final class RefusalLimit {
     return count <= most;
   }
 
-  private synchronized int counted(String address, long present) {
+  private synchronized int increment(String address, long present) {
     if (minute != present) {
       minute = present;
       counts.clear();

@@ -90,8 +90,12 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
   }
 
   private void announce() throws IOException, InterruptedException {
-    DirectiveMessage key = signer.announcement();
-    send(new ProducerRecord<>(Topics.DIRECTIVES, key.key(), codec.encode(key)));
+    publish(signer.announcement());
+}
+
+/** Sends a directive that is no part of the cluster's state. Waits up to 30 s for Kafka. */
+public void publish(DirectiveMessage message) throws IOException, InterruptedException {
+send(new ProducerRecord<>(Topics.DIRECTIVES, message.key(), codec.encode(message)));
   }
 
   private void send(ProducerRecord<String, byte @Nullable []> record)

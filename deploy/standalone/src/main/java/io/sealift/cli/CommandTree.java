@@ -57,7 +57,7 @@ final class CommandTree {
   private static final List<CommandHelp.Group> GROUPS =
       List.of(
           heading("Everyday", "image", "disk", "job", "snapshot", "key", "status", "console"),
-          heading("Clusters", "up", "demo", "login", "context"),
+          heading("Clusters", "up", "demo", "server", "join", "login", "context"),
           heading("Administration", "region", "agent", "account", "resource-group"),
           heading(
               "Operations",
@@ -127,7 +127,9 @@ final class CommandTree {
     program.add("up", () -> new UpCommand(environment));
     program.add(
         "demo", () -> new DemoCommand(environment, given -> new CommandTree(given, input).build()));
-    program.add("login", () -> new LoginCommand(environment, input));
+    program.add("server", this::server);
+program.add("join", () -> new JoinCommand(environment, input));
+program.add("login", () -> new LoginCommand(environment, input));
     program.add("context", this::context);
     program.add("region", this::region);
     program.add(
@@ -149,7 +151,13 @@ final class CommandTree {
     return program;
   }
 
-  private CommandGroup context() {
+  private CommandGroup server() {
+CommandGroup server = new CommandGroup("server", "Set up the first site of a cluster.");
+server.add("init", () -> new ServerInit(environment));
+return server;
+}
+
+private CommandGroup context() {
     CommandGroup context = new CommandGroup("context", "List, choose and delete saved clusters.");
     context.add("list", () -> new ContextList(environment));
     context.add(
@@ -174,7 +182,8 @@ final class CommandTree {
   private CommandGroup region() {
     CommandGroup region =
         listGroup("region", "Show and change the regions.", Listing.REGIONS, "List the regions.");
-    region.add("set", () -> new RegionSet(environment));
+    region.add("add", () -> new RegionAdd(environment));
+region.add("set", () -> new RegionSet(environment));
     region.add("accept-store", () -> new AcceptStoreCommand(environment));
     region.add("accept-key-ring", () -> new AcceptKeyRingCommand(environment));
     return region;

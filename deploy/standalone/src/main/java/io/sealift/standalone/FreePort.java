@@ -86,4 +86,14 @@ public final class FreePort {
       throw e;
     }
   }
+
+/** Whether a server could listen on this port now. */
+  public static boolean isFree(int port) throws IOException {
+    try (ServerSocket socket = new ServerSocket(port)) {
+      return socket.isBound();
+    } catch (BindException e) {
+      return false;
+    }
+  }
+
 }

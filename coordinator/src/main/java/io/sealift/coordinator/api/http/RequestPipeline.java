@@ -209,14 +209,7 @@ public final class RequestPipeline {
       return authentication;
     } catch (RefusedException e) {
       audit.deny();
-      if (!authenticator.refusals().count(exchange.address(), now)) {
-        throw new RefusedException(
-            Reason.TOO_MANY_REQUESTS,
-            "authorization",
-            "too many failed attempts from this address, try again in a minute");
-      }
-      throw e;
-    }
+      throw authenticator.refusals().counted(e, exchange.address(), now);}
   }
 
   /** Fails if another coordinator has accepted the same request before. */

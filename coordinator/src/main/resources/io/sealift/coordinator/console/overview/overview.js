@@ -12,6 +12,7 @@ import { Doing, leftText, rateText, reasonText, titleOf, totalOf } from '../jobs
 import { Alert, Empty, failureText, Heading, Icon, Loading, When } from '../parts/basics.js';
 import { usePolled } from '../parts/polled.js';
 import { Table } from '../parts/table.js';
+import { CertificateWarnings } from '../regions/certificates.js';
 import { hasUnsavedKeys, isScarce, RegionTable, troubleOf } from '../regions/regions.js';
 import { referenceOf, ruledFamilies, someOf, versionsAddress } from '../versions/facts.js';
 import { Restore } from './restore.js';
@@ -49,7 +50,7 @@ export function Overview({ mayChange, session }) {
   return html`<${Heading} title=${t('nav.overview')}>
       ${mayChange && value && (value.images > 0 ? html`<a class="button primary" href=${address('images')}>${t('overview.copy')}</a>` : html`<${ImportButton} />`)}<//>
     <${Uploads} />
-    ${session.role === 'ADMINISTRATOR' && html`<${Restore} />`}
+    ${session.role === 'ADMINISTRATOR' && html`<${Restore} /><${CertificateWarnings} />`}
     ${failure && html`<${Alert}>${failureText(failure)}<//>`}
     ${!value && !found.failure && html`<${Loading} />`}
     ${value && html`<${Content} ...${value} ruled=${ruled.value || []} mayChange=${mayChange} accountId=${session.accountId} isAdministrator=${session.role === 'ADMINISTRATOR'} />`}`;

@@ -9,6 +9,8 @@ import { Alert, Bar, Empty, failureText, Heading, Loading, State, When } from '.
 import { RegionChoice } from '../parts/filters.js';
 import { usePolled } from '../parts/polled.js';
 import { Table } from '../parts/table.js';
+import { AddRegion } from './add.js';
+import { CertificateWarnings } from './certificates.js';
 import { Scrubs } from './scrub.js';
 import { Usage } from './usage.js';
 
@@ -27,7 +29,8 @@ export function Regions({ view, narrow, session }) {
   const isShown = ({ region }) => !chosen || region === chosen;
   const shown = found.value && found.value.regions.filter(isShown);
   const agents = found.value && found.value.agents.filter(isShown);
-  return html`<${Heading} title=${t('nav.regions')} />
+  return html`<${Heading} title=${t('nav.regions')}>${session.role === 'ADMINISTRATOR' && found.value && html`<${AddRegion} regions=${found.value.regions} onChanged=${found.again} />`}<//>
+    ${session.role === 'ADMINISTRATOR' && html`<${CertificateWarnings} />`}
     ${found.failure && html`<${Alert}>${failureText(found.failure)}<//>`}
     <div class="filters"><${RegionChoice} view=${view} narrow=${narrow} /></div>
     ${!found.value && !found.failure && html`<${Loading} />`}

@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
  * machine.
  */
 final class BackupOptions {
-  private static final Path INSTALLED = Path.of("/etc/sealift");
+  
   private static final int MIN_PASSPHRASE = 12;
   private static final int MAX_PASSPHRASE_BYTES = 4096;
 
@@ -47,7 +47,7 @@ final class BackupOptions {
       names = "--dir",
       paramLabel = "DIR",
       description =
-          "Directory of 'sealift up'; by default SEALIFT_DIR or .sealift, else the roles in"
+          "Directory of 'sealift up', 'server init' or 'join'; by default SEALIFT_DIR or .sealift, else the roles in"
               + " /etc/sealift.")
   private @Nullable Path directory;
 
@@ -102,7 +102,8 @@ final class BackupOptions {
       throw new CommandFailure(ExitCode.USAGE, "--dir and --config: use only one of them");
     }
     if (directory != null) {
-      return oneProcess(directory);
+      boolean hasRoles = !Role.configuredIn(directory).isEmpty() || (isPackage && new ClusterFiles(directory).regionNames().isEmpty());
+return hasRoles ? roles(MachineLayout.in(directory), environment) : oneProcess(directory);
     }
     Optional<Path> named = ClusterFinder.namedDirectory(environment);
     if (!configs.isEmpty()
@@ -118,16 +119,19 @@ final class BackupOptions {
       return oneProcess(found.get());
     }
     Path local = Path.of(ClusterFinder.DEFAULT_DIRECTORY);
-    boolean isInstalled = isPackage || !Role.configuredIn(INSTALLED).isEmpty();
+    boolean isInstalled = isPackage || !Role.configuredIn(MachineLayout.PACKAGE.settings()).isEmpty();
     if (machine != null || (isInstalled && !Files.exists(local))) {
-      return new RoleProcesses(
-          Optional.of(new SettingsPart(INSTALLED, machine())), List.of(), environment, kafka);
+      return roles(MachineLayout.PACKAGE, environment);
     }
     new OwnDirectories(environment).requireOwnOrNew(local);
     return oneProcess(local);
   }
 
-  private OneProcess oneProcess(Path root) {
+  private RoleProcesses roles(MachineLayout layout, Map<String, String> environment) throws IOException, CommandFailure {
+return new RoleProcesses(Optional.of(new SettingsPart(layout, machine())), List.of(), environment, kafka);
+}
+
+private OneProcess oneProcess(Path root) {
     return new OneProcess(new ClusterFiles(root), kafka, List.of());
   }
 

@@ -39,6 +39,8 @@ record RoleProcesses(
     Optional<CoordinatorSettings> coordinator = coordinator();
     if (coordinator.isPresent()) {
       parts.add(journal(coordinator.get()));
+Optional<Path> saved = settings.map(part -> part.layout().certificates());
+coordinator.get().authority().map(AuthoritySettings::directory).filter(directory -> !saved.equals(Optional.of(directory))).ifPresent(directory -> parts.add(new AuthorityPart(directory)));
     }
     for (Optional<Path> file : sources(Role.AGENT)) {
       Part ring = keyRing(file);
@@ -117,8 +119,7 @@ record RoleProcesses(
   public List<String> nextSteps(String program, boolean confirm)
       throws IOException, CommandFailure {
     List<String> steps = new ArrayList<>();
-    if (settings.isPresent()) {
-      steps.add(
+    if (settings.isPresent() && settings.get().layout().isPackage()) { steps.add(
           "systemctl enable --now "
               + Role.configuredIn(settings.get().directory()).keySet().stream()
                   .map(Role::service)

@@ -27,7 +27,7 @@ record ServiceKafka(KafkaSettings coordinator, Optional<ConfigValues> broker, Ka
     Optional<ConfigValues> own = broker.filter(unused -> use != Use.BACK_UP);
     KafkaSettings settings =
         options.over(coordinator, own.map(values -> values.get(KafkaCommand.CERTIFICATE)));
-    if (own.isEmpty() || !isFree(own.get().get(KafkaCommand.PORT))) {
+    if (own.isEmpty() || !FreePort.isFree(own.get().get(KafkaCommand.PORT))) {
       return Connection.to(settings);
     }
     Path data = own.get().get(KafkaCommand.DATA);
@@ -53,11 +53,4 @@ record ServiceKafka(KafkaSettings coordinator, Optional<ConfigValues> broker, Ka
     }
   }
 
-  private static boolean isFree(int port) throws IOException {
-    try (ServerSocket socket = new ServerSocket(port)) {
-      return socket.isBound();
-    } catch (BindException e) {
-      return false;
-    }
   }
-}

@@ -63,7 +63,12 @@ public final class RestClient {
     this(settings, trust(settings), patience, new Outage(notes, false), Proxies.NONE);
   }
 
-  private static Optional<SSLSocketFactory> trust(ClientSettings settings) {
+  /** Creates a client for the paths that need no access key. It trusts the servers that the context trusts. */
+public static RestClient anonymous(URI endpoint, Optional<SSLContext> trust, Duration patience) {
+return new RestClient(new ClientSettings(endpoint, new AccessKey("none", "none")), trust.map(SSLContext::getSocketFactory), patience, new Outage(note -> {}, false), Proxies.NONE);
+}
+
+private static Optional<SSLSocketFactory> trust(ClientSettings settings) {
     try {
       return settings.authorities().isPresent()
           ? Optional.of(TrustedAuthorities.context(settings.authorities().get()).getSocketFactory())
@@ -221,12 +226,17 @@ public final class RestClient {
         cause);
   }
 
-  private static String reason(IOException e) {
+  /** Whether a handshake has failed because no trusted authority has signed the server's certificate. */
+public static boolean isUntrusted(@Nullable Throwable failure) {
+return failure instanceof SSLException && String.valueOf(failure.getMessage()).contains("PKIX") && Expiry.causeOf(failure).isEmpty();
+}
+
+private static String reason(IOException e) {
     Optional<String> expired = Expiry.causeOf(e);
     if (expired.isPresent()) {
       return "its certificate %s; renew it, or check this machine's clock".formatted(expired.get());
     }
-    if (e instanceof SSLException && String.valueOf(e.getMessage()).contains("PKIX")) {
+    if (isUntrusted(e)) {
       return "its certificate is not trusted; name the cluster's ca.pem with 'sealift login --ca'"
           + " or SEALIFT_CA";
     }

@@ -122,11 +122,10 @@ public final class LoginCommand implements Callable<Integer> {
   /** Checks the address before the user types a secret. */
   private void requireServer(URI endpoint, Optional<Path> trusted)
       throws IOException, InterruptedException {
-    // This path needs no access key.
-    ClientSettings anyone = new ClientSettings(endpoint, new AccessKey("none", "none"), trusted);
-    try {
+    Optional<SSLContext> trust = trusted.isPresent() ? Optional.of(TrustedAuthorities.context(trusted.get())) : Optional.empty();
+try {
       JsonNode unused =
-          new RestClient(anyone, Duration.ZERO, note -> {})
+          RestClient.anonymous(endpoint, trust, Duration.ZERO)
               .withProxyOf(environment)
               .get("/health/live", Map.of());
     } catch (RestFailure e) {

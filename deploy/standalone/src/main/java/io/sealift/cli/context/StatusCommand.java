@@ -70,6 +70,7 @@ public final class StatusCommand extends ClientCommand {
     }
     if (session.path("role").asText().equals("ADMINISTRATOR")) {
       result.set("restore", hurried.get("/v1/restore", Map.of()));
+result.set("certificates", hurried.get("/v1/certificates", Map.of()).path("certificates"));
     }
     printout.result(result);
     printout.line("Console   %sconsole/".formatted(client.endpoint()));
@@ -94,11 +95,25 @@ public final class StatusCommand extends ClientCommand {
     printStuckVersions(hurried.get("/v1/families", Map.of("versions", "1")), printout);
     if (session.path("role").asText().equals("ADMINISTRATOR")) {
       printBackupWarnings(regions, printout);
+result.path("certificates").forEach(certificate -> printExpiry(certificate, printout));
     }
     return ExitCode.DONE;
   }
 
-  private static void printAccount(JsonNode status, Printout printout) {
+  private void printExpiry(JsonNode certificate, Printout printout) {
+if (!certificate.path("needsUser").asBoolean()) { return; }
+Instant end = Instant.parse(certificate.path("expiresAt").asText());
+Instant now = Instant.now();
+String advice = "Replace its files; no restart is needed for Sealift's processes.";
+if (certificate.path("renews").asBoolean()) {
+advice = certificate.hasNonNull("region") && end.isBefore(now)
+ ? "Join the machine again: %s region add %s".formatted(spec().root().name(), certificate.path("region").asText())
+ : "It was not renewed: check that the process runs, and search the logs for \"certificate\".";
+}
+printout.line("Warning: the certificate of %s %s. %s".formatted(certificate.path("holder").asText(), Expiry.words(end, now), advice));
+}
+
+private static void printAccount(JsonNode status, Printout printout) {
     printout.line(
         "Account   %s (%s)"
             .formatted(

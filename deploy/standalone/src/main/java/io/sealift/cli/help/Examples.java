@@ -40,7 +40,10 @@ final class Examples {
               List.of(
                   "disk create web --region south --output vm1.qcow2",
                   "disk create web:8 -r south -o vm1.qcow2 --linked south.sock")),
-          Map.entry("key create", List.of("key create prod --region south")),
+          Map.entry("server init", List.of("server init --host north.example --region north")),
+Map.entry("region add", List.of("region add south")),
+Map.entry("join", List.of("join https://north.example:8080 --token TOKEN --store /srv/images")),
+Map.entry("key create", List.of("key create prod --region south")),
           Map.entry(
               "image import",
               List.of(

@@ -13,7 +13,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /** The host names and addresses of roles, as {@code NAME=HOST,HOST}. */
-final class HostOptions {
+public final class HostOptions {
   private static final Pattern NAME =
       Pattern.compile("(?![0-9.]+$)[A-Za-z0-9]([A-Za-z0-9._-]{0,251}[A-Za-z0-9])?");
   private static final String OCTET = "(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])";
@@ -47,7 +47,8 @@ final class HostOptions {
     return hosts;
   }
 
-  private static String host(String host, String name) throws CommandFailure {
+  /** Checks a host of the named role, and returns it in the form that certificates have. */
+public static String host(String host, String name) throws CommandFailure {
     if (NAME.matcher(host).matches() || ADDRESS.matcher(host).matches()) {
       return host;
     }

@@ -10,7 +10,7 @@ import java.util.TreeSet;
 import picocli.CommandLine.Option;
 
 /** The option {@code --regions} of all {@code init} commands. */
-final class RegionOption {
+public final class RegionOption {
   @Option(
       names = "--regions",
       required = true,
@@ -25,7 +25,7 @@ final class RegionOption {
   }
 
   /** The regions that an option names, in order. */
-  static List<RegionId> parse(String option, List<String> names) throws CommandFailure {
+  public static List<RegionId> parse(String option, List<String> names) throws CommandFailure {
     Set<RegionId> ids = new TreeSet<>();
     for (String name : names) {
       try {

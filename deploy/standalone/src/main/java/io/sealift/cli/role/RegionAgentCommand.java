@@ -24,7 +24,10 @@ import picocli.CommandLine.Command;
       "Its settings come from a file and the environment."
     })
 public final class RegionAgentCommand extends RoleCommand {
-  /** A command that reads settings from this environment too. */
+  /** All settings. */
+public static final List<ConfigKey<?>> KEYS = RegionAgentConfig.KEYS;
+
+/** A command that reads settings from this environment too. */
   public RegionAgentCommand(Map<String, String> environment) {
     super(environment);
   }

@@ -48,9 +48,11 @@ class RegionScriptTest {
     assertThat(region("add", "east")).isZero();
 
     for (String file : FILES) {
-      assertThat(text(file).split("\\beast\\b", -1))
+      // A new region joins by token, so the set-up of the first start does not know it.
+String rest = text(file).replaceAll(".*(SEALIFT_REGIONS|--regions|tls/agent-).*west.*", "");
+assertThat(rest.split("\\beast\\b", -1))
           .as(file)
-          .hasSameSizeAs(text(file).split("\\bwest\\b", -1));
+          .hasSameSizeAs(rest.split("\\bwest\\b", -1));
     }
     assertThat(text("prometheus.yml")).contains("agent-west, agent-east]");
 

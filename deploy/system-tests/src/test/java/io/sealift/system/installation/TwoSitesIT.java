@@ -20,14 +20,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs every command of docs/deploy/two-sites.md on two machines with a network between them. Then
+ * Runs every command of docs/deploy/two-sites.md on three machines, of which one accepts no connection. Then
  * backs them up, and restores them.
  */
 class TwoSitesIT {
   private static final Path PAGE = Path.of("../../docs/deploy/two-sites.md");
   private static final Path BACKUP_PAGE = Path.of("../../docs/operations/backup.md");
   private static final Path PACKAGES = Path.of("../dist/target");
-  private static final List<String> NAMES = List.of("north.example", "south.example");
+  private static final List<String> BOTH = List.of("north.example", "south.example");
+private static final String CLOSED = "shop.example";
+private static final List<String> NAMES = List.of(BOTH.get(0), BOTH.get(1), CLOSED);
 
   /** Runs a unit's program as its user. There is no systemd on these machines. */
   private static final String SYSTEMCTL =
@@ -35,8 +37,16 @@ class TwoSitesIT {
       cat >/usr/local/bin/systemctl <<'END'
       #!/bin/bash
       set -e
+      if [ "$1" = --quiet ]; then shift; fi
       verb=$1
       shift
+      case $verb in
+        is-active) exec kill -0 "$(cat "/run/$1.pid" 2>/dev/null)" 2>/dev/null ;;
+        enable) if [ "$1" != --now ]; then exit; fi ;;
+        restart) "$0" stop "$@" ;;
+        start | stop) ;;
+        *) exit ;;
+      esac
       for name in "${@/--now/}"; do
         unit=/usr/lib/systemd/system/$name.service
         log=/run/$name.log
@@ -70,11 +80,15 @@ class TwoSitesIT {
       done
       END
       chmod +x /usr/local/bin/systemctl
+      mkdir -p /run/systemd/system
+      # The package's scripts do not search /usr/local/bin.
+      ln -sf /usr/local/bin/systemctl /usr/bin/systemctl
+      ln -sf /bin/true /usr/bin/deb-systemd-invoke
       """;
 
   private static final Pattern COPY_TO_OTHER =
       Pattern.compile("scp -[rp] (\\S+) root@([^:]+):(\\S+)");
-  private static final Pattern RUN_ON_OTHER = Pattern.compile("ssh root@(\\S+) \"(.*)\"");
+  
 
   private final Map<String, Machine> machines = new TreeMap<>();
 
@@ -91,13 +105,14 @@ class TwoSitesIT {
       for (String name : NAMES) {
         Shell.run("ip", "netns", "add", prefix + name);
       }
-      connect(prefix + NAMES.get(0), prefix + NAMES.get(1));
+      connect(prefix);
       start(prefix);
       List<PageCommands.Block> setUp = PageCommands.blocks(PAGE);
-      assertThat(setUp).hasSizeGreaterThan(10);
+      assertThat(setUp).hasSizeGreaterThan(8);
       runBlocks(setUp);
       run("south.example", List.of("cmp web.raw /mnt/web.raw"));
-      backUpAndRestore();
+      useClosedSite();
+backUpAndRestore();
     } finally {
       machines.values().forEach(Machine::close);
       NAMES.forEach(name -> Shell.exitCode("ip", "netns", "delete", prefix + name));
@@ -109,14 +124,14 @@ class TwoSitesIT {
    * ring.
    */
   private void backUpAndRestore() throws IOException {
-    runBlocks(section("Back up two sites"));
+    run("north.example", List.of("sealift region add south >/mnt/saved-join"));
+runBlocks(section("Back up two sites"));
     run(
         "north.example",
         List.of(
             "sealift image import /mnt/web.raw --region north --name later",
             "systemctl stop sealift-region-agent sealift-coordinator sealift-kafka",
-            "rm -r /var/lib/sealift/{coordinator,kafka,keys} /etc/sealift/{tls,*.properties}"
-                + " certificates",
+            "rm -r /var/lib/sealift/{coordinator,kafka,keys} /etc/sealift/{tls,*.properties}",
             "dpkg --force-confmiss --install sealift_*.deb"));
     run("south.example", List.of("rm /var/lib/sealift/keys/*"));
     runBlocks(section("Restore two sites"));
@@ -128,7 +143,9 @@ class TwoSitesIT {
             "timeout 180 sealift image copy later --to south --wait",
             "for name in web later; do sealift image export $name --region south --output"
                 + " $name.back; cmp $name.back /mnt/web.raw; done",
-            "systemctl start sealift-backup"));
+            "systemctl start sealift-backup", "sealift region add south >/mnt/join"));
+// A token of the backup is refused. The restored authority signs again.
+run("south.example", List.of("$(cat /mnt/saved-join) 2>&1 | grep 'is unknown to this cluster'", "$(cat /mnt/join)"));
   }
 
   private static List<PageCommands.Block> section(String name) throws IOException {
@@ -140,20 +157,33 @@ class TwoSitesIT {
     return blocks;
   }
 
-  private static void connect(String one, String other) {
-    Shell.run(
-        "ip", "link", "add", "eth0", "netns", one, "type", "veth", "peer", "eth0", "netns", other);
-    int address = 1;
-    for (String network : List.of(one, other)) {
-      Shell.run(
-          "ip", "-n", network, "address", "add", "10.0.0.%d/24".formatted(address), "dev", "eth0");
-      Shell.run("ip", "-n", network, "link", "set", "eth0", "up");
-      Shell.run("ip", "-n", network, "link", "set", "lo", "up");
-      address++;
-    }
-  }
+  /** The copy has arrived, and can be read there. The way back is reported as closed. */
+private void useClosedSite() throws IOException {
+run("north.example", List.of("sealift account key-create administrator --allow pull --region shop", "sealift status | grep '10.0.0.3:910'"));
+run(CLOSED, List.of("sealift login https://north.example:8080 --ca /etc/sealift/tls/agent/ca.pem", "sealift image export web --region shop --output web.raw", "cmp web.raw /mnt/web.raw"));
+run("north.example", List.of("sealift region remove shop"));
+run(CLOSED, List.of("systemctl stop sealift-region-agent"));
+}
 
-  private void start(String prefix) throws IOException {
+/** All machines are on one bridge. The closed one drops what its servers answer to others. */
+private static void connect(String prefix) {
+String first = prefix + NAMES.get(0);
+ip(first, "link add hub up type bridge");
+for (int number = 1; number <= NAMES.size(); number++) {
+String network = prefix + NAMES.get(number - 1);
+if (number > 1) {
+ip(first, "link add port%d up master hub type veth peer eth0 netns %s".formatted(number, network));
+ip(network, "link set eth0 up");
+}
+ip(network, "address add 10.0.0.%d/24 dev %s".formatted(number, number > 1 ? "eth0" : "hub"));
+ip(network, "link set lo up");
+}
+ip(prefix + CLOSED, "rule add ipproto tcp sport 1-32767 blackhole");
+}
+
+private static void ip(String network, String arguments) { Shell.run("sh", "-c", "ip -n %s %s".formatted(network, arguments)); }
+
+private void start(String prefix) throws IOException {
     Path shared = Files.createDirectory(directory.resolve("shared"));
     try (DirectoryStream<Path> found = Files.newDirectoryStream(PACKAGES, "sealift_*.deb")) {
       for (Path file : found) {
@@ -167,7 +197,7 @@ class TwoSitesIT {
       machine.run(
           List.of(
               SYSTEMCTL,
-              "printf '127.0.0.1 localhost\\n10.0.0.1 north.example\\n10.0.0.2 south.example\\n'"
+              "printf '127.0.0.1 localhost\\n10.0.0.1 north.example\\n'"
                   + " >/etc/hosts",
               "echo 'APT::Get::Assume-Yes \"true\";' >/etc/apt/apt.conf.d/yes",
               "cp /mnt/*.deb ."));
@@ -184,14 +214,16 @@ class TwoSitesIT {
     List<String> waiting = new ArrayList<>();
     for (String command : commands) {
       Matcher copied = COPY_TO_OTHER.matcher(command);
-      Matcher remote = RUN_ON_OTHER.matcher(command);
+      
       if (copied.matches()) {
         waiting.add("cp -rp %s /mnt/copied".formatted(copied.group(1)));
         here.run(waiting);
         waiting.clear();
         run(copied.group(2), List.of("mv /mnt/copied " + copied.group(3)));
-      } else if (remote.matches()) {
-        run(remote.group(1), List.of(remote.group(2)));
+      } else if (command.startsWith("sealift region add")) { waiting.add(command + " >/mnt/join");
+} else if (command.startsWith("sealift join")) {
+waiting.add("grep -x '%s' /mnt/join".formatted(command.replace("TOKEN", "[^ ]*")));
+waiting.add("$(cat /mnt/join)");
       } else if (command.startsWith("sealift login") && !command.endsWith("\\")) {
         // Without a terminal, the command reads the access key from its input.
         waiting.add(command + " </mnt/host.env");
@@ -208,12 +240,12 @@ class TwoSitesIT {
 
   /** Runs each block on the machines that the text before it names, or on the previous ones. */
   private void runBlocks(List<PageCommands.Block> blocks) throws IOException {
-    List<String> chosen = NAMES;
+    List<String> chosen = BOTH;
     for (PageCommands.Block block : blocks) {
       for (String line : block.text()) {
         List<String> named = NAMES.stream().filter(line::contains).toList();
         if (line.contains("both machines")) {
-          chosen = NAMES;
+          chosen = BOTH;
         } else if (!named.isEmpty()) {
           chosen = named;
         }

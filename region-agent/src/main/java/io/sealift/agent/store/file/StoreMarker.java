@@ -67,7 +67,7 @@ public final class StoreMarker {
   }
 
   /** Returns the id of the store that is in the directory now. */
-  static Optional<StoreId> find(Path root) throws IOException {
+  public static Optional<StoreId> find(Path root) throws IOException {
     Path file = root.resolve(NAME);
     return Files.exists(file) ? Optional.of(read(file).storeId()) : Optional.empty();
   }

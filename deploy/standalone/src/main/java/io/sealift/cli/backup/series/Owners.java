@@ -18,6 +18,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 public final class Owners {
   private static final String ROOT = "root";
 
+/** The user of the package's services. */
+public static final String SERVICE_USER = "sealift";
+
   private Owners() {}
 
   public static boolean isRoot() {
@@ -69,4 +72,26 @@ public final class Owners {
       }
     }
   }
+
+  /** The services own their certificates, and can only read their settings. */
+  public static void giveToServices(Path file, boolean asOwner) throws IOException {
+    if (!isRoot()) {
+      return;
+    }
+    UserPrincipalLookupService users = file.getFileSystem().getUserPrincipalLookupService();
+    PosixFileAttributeView view =
+        Files.getFileAttributeView(file, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+    try {
+      view.setGroup(users.lookupPrincipalByGroupName(SERVICE_USER));
+      if (asOwner) {
+        view.setOwner(users.lookupPrincipalByName(SERVICE_USER));
+      } else {
+        view.setPermissions(PosixFilePermissions.fromString("rw-r-----"));
+      }
+    } catch (UserPrincipalNotFoundException e) {
+      // Without the package, there is no such user.
+      inherit(file);
+    }
+  }
+
 }

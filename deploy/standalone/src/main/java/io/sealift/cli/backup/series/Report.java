@@ -54,7 +54,12 @@ public final class Report {
     say(part, false, text);
   }
 
-  public void failed(String part, ExitCode code, String text) {
+  /** Tells how many missing files of a directory came back. */
+public void restoredFiles(String part, int count, Path directory, Backup backup) {
+if (count == 0) { unchanged(part, "nothing is missing"); } else { changed(part, "restored %d files in %s (backup of %s)".formatted(count, directory, backup.at())); }
+}
+
+public void failed(String part, ExitCode code, String text) {
     exitCode = code;
     result.withArray("problems").addObject().put("part", part).put("text", text);
     CommandFailures.print(err, part + ": " + text);

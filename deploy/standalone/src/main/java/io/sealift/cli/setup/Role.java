@@ -1,4 +1,4 @@
-package io.sealift.cli.backup;
+package io.sealift.cli.setup;
 
 import io.sealift.config.ConfigKey;
 import java.io.IOException;
@@ -12,7 +12,7 @@ import java.util.Properties;
 import java.util.stream.Stream;
 
 /** The roles that a machine can run as services. */
-enum Role {
+public enum Role {
   KAFKA("kafka", "broker.host"),
   COORDINATOR("coordinator", "regions"),
   AGENT("region-agent", "agent.region");
@@ -27,20 +27,20 @@ enum Role {
     this.setting = setting;
   }
 
-  String service() {
+  public String service() {
     return "sealift-" + command;
   }
 
-  private Path fileIn(Path directory) {
+  Path fileIn(Path directory) {
     return directory.resolve(command + ".properties");
   }
 
-  static List<Path> filesIn(Path directory) {
+  public static List<Path> filesIn(Path directory) {
     return Stream.of(values()).map(role -> role.fileIn(directory)).toList();
   }
 
   /** Returns the roles with their files. */
-  static Map<Role, Path> configuredIn(Path directory) throws IOException {
+  public static Map<Role, Path> configuredIn(Path directory) throws IOException {
     Map<Role, Path> found = new EnumMap<>(Role.class);
     for (Role role : values()) {
       Path file = role.fileIn(directory);
@@ -51,7 +51,7 @@ enum Role {
     return found;
   }
 
-  static Properties read(Path file) throws IOException {
+  public static Properties read(Path file) throws IOException {
     Properties settings = new Properties();
     try (Reader reader = Files.newBufferedReader(file)) {
       settings.load(reader);
@@ -59,11 +59,18 @@ enum Role {
     return settings;
   }
 
-  boolean isSetIn(Properties settings) {
+  public boolean isSetIn(Properties settings) {
     return settings.containsKey(setting) || settings.containsKey(setting + ".file");
   }
 
-  boolean isSetIn(Map<String, String> environment) {
+  public boolean isSetIn(Map<String, String> environment) {
     return environment.containsKey(ConfigKey.variable(setting));
   }
+
+String command() { return command; }
+
+/** All settings of the role. */
+List<ConfigKey<?>> keys() {
+return switch (this) { case KAFKA -> KafkaCommand.KEYS; case COORDINATOR -> CoordinatorSettings.KEYS; case AGENT -> RegionAgentCommand.KEYS; };
+}
 }

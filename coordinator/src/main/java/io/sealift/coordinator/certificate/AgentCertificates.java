@@ -1,0 +1,34 @@
+package io.sealift.coordinator.certificate;
+
+/**
+ * The certificates that agents have shown. A hostile region can neither fill the memory nor keep the
+ * authority busy: each region has two places. Thread-safe.
+ */
+final class AgentCertificates {
+private static final Duration SILENCE = AgentMessage.CertificateHeld.INTERVAL.multipliedBy(2);
+
+record Held(AgentName agent, X509Certificate certificate, Instant heardAt) {}
+
+private final Map<RegionId, Held> earliest = new TreeMap<>();
+private final Map<RegionId, Held> waiting = new HashMap<>();
+
+synchronized void heard(Held held) {
+earliest.merge(held.agent().region(), held, AgentCertificates::moreUrgent);
+waiting.merge(held.agent().region(), held, AgentCertificates::moreUrgent);
+}
+
+private static Held moreUrgent(Held old, Held fresh) {
+boolean isOutdated = old.agent().equals(fresh.agent()) || old.heardAt().plus(SILENCE).isBefore(fresh.heardAt());
+return isOutdated || Expiry.of(fresh.certificate()).isBefore(Expiry.of(old.certificate())) ? fresh : old;
+}
+
+/** For each region, the certificate that expires first. It stays while the whole region is silent. */
+synchronized List<Held> earliest() { return List.copyOf(earliest.values()); }
+
+/** The same among those that were shown since the last call. */
+synchronized List<Held> takeWaiting() {
+List<Held> taken = List.copyOf(waiting.values());
+waiting.clear();
+return taken;
+}
+}

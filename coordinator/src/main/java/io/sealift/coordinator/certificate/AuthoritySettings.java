@@ -1,0 +1,26 @@
+package io.sealift.coordinator.certificate;
+
+/**
+ * The settings of the online authority.
+ *
+ * @param directory has the authority with its key, and the certificates of this machine's roles
+ * @param lifetime of new and renewed certificates
+ * @param joinUrl the coordinator's address for new sites
+ */
+public record AuthoritySettings(Path directory, Duration lifetime, Optional<String> joinUrl) {
+public static final ConfigKey<Path> DIRECTORY = ConfigKey.optional("authority.directory", ConfigType.PATH,
+ "Directory of `sealift init certificates`, with the authority's key. With it, sites join by token, and the certificates of agents and in this directory renew themselves.");
+public static final ConfigKey<Duration> LIFETIME = ConfigKey.withDefault("authority.certificate-lifetime", ConfigType.duration(Duration.ofMinutes(1), Duration.ofDays(825)), "365d",
+ "How long new certificates are valid. They are renewed after a third of this time.");
+public static final ConfigKey<String> JOIN_URL = ConfigKey.optional("authority.join-url", ConfigType.TEXT,
+ "Address of the API for `sealift join`, without a proxy that ends TLS. Default: the address that the administrator uses.");
+
+public static final List<ConfigKey<?>> KEYS = List.of(DIRECTORY, LIFETIME, JOIN_URL);
+
+/** Empty if the operator keeps the authority elsewhere. */
+public static Optional<AuthoritySettings> of(ConfigValues values) {
+return values.find(DIRECTORY).map(directory -> new AuthoritySettings(directory, values.get(LIFETIME), values.find(JOIN_URL)));
+}
+
+public CertificateDirectory at(Instant now) { return new CertificateDirectory(directory, now, lifetime); }
+}

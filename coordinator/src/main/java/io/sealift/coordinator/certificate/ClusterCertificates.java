@@ -1,0 +1,117 @@
+package io.sealift.coordinator.certificate;
+
+/**
+ * Knows when the certificates of brokers, agents and this coordinator expire. With the authority, it
+ * renews them. Every coordinator does this: a second renewal does no harm. Thread-safe; has a thread.
+ */
+public final class ClusterCertificates implements AutoCloseable {
+private static final Duration SHORTEST_CHECK = Duration.ofSeconds(2);
+private static final int CHECKS_PER_LIFETIME = 30;
+
+/** Sends a message to all agents. */
+@FunctionalInterface
+public interface Sender { void send(DirectiveMessage message) throws IOException, InterruptedException; }
+
+private final Optional<AuthoritySettings> authority;
+private final String kafka;
+private final ClusterView view;
+private final InstantSource clock;
+private final AgentCertificates agents = new AgentCertificates();
+private final List<Supplier<Map<String, X509Certificate>>> others = new CopyOnWriteArrayList<>();
+private final Schedule timer = new Schedule("certificates");
+private final ExpiryLog warnings = new ExpiryLog();
+
+public ClusterCertificates(Optional<AuthoritySettings> authority, String kafka, ClusterView view, InstantSource clock) {
+this.authority = authority; this.kafka = kafka; this.view = view; this.clock = clock;
+}
+
+public Optional<AuthoritySettings> authority() { return authority; }
+
+/** Refuses a request that needs the authority, if this coordinator does not have it. */
+public AuthoritySettings requireAuthority() {
+return authority.orElseThrow(() -> RefusedException.conflict("authority", "this coordinator signs no certificates, because authority.directory is not set"));
+}
+
+/** The addresses of the brokers, for new sites. */
+public String kafka() { return kafka; }
+
+/** Adds certificates to watch, by the words for their holders. */
+public void watch(Supplier<Map<String, X509Certificate>> certificates) { others.add(certificates); }
+
+/**
+ * Starts the renewals and the warnings in the log.
+ *
+ * @throws IOException if the authority cannot be read
+ */
+public void start(Sender sender) throws IOException {
+Duration minute = Duration.ofMinutes(1);
+if (authority.isPresent()) {
+AuthoritySettings own = authority.get();
+CertificateAuthority unused = own.at(clock.instant()).authority();
+timer.repeat(Duration.ZERO, Collections.min(List.of(minute, own.lifetime().dividedBy(CHECKS_PER_LIFETIME))), () -> renewFiles(own));
+timer.repeat(SHORTEST_CHECK, SHORTEST_CHECK, () -> renewAgents(own, sender));
+}
+timer.repeat(minute.dividedBy(2), minute, this::warn);
+}
+
+/** Takes every message of an agent, and ignores all but certificates. */
+public void heard(AgentMessage message) {
+if (message instanceof AgentMessage.CertificateHeld held) {
+AgentName agent = new AgentName(held.region(), held.agentId());
+try {
+agents.heard(new AgentCertificates.Held(agent, Pem.certificates(holder(agent), held.certificate()).get(0), clock.instant()));
+} catch (IOException e) { ExpiryLog.notRenewed(e); }
+}}
+
+/** Whether the certificate has the name of the region that shows it, and the region exists. */
+private boolean isOwn(AgentCertificates.Held held) {
+return view.read(state -> Region.active(state, held.agent().region()))
+ .filter(region -> region.principal().equals(TlsCertificate.commonNameOf(held.certificate()))).isPresent();
+}
+
+void renewAgents(AuthoritySettings own, Sender sender) throws InterruptedException {
+for (AgentCertificates.Held held : agents.takeWaiting()) {
+try {
+Optional<X509Certificate> renewed = isOwn(held) ? own.at(clock.instant()).renewed(held.certificate()) : Optional.empty();
+if (renewed.isPresent()) { sender.send(new DirectiveMessage.CertificateRenewed(held.agent().region(), Pem.of(List.of(renewed.get())))); }
+} catch (IOException e) { ExpiryLog.notRenewed(e); }
+}}
+
+private void renewFiles(AuthoritySettings own) {
+try { own.at(clock.instant()).renewAll(); } catch (IOException e) { ExpiryLog.notRenewed(e); }
+}
+
+private void warn() {
+list().stream().filter(CertificateJson::needsUser).forEach(found -> warnings.warn("the certificate of " + found.holder(), found.expiresAt(), clock.instant()));
+}
+
+/** Returns the certificates in use, the earliest expiry first. For a region, it has only the earliest one. */
+public List<CertificateJson> list() {
+List<CertificateJson> all = new ArrayList<>();
+others.forEach(source -> source.get().forEach((holder, certificate) -> all.add(json(holder, Optional.empty(), certificate))));
+for (AgentCertificates.Held held : agents.earliest()) {
+RegionId region = held.agent().region();
+if (view.read(state -> state.regions().contains(region))) { all.add(json(holder(held.agent()), Optional.of(region), held.certificate())); }
+}
+all.sort(Comparator.comparing(CertificateJson::expiresAt).thenComparing(CertificateJson::holder));
+return all;
+}
+
+private static String holder(AgentName agent) { return "agent %s of region %s".formatted(agent.agentId(), agent.region()); }
+
+private CertificateJson json(String holder, Optional<RegionId> region, X509Certificate certificate) {
+Instant now = clock.instant();
+Optional<AuthoritySettings> renewer = authority.filter(own -> renews(own.at(now), certificate));
+Duration warning = renewer.map(own -> own.lifetime().dividedBy(3)).filter(overdue -> overdue.compareTo(Expiry.WARNING) < 0).orElse(Expiry.WARNING);
+Instant end = Expiry.of(certificate);
+return new CertificateJson(holder, region, end, renewer.isPresent(), end.isBefore(now.plus(warning)));
+}
+
+private static boolean renews(CertificateDirectory directory, X509Certificate certificate) {
+try { return directory.hasIssued(certificate) && Expiry.of(certificate).isBefore(directory.authority().self().expiresAt()); }
+catch (IOException e) { return false; }
+}
+
+@Override
+public void close() { timer.close(); }
+}

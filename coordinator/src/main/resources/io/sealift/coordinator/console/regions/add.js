@@ -1,0 +1,41 @@
+// "Add region": asks for a name, and shows the command that joins a machine. For administrators.
+import { html, useState } from '../html.js';
+import { api } from '../api.js';
+import { time } from '../format.js';
+import { t } from '../i18n.js';
+import { Alert, CommandBlock, Field, State } from '../parts/basics.js';
+import { Asking, Dialog } from '../parts/dialog.js';
+
+const agentsIn = (regions, name) => regions.find(({ region }) => region === name)?.agents || 0;
+
+async function add(region) {
+  const added = await api.post('/v1/regions', { region });
+  const { hasAuthority } = await api.get('/v1/certificates');
+  return hasAuthority ? api.post(`/v1/regions/${region}/join-tokens`, {}) : added;
+}
+
+/** @param regions are kept up to date by the page, so the dialog shows when the machine has joined */
+export function AddRegion({ regions, onChanged }) {
+  const [step, setStep] = useState(null);
+  const close = () => setStep(null);
+  const submit = async (form) => {
+    const region = form.get('region');
+    setStep({ ...await add(region), region, before: agentsIn(regions, region) });
+    onChanged();
+  };
+  return html`<button type="button" class="primary" onClick=${() => setStep({})}>${t('join.add')}</button>
+    ${step && !step.region && html`<${Asking} title=${t('join.add')} go=${t('join.next')} ready onClose=${close} onDo=${submit}>
+      <${Field} id="join-region" label=${t('join.name')} hint=${t('join.name.hint')}>
+        <input id="join-region" name="region" required autofocus maxlength="40" autocapitalize="none" aria-describedby="join-region-hint" /><//><//>`}
+    ${step?.region && html`<${Dialog} title=${t('join.title', step)} wide onClose=${close}><div>
+      <${Steps} ...${step} hasJoined=${agentsIn(regions, step.region) > step.before} /></div><//>`}`;
+}
+
+function Steps({ region, principal, command, expiresAt, hasJoined }) {
+  if (!command) return html`<${Alert} kind="info">${t('join.manual', { region, principal })}<//>`;
+  return html`<ol class="steps">
+      <li>${t('join.install')}<${CommandBlock} lines=${['apt install ./sealift_*.deb']} /></li>
+      <li>${t('join.run', { time: time(expiresAt) })}<${CommandBlock} lines=${[command]} /></li></ol>
+    <p role="status"><${State} state=${hasJoined ? 'ALIVE' : 'WAITING'} text=${t(hasJoined ? 'join.done' : 'join.waiting')} /></p>
+    <p class="hint">${t('join.ports')}</p>`;
+}
