@@ -150,7 +150,6 @@ x-coordinator-environment: &coordinator-environment
   SEALIFT_COORDINATOR_TLS_CERTIFICATE: /var/lib/sealift/tls/tls.pem
   SEALIFT_COORDINATOR_TLS_KEY: /var/lib/sealift/tls/tls.key
   SEALIFT_AUTHORITY_DIRECTORY: /var/lib/sealift/authority
-  SEALIFT_COORDINATOR_KAFKA_ADMIN_CONFIG: /var/lib/sealift/authority/admin
   # Not published: metrics need no login.
   SEALIFT_COORDINATOR_METRICS_PORT: 9104
   SEALIFT_COORDINATOR_DATA_DIRECTORY: /var/lib/sealift/coordinator

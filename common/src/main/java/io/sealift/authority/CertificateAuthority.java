@@ -1,19 +1,22 @@
 package io.sealift.authority;
-import org.bouncycastle.asn1.sec.SECObjectIdentifiers;
-import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 
 import io.sealift.tls.Expiry;
 import io.sealift.tls.TlsCertificate;
 import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
+import java.security.spec.X509EncodedKeySpec;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.bouncycastle.asn1.sec.SECObjectIdentifiers;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import org.bouncycastle.asn1.x509.Extension;
@@ -21,6 +24,7 @@ import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 
 /**
  * A cluster's own certificate authority. It issues the certificates of coordinators and agents for
@@ -100,14 +104,24 @@ public record CertificateAuthority(TlsCertificate self) {
   }
 
   /** Reads a key in X.509 encoding and base64. Empty unless it is a P-256 key. */
-public static Optional<PublicKey> publicKey(String text) {
-try {
-PublicKey key = KeyFactory.getInstance("EC").generatePublic(new X509EncodedKeySpec(Base64.getDecoder().decode(text)));
-return Optional.of(key).filter(found -> SECObjectIdentifiers.secp256r1.equals(SubjectPublicKeyInfo.getInstance(found.getEncoded()).getAlgorithm().getParameters()));
-} catch (GeneralSecurityException | IllegalArgumentException e) { return Optional.empty(); }
-}
+  public static Optional<PublicKey> publicKey(String text) {
+    try {
+      PublicKey key =
+          KeyFactory.getInstance("EC")
+              .generatePublic(new X509EncodedKeySpec(Base64.getDecoder().decode(text)));
+      return Optional.of(key)
+          .filter(
+              found ->
+                  SECObjectIdentifiers.secp256r1.equals(
+                      SubjectPublicKeyInfo.getInstance(found.getEncoded())
+                          .getAlgorithm()
+                          .getParameters()));
+    } catch (GeneralSecurityException | IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
 
-private static GeneralName name(String host) {
+  private static GeneralName name(String host) {
     return new GeneralName(
         ADDRESS.matcher(host).matches() ? GeneralName.iPAddress : GeneralName.dNSName, host);
   }

@@ -2,6 +2,7 @@ package io.sealift.authority;
 
 import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
+import io.sealift.tls.ExpiryLog;
 import io.sealift.tls.Pem;
 import io.sealift.tls.TlsCertificate;
 import java.io.IOException;
@@ -95,13 +96,18 @@ public final class CertificateDirectory {
     role.write(authority().issue(name, hosts, now, valid));
   }
 
-  /** Creates a key and a certificate in a role's directory, unless it has the cluster's for these hosts. */
-public void ensure(String name, String commonName, Set<String> hosts) throws IOException {
-RoleCertificate role = role(name);
-if (!role.isPresent() || !hasIssued(role.read()) || !role.hosts().containsAll(hosts)) { role.write(authority().issue(commonName, hosts, now, valid)); }
-}
+  /**
+   * Creates a key and a certificate in a role's directory, unless it has the cluster's for these
+   * hosts.
+   */
+  public void ensure(String name, String commonName, Set<String> hosts) throws IOException {
+    RoleCertificate role = role(name);
+    if (!role.isPresent() || !hasIssued(role.read()) || !role.hosts().containsAll(hosts)) {
+      role.write(authority().issue(commonName, hosts, now, valid));
+    }
+  }
 
-/** Writes the current authorities into each role's directory. */
+  /** Writes the current authorities into each role's directory. */
   public void writeAuthorities(Iterable<String> names) throws IOException {
     List<X509Certificate> authorities = authorities();
     Set<String> changed = new TreeSet<>();
@@ -148,20 +154,25 @@ if (!role.isPresent() || !hasIssued(role.read()) || !role.hosts().containsAll(ho
     }
   }
 
-  /** Renews all certificates here that are due, even after their expiry. Logs what it cannot renew. */
-public void renewAll() throws IOException {
-for (String name : roles()) {
-RoleCertificate role = role(name);
-try {
-Optional<X509Certificate> renewed = renewed(role.read());
-if (renewed.isPresent() && role.renew(renewed.get())) {
-done.add("renewed " + name);
-ExpiryLog.renewed(role.directory(), role.expiresAt());
-}
-} catch (IOException e) { ExpiryLog.notRenewed(e); }
-}}
+  /**
+   * Renews all certificates here that are due, even after their expiry. Logs what it cannot renew.
+   */
+  public void renewAll() throws IOException {
+    for (String name : roles()) {
+      RoleCertificate role = role(name);
+      try {
+        Optional<X509Certificate> renewed = renewed(role.read());
+        if (renewed.isPresent() && role.renew(renewed.get())) {
+          done.add("renewed " + name);
+          ExpiryLog.renewed(role.directory(), role.expiresAt());
+        }
+      } catch (IOException e) {
+        ExpiryLog.notRenewed(e);
+      }
+    }
+  }
 
-private Path authorityCertificates() {
+  private Path authorityCertificates() {
     return root.resolve(AUTHORITY).resolve("ca.pem");
   }
 }

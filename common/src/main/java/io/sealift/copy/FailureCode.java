@@ -50,6 +50,12 @@ public enum FailureCode {
   STALLED(Cure.TIME),
   /** After a restore, the region is not compared with its store yet. Only a reason for waiting. */
   REGION_RESTORED(Cure.TIME),
+  /** The target's region, or that of its source, was removed from the cluster. */
+  REGION_REMOVED(Cure.USER),
+  /** The region's hub does not have the image. */
+  NOT_AT_HUB(Cure.USER),
+  /** The region's bandwidth calendar allows no transfers now. */
+  BANDWIDTH_OFF(Cure.TIME),
   /** The agent does not know this message or format version. */
   UNSUPPORTED(Cure.USER),
   /** A defect: see the log of the agent. Also used for codes that only a newer release knows. */

@@ -68,6 +68,12 @@ public record PartRequest(Blocks blocks, BitSet pages) {
     return CompressedBytes.maxLength(Math.toIntExact(blocks.bytes()));
   }
 
+  /** About the length of the answer, if it cannot be compressed. */
+  public long plainAnswerBytes() {
+    long count = Pages.count(blocks.bytes());
+    return pages.isEmpty() ? count * Long.BYTES : blocks.bytes() * pages.cardinality() / count;
+  }
+
   /** Returns the answer. Overwrites {@code plain}, which holds the blocks one after the other. */
   byte[] answer(byte[] plain, Pages fingerprints) {
     if (pages.isEmpty()) {

@@ -30,8 +30,17 @@ final class AccessRules {
   private AccessRules() {}
 
   static Set<AclBinding> of(Collection<RegionId> regions) {
+    return of(regions, Principals.agents(regions));
+  }
+
+  /**
+   * Returns the rules of all roles.
+   *
+   * @param users of the regions whose agents get access
+   */
+  static Set<AclBinding> of(Collection<RegionId> regions, Map<RegionId, String> users) {
     AccessRules access = new AccessRules();
-    regions.forEach(access::agent);
+    users.forEach(access::agent);
     access.coordinator(regions);
     access.producer();
     access.monitor();
@@ -59,8 +68,7 @@ final class AccessRules {
   // Only a region's agents may write its topics, so a record proves its region. Agents read the
   // registrations of all regions without knowing the regions, so this rule uses a prefix. The first
   // member of a share group sets the group's start and lock time.
-  private void agent(RegionId region) {
-    String agent = Principals.agent(region);
+  private void agent(RegionId region, String agent) {
     topics(agent, AclOperation.READ, Topics.copyTasks(region), Topics.DIRECTIVES);
     allow(
         agent,

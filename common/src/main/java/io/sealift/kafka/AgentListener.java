@@ -4,9 +4,10 @@ import io.sealift.protocol.AgentMessage;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.AgentRegistry;
 import io.sealift.protocol.MessageFormatException;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
@@ -19,7 +20,7 @@ public final class AgentListener implements RecordHandler {
   private final AgentRegistry agents;
   private final InstantSource steady;
   private final RecordAge age;
-  private Consumer<AgentMessage> observer = message -> {};
+  private BiConsumer<AgentMessage, Instant> observer = (message, at) -> {};
 
   /**
    * Listens to the agents of all regions.
@@ -33,8 +34,10 @@ public final class AgentListener implements RecordHandler {
     this.age = new RecordAge(clock);
   }
 
-  /** Also gives each message to the observer. Must be called before the first record. */
-  public AgentListener observedBy(Consumer<AgentMessage> other) {
+  /**
+   * Also gives each message and its time to the observer. Must be called before the first record.
+   */
+  public AgentListener observedBy(BiConsumer<AgentMessage, Instant> other) {
     observer = observer.andThen(other);
     return this;
   }
@@ -57,10 +60,11 @@ public final class AgentListener implements RecordHandler {
         return;
       }
       AgentMessage message = codec.decode(record);
+      Instant at = steady.instant().minus(age.of(record));
       if (message instanceof AgentRegistered agent) {
-        agents.heard(agent, steady.instant().minus(age.of(record)));
+        agents.heard(agent, at);
       }
-      observer.accept(message);
+      observer.accept(message, at);
     } catch (MessageFormatException e) {
       LOGGER
           .atWarn()

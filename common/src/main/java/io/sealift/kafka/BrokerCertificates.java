@@ -22,17 +22,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks regularly when the certificates of the bootstrap servers expire, because brokers do
- * not warn about this. Has a thread.
+ * Checks regularly when the certificates of the bootstrap servers expire, because brokers do not
+ * warn about this. Has a thread.
  */
 public final class BrokerCertificates implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(BrokerCertificates.class);
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   /** A quarter of the shortest lifetime, so that a renewal is seen before it is overdue. */
-private static final Duration INTERVAL = Duration.ofSeconds(15);
+  private static final Duration INTERVAL = Duration.ofSeconds(15);
 
-private final KafkaSettings settings;
+  private final KafkaSettings settings;
   private final MeterRegistry meters;
   private final InstantSource clock;
   // If a server does not answer, its last value stays.

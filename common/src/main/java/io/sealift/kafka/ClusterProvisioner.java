@@ -10,7 +10,10 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.acl.AclBinding;
@@ -52,16 +55,19 @@ public record ClusterProvisioner(KafkaSettings kafka) {
   /**
    * Creates missing topics and rules, and returns when the brokers know them.
    *
+   * @param agents the users of the regions that get access
    * @throws IOException if Kafka refuses or does not answer, or if an existing topic is not as
    *     required
    */
-  public Outcome provision(Collection<RegionId> regions, short replicationFactor)
+  public Outcome provision(
+      Collection<RegionId> regions, Map<RegionId, String> agents, short replicationFactor)
       throws IOException, InterruptedException {
     try {
       List<String> topics =
           new TopicProvisioner(kafka.admin()).provision(regions, replicationFactor);
       try (Admin admin = Admin.create(kafka.admin())) {
-        return allow(admin, topics, regions, ShareGroupLimits.problems(admin, regions.size()));
+        return allow(
+            admin, topics, regions, agents, ShareGroupLimits.problems(admin, regions.size()));
       }
     } catch (KafkaException | TopicMismatchException e) {
       throw new IOException("cannot prepare Kafka: " + e.getMessage(), e);
@@ -86,26 +92,61 @@ public record ClusterProvisioner(KafkaSettings kafka) {
    * regions needed. No running coordinator may still know these regions, or it creates the topics
    * again.
    *
-   * @param kept the regions that the cluster still has
    * @throws IOException if Kafka refuses or does not answer
    */
-  public Removed remove(Collection<RegionId> gone, Collection<RegionId> kept)
-      throws IOException, InterruptedException {
-    Set<RegionId> all = new HashSet<>(kept);
-    all.addAll(gone);
-    Set<AclBinding> rules = new HashSet<>(AccessRules.of(all));
-    rules.removeAll(AccessRules.of(kept));
-    Set<String> topics = new HashSet<>(topics(all));
-    topics.removeAll(topics(kept));
+  public Removed remove(Collection<RegionId> gone) throws IOException, InterruptedException {
+    Set<AclBinding> ofCoordinators = new HashSet<>(AccessRules.of(gone, Map.of()));
+    ofCoordinators.removeAll(AccessRules.of(List.of()));
+    List<String> rules =
+        new ArrayList<>(
+            revoke(user -> gone.stream().anyMatch(region -> Principals.isAgent(user, region))));
+    rules.addAll(words(deleteRules(ofCoordinators::contains)));
+    return new Removed(deleteTopics(gone), rules);
+  }
+
+  /**
+   * Deletes all rules and limits of these users, also for open connections. Returns the rules in
+   * words.
+   */
+  public List<String> revoke(Predicate<String> isRevoked) throws IOException, InterruptedException {
+    List<AclBinding> rules = deleteRules(rule -> isRevoked.test(userOf(rule)));
     try (Admin admin = Admin.create(kafka.admin())) {
-      rules.retainAll(present(admin));
+      WriteQuotas.remove(admin, rules.stream().map(ClusterProvisioner::userOf).distinct().toList());
+      return words(rules);
+    } catch (KafkaException e) {
+      throw new IOException("cannot delete write limits: " + e.getMessage(), e);
+    }
+  }
+
+  private static String userOf(AclBinding rule) {
+    return rule.entry().principal().replaceFirst("^" + AccessRules.user(""), "");
+  }
+
+  private List<AclBinding> deleteRules(Predicate<AclBinding> isGone)
+      throws IOException, InterruptedException {
+    try (Admin admin = Admin.create(kafka.admin())) {
+      List<AclBinding> rules = present(admin).stream().filter(isGone).toList();
+      AdminAnswers.value(admin.deleteAcls(rules.stream().map(AclBinding::toFilter).toList()).all());
+      awaitBrokers(RULES_CHANGED, () -> Collections.disjoint(present(admin), rules));
+      return rules;
+    } catch (KafkaException e) {
+      throw new IOException("cannot delete access rules: " + e.getMessage(), e);
+    }
+  }
+
+  /** Deletes the topics and share groups of removed regions. Returns the topics' names. */
+  public List<String> deleteTopics(Collection<RegionId> gone)
+      throws IOException, InterruptedException {
+    Set<String> topics = new TreeSet<>(topics(gone));
+    topics.removeAll(topics(List.of()));
+    try (Admin admin = Admin.create(kafka.admin())) {
       topics.retainAll(AdminAnswers.value(admin.listTopics().names()));
       AdminAnswers.value(admin.deleteTopics(topics).all());
-      AdminAnswers.value(admin.deleteAcls(rules.stream().map(AclBinding::toFilter).toList()).all());
-      WriteQuotas.remove(admin, gone);
       removeGroups(admin, gone);
-      awaitBrokers(RULES_CHANGED, () -> Collections.disjoint(present(admin), rules));
-      return new Removed(topics.stream().sorted().toList(), words(rules));
+      awaitBrokers(
+          "topics were deleted",
+          () -> Collections.disjoint(AdminAnswers.value(admin.listTopics().names()), topics));
+      return List.copyOf(topics);
     } catch (KafkaException e) {
       throw new IOException("cannot remove %s from Kafka: %s".formatted(gone, e.getMessage()), e);
     }
@@ -151,9 +192,13 @@ public record ClusterProvisioner(KafkaSettings kafka) {
   }
 
   private static Outcome allow(
-      Admin admin, List<String> topics, Collection<RegionId> regions, List<String> warnings)
+      Admin admin,
+      List<String> topics,
+      Collection<RegionId> regions,
+      Map<RegionId, String> agents,
+      List<String> warnings)
       throws InterruptedException, IOException {
-    Set<AclBinding> wanted = AccessRules.of(regions);
+    Set<AclBinding> wanted = AccessRules.of(regions, agents);
     Collection<AclBinding> present = present(admin);
     List<AclBinding> missing = wanted.stream().filter(rule -> !present.contains(rule)).toList();
     AdminAnswers.value(admin.createAcls(missing).all());
@@ -161,9 +206,21 @@ public record ClusterProvisioner(KafkaSettings kafka) {
     Set<String> users = new HashSet<>();
     wanted.forEach(rule -> users.add(rule.entry().principal()));
     List<AclBinding> others = new ArrayList<>(present);
-    others.removeIf(rule -> wanted.contains(rule) || !users.contains(rule.entry().principal()));
+    // Coordinators also have the rules of regions that this call does not name.
+    Set<AclBinding> ofAll =
+        AccessRules.of(
+            AdminAnswers.value(admin.listTopics().names()).stream()
+                .filter(topic -> topic.startsWith(Topics.ALL_AGENTS))
+                .map(Topics::regionOf)
+                .toList(),
+            Map.of());
+    others.removeIf(
+        rule ->
+            wanted.contains(rule)
+                || ofAll.contains(rule)
+                || !users.contains(rule.entry().principal()));
     List<String> made = new ArrayList<>(words(missing));
-    made.addAll(WriteQuotas.provision(admin, regions));
+    made.addAll(WriteQuotas.provision(admin, agents.values()));
     return new Outcome(topics, made, words(others), warnings);
   }
 

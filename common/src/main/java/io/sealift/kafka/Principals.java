@@ -1,6 +1,9 @@
 package io.sealift.kafka;
 
 import io.sealift.copy.RegionId;
+import java.util.Collection;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** The names of the roles in Kafka. A role's name is the common name of its client certificate. */
 public final class Principals {
@@ -21,6 +24,26 @@ public final class Principals {
 
   public static String agent(RegionId region) {
     return "agent-" + region;
+  }
+
+  /**
+   * The agents of a region that was added for the n-th time. So certificates of a removed region
+   * open nothing.
+   */
+  public static String agent(RegionId region, int generation) {
+    return agent(region) + (generation == 1 ? "" : "." + generation);
+  }
+
+  /** The users of regions that were never removed. */
+  public static Map<RegionId, String> agents(Collection<RegionId> regions) {
+    Map<RegionId, String> users = new TreeMap<>();
+    regions.forEach(region -> users.put(region, agent(region)));
+    return users;
+  }
+
+  /** Whether the name is that of the region's agents, in any generation. */
+  public static boolean isAgent(String principal, RegionId region) {
+    return principal.matches(agent(region) + "(\\.\\d+)?");
   }
 
   /** One broker. All brokers are in {@code super.users}. */

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.KafkaException;
@@ -16,19 +17,28 @@ import org.apache.kafka.common.TopicPartition;
  * The topics that a reader reads. All given names must exist. Topics with the prefix may be added
  * and deleted, but at least one must exist.
  */
-record TopicChoice(List<String> names, Optional<String> prefix) {
+record TopicChoice(Supplier<List<String>> current, Optional<String> prefix) {
   private static final Duration PATIENCE = Duration.ofSeconds(3);
 
   static TopicChoice named(Collection<String> names) {
-    return new TopicChoice(List.copyOf(names), Optional.empty());
+    List<String> fixed = List.copyOf(names);
+    return changing(() -> fixed);
+  }
+
+  static TopicChoice changing(Supplier<List<String>> names) {
+    return new TopicChoice(names, Optional.empty());
+  }
+
+  List<String> names() {
+    return current.get();
   }
 
   static TopicChoice startingWith(String prefix) {
-    return new TopicChoice(List.of(), Optional.of(prefix));
+    return new TopicChoice(List::of, Optional.of(prefix));
   }
 
   boolean includes(String topic) {
-    return prefix.map(topic::startsWith).orElseGet(() -> names.contains(topic));
+    return prefix.map(topic::startsWith).orElseGet(() -> names().contains(topic));
   }
 
   /**
@@ -39,7 +49,7 @@ record TopicChoice(List<String> names, Optional<String> prefix) {
   Set<TopicPartition> partitions(KafkaConsumer<?, ?> consumer) {
     List<List<PartitionInfo>> topics =
         prefix.isEmpty()
-            ? names.stream().map(consumer::partitionsFor).toList()
+            ? names().stream().map(consumer::partitionsFor).toList()
             : consumer.listTopics(PATIENCE).entrySet().stream()
                 .filter(topic -> includes(topic.getKey()))
                 .map(Map.Entry::getValue)
@@ -55,6 +65,6 @@ record TopicChoice(List<String> names, Optional<String> prefix) {
 
   @Override
   public String toString() {
-    return prefix.map(start -> start + "*").orElseGet(() -> String.join(", ", names));
+    return prefix.map(start -> start + "*").orElseGet(() -> String.join(", ", names()));
   }
 }

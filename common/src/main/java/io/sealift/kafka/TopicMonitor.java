@@ -3,7 +3,6 @@ package io.sealift.kafka;
 import io.sealift.copy.RegionId;
 import io.sealift.schedule.Schedule;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -11,6 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
@@ -34,7 +34,8 @@ public final class TopicMonitor implements AutoCloseable {
   private static final int PATIENCE_MILLIS = 5_000;
 
   private final KafkaHealth health;
-  private final Map<String, Set<AclOperation>> topics;
+  private final Supplier<Map<String, Set<AclOperation>>> wanted;
+  private Map<String, Set<AclOperation>> topics = Map.of();
   private final Consumer<String> recreated;
   private final Map<String, Uuid> ids = new HashMap<>();
   private final Map<String, Long> underreplicated = new ConcurrentHashMap<>();
@@ -44,10 +45,10 @@ public final class TopicMonitor implements AutoCloseable {
   private TopicMonitor(
       KafkaSettings settings,
       KafkaHealth health,
-      Map<String, Set<AclOperation>> topics,
+      Supplier<Map<String, Set<AclOperation>>> wanted,
       Consumer<String> recreated) {
     this.health = health;
-    this.topics = Map.copyOf(topics);
+    this.wanted = wanted;
     this.recreated = recreated;
     Map<String, Object> properties = settings.admin();
     properties.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, PATIENCE_MILLIS);
@@ -67,15 +68,19 @@ public final class TopicMonitor implements AutoCloseable {
       KafkaSettings settings,
       KafkaHealth health,
       String principal,
-      Collection<RegionId> regions,
+      Supplier<Set<RegionId>> regions,
       Consumer<String> recreated) {
     TopicMonitor watch =
-        new TopicMonitor(settings, health, AccessRules.topicsOf(principal, regions), recreated);
+        new TopicMonitor(
+            settings, health, () -> AccessRules.topicsOf(principal, regions.get()), recreated);
     watch.repeating.repeat(Duration.ZERO, INTERVAL, watch::look);
     return watch;
   }
 
   private void look() throws InterruptedException {
+    topics = wanted.get();
+    ids.keySet().retainAll(topics.keySet());
+    underreplicated.keySet().retainAll(topics.keySet());
     var answers =
         admin
             .get()

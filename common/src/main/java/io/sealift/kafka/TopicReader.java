@@ -17,6 +17,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
@@ -97,14 +98,7 @@ public final class TopicReader implements AutoCloseable {
       Collection<String> topics,
       KafkaHealth health,
       RecordHandler handler) {
-    return started(
-        new TopicReader(
-            settings,
-            TopicChoice.named(topics),
-            Optional.empty(),
-            Optional.empty(),
-            health,
-            handler));
+    return following(Optional.empty(), settings, () -> List.copyOf(topics), health, handler);
   }
 
   /**
@@ -123,20 +117,20 @@ public final class TopicReader implements AutoCloseable {
             handler));
   }
 
-  public static TopicReader since(
-      Instant since,
+  /**
+   * Starts to read topics whose names may change. A change is noticed within two seconds.
+   *
+   * @param since the time of the first record; empty for the beginning
+   */
+  public static TopicReader following(
+      Optional<Instant> since,
       KafkaSettings settings,
-      Collection<String> topics,
+      Supplier<List<String>> topics,
       KafkaHealth health,
       RecordHandler handler) {
     return started(
         new TopicReader(
-            settings,
-            TopicChoice.named(topics),
-            Optional.of(since),
-            Optional.empty(),
-            health,
-            handler));
+            settings, TopicChoice.changing(topics), since, Optional.empty(), health, handler));
   }
 
   /** Starts to read the journal. After a long absence, the reader reads all of it again. */
@@ -251,6 +245,7 @@ public final class TopicReader implements AutoCloseable {
   }
 
   private void read(KafkaConsumer<String, byte[]> consumer) {
+    List<String> names = topics.names();
     assign(consumer, topics.partitions(consumer));
     // Ask before the first fetch: a broker answers in order, and a fetch without new records takes
     // seconds.
@@ -258,7 +253,7 @@ public final class TopicReader implements AutoCloseable {
         caughtUp.isDone() ? Map.of() : consumer.endOffsets(positions.keySet());
     handler.readingFrom(ends);
     long lookedAt = System.nanoTime();
-    while (!isClosing() && failure == null) {
+    while (!isClosing() && failure == null && names.equals(topics.names())) {
       if (hasReached(ends)) {
         caughtUp.complete(null);
       }

@@ -1,6 +1,5 @@
 package io.sealift.kafka;
 
-import io.sealift.copy.RegionId;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -32,12 +31,12 @@ final class WriteQuotas {
    *
    * @return the new limits, in words
    */
-  static List<String> provision(Admin admin, Collection<RegionId> regions)
+  static List<String> provision(Admin admin, Collection<String> agents)
       throws InterruptedException {
     Map<ClientQuotaEntity, Map<String, Double>> present =
         AdminAnswers.value(admin.describeClientQuotas(ClientQuotaFilter.all()).entities());
     Map<String, Double> limits = new TreeMap<>(Map.of(Principals.PRODUCER, PRODUCER));
-    regions.forEach(region -> limits.put(Principals.agent(region), AGENTS));
+    agents.forEach(agent -> limits.put(agent, AGENTS));
     limits
         .keySet()
         .removeIf(user -> present.getOrDefault(user(user), Map.of()).containsKey(BYTES_PER_SECOND));
@@ -51,8 +50,8 @@ final class WriteQuotas {
   }
 
   /** Removes the limits of regions that are gone. */
-  static void remove(Admin admin, Collection<RegionId> gone) throws InterruptedException {
-    alter(admin, gone.stream().map(region -> limit(Principals.agent(region), null)));
+  static void remove(Admin admin, Collection<String> gone) throws InterruptedException {
+    alter(admin, gone.stream().map(agent -> limit(agent, null)));
   }
 
   private static void alter(Admin admin, Stream<ClientQuotaAlteration> limits)

@@ -6,6 +6,7 @@ import io.sealift.copy.AgentName;
 import io.sealift.copy.RegionId;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -119,4 +120,11 @@ public sealed interface AgentMessage extends RegionMessage {
       }
     }
   }
+
+  /**
+   * The links to all regions that the agent's region fetches from. One agent of each region sends
+   * it.
+   */
+  record LinksProbed(AgentId agentId, RegionId region, List<LinkProbe> links)
+      implements AgentMessage {}
 }

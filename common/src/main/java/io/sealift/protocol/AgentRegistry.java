@@ -7,6 +7,7 @@ import io.sealift.protocol.AgentMessage.AgentRegistered;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,9 @@ public class AgentRegistry {
 
   // The agents of each region, ordered by the time of their last registration.
   private final Map<RegionId, Map<AgentId, Heard>> regions = new TreeMap<>();
+
+  /** For a region that was removed, registrations count only after this time. */
+  private final Map<RegionId, Instant> admitted = new HashMap<>();
 
   /** An agent's last registration, and its time. */
   public record Heard(AgentRegistered agent, Instant at) {
@@ -72,6 +76,24 @@ public class AgentRegistry {
         });
   }
 
+  /** From now on, the region has no agents, whatever they send. */
+  public synchronized void removed(RegionId region) {
+    admitted.put(region, Instant.MAX);
+  }
+
+  /** Accepts later registrations of a removed region, because its name was added again. */
+  public synchronized void added(RegionId region, Instant at) {
+    admitted.replace(region, Instant.MAX, at);
+  }
+
+  public synchronized boolean isRemoved(RegionId region) {
+    return Instant.MAX.equals(admitted.get(region));
+  }
+
+  private boolean counts(Heard heard) {
+    return !heard.at().isBefore(admitted.getOrDefault(heard.agent().region(), Instant.MIN));
+  }
+
   public synchronized void left(AgentName agent) {
     regions.computeIfPresent(
         agent.region(),
@@ -82,12 +104,18 @@ public class AgentRegistry {
   }
 
   public synchronized Optional<Heard> find(AgentName agent) {
-    return Optional.ofNullable(regions.getOrDefault(agent.region(), Map.of()).get(agent.agentId()));
+    return Optional.ofNullable(regions.getOrDefault(agent.region(), Map.of()).get(agent.agentId()))
+        .filter(this::counts);
+  }
+
+  /** The regions that have had an agent. */
+  public synchronized List<RegionId> regions() {
+    return List.copyOf(regions.keySet());
   }
 
   /** Lists the region's agents, including silent ones. */
   public synchronized List<Heard> of(RegionId region) {
-    return List.copyOf(regions.getOrDefault(region, Map.of()).values());
+    return regions.getOrDefault(region, Map.of()).values().stream().filter(this::counts).toList();
   }
 
   /** Lists the region's agents that were heard within this time, ordered by id. */
@@ -103,6 +131,7 @@ public class AgentRegistry {
   public synchronized List<AgentRegistered> all() {
     return regions.values().stream()
         .flatMap(agents -> agents.values().stream())
+        .filter(this::counts)
         .map(Heard::agent)
         .sorted(
             Comparator.comparing(AgentRegistered::agentId).thenComparing(AgentRegistered::region))

@@ -58,9 +58,12 @@ public sealed interface DirectiveMessage {
   /** The only store that a region's agents may use. */
   record StoreAccepted(RegionId region, StoreId storeId, ClusterId clusterId)
       implements DirectiveMessage {
+    /** The prefix of the keys of these records. */
+    public static final String KIND = "store/";
+
     @Override
     public String key() {
-      return "store/" + region;
+      return KIND + region;
     }
   }
 
@@ -104,6 +107,12 @@ public sealed interface DirectiveMessage {
       boolean mayRotate,
       List<KeyId> needed)
       implements DirectiveMessage {
+    /** Returns the directive of a region that has no ring yet. */
+    public static KeyRingAccepted none(RegionId region) {
+      return new KeyRingAccepted(
+          region, Optional.empty(), Optional.empty(), false, false, false, List.of());
+    }
+
     @Override
     public String key() {
       return "key-ring/" + region;
@@ -141,8 +150,34 @@ public sealed interface DirectiveMessage {
   record CertificateRenewed(RegionId region, String certificate) implements DirectiveMessage {
     @Override
     public String key() {
-      
+
       return "certificate/" + region;
+    }
+  }
+
+  /** Agents refuse the agents of this region. The record is removed if the name is added again. */
+  record RegionRemoved(RegionId region) implements DirectiveMessage {
+    /** The prefix of the keys of these records. */
+    public static final String KIND = "removed/";
+
+    @Override
+    public String key() {
+      return KIND + region;
+    }
+  }
+
+  /**
+   * How a region receives from others.
+   *
+   * @param bytesPerSecond for each agent; 0 while the region receives nothing, absent without a
+   *     limit
+   * @param via the region's hub
+   */
+  record RegionDirective(RegionId region, Optional<Long> bytesPerSecond, Optional<RegionId> via)
+      implements DirectiveMessage {
+    @Override
+    public String key() {
+      return "region/" + region;
     }
   }
 }

@@ -2,6 +2,7 @@ package io.sealift.tls;
 
 import io.sealift.schedule.Schedule;
 import java.io.IOException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -50,6 +51,10 @@ public final class CertificateMonitor implements AutoCloseable {
     CertificateMonitor watch = new CertificateMonitor(files, current, clock, onReplaced);
     watch.repeating.repeat(INTERVAL, INTERVAL, watch::look);
     return watch;
+  }
+
+  public X509Certificate certificate() {
+    return current.certificate();
   }
 
   public Instant expiresAt() {

@@ -36,6 +36,8 @@ class GoldenMessageTest {
           "manifest-page.after",
           "manifests-read.last",
           "store-offered.store",
+          "region-directive.bytesPerSecond",
+          "region-directive.via",
           "key-ring-checked.givenUpAt",
           "key-ring-checked.ring",
           "key-ring-checked.backup",

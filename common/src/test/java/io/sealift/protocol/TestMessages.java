@@ -211,6 +211,8 @@ final class TestMessages {
             List.of(KEY)),
         new DirectiveMessage.KeyKnown(DESCRIBED.withoutText(), List.of(1), Optional.of(NOON)),
         new DirectiveMessage.CertificateRenewed(SOUTH, "-----BEGIN CERTIFICATE-----"),
+        new DirectiveMessage.RegionRemoved(SOUTH),
+        new DirectiveMessage.RegionDirective(SOUTH, Optional.of(65_536L), Optional.of(NORTH)),
         new DirectiveMessage.RightWithdrawn(Right.accessKey("ak-1")));
   }
 
@@ -234,6 +236,17 @@ final class TestMessages {
             7_500_000_000L,
             NOON),
         new AgentMessage.CertificateHeld(AGENT, SOUTH, "-----BEGIN CERTIFICATE-----"),
+        new AgentMessage.LinksProbed(
+            AGENT,
+            SOUTH,
+            List.of(
+                new LinkProbe(
+                    NORTH,
+                    "ab12",
+                    new Endpoint("north.example", 9102),
+                    Optional.of("no answer"),
+                    0,
+                    Optional.of(65_536L)))),
         new AgentMessage.StoreOffered(AGENT, SOUTH, Optional.of(STORE), NOON));
   }
 

@@ -5,14 +5,16 @@ import io.sealift.coordinator.api.rest.DryRun.PlannedTarget;
 import io.sealift.coordinator.job.OlderVersions;
 import io.sealift.coordinator.job.Policy;
 import io.sealift.coordinator.progress.LiveAgents;
-import io.sealift.coordinator.refusal.Refusal;
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.CopyPlan;
 import io.sealift.coordinator.rules.CopyRules;
 import io.sealift.coordinator.rules.CopyRules.Survey;
+import io.sealift.coordinator.rules.Hubs;
+import io.sealift.coordinator.state.BandwidthCalendar;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.KeyAlias;
+import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.VersionId;
@@ -25,10 +27,13 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.CopyRequest;
+import io.sealift.protocol.LinkProbe;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -77,6 +82,13 @@ record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource clock) im
             region,
             target.flatMap(CopyPlan.Target::version).map(VersionId::family),
             !bases.isEmpty());
+    List<RegionId> route = Hubs.route(state, plan.sourceSnapshots(), region);
+    Optional<Long> limit = rate(state, plan, region);
+    Optional<Long> measured =
+        agents
+            .links()
+            .between(lastSource(route), region, clock.instant())
+            .flatMap(LinkProbe::bytesPerSecond);
     long growth = growth(state, plan, bases);
     Optional<Long> transferred =
         past.transferredFor(plan.bytes() - growth).map(bytes -> bytes + growth);
@@ -87,7 +99,7 @@ record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource clock) im
             past.secondsFor(plan.bytes()),
             transferred
                 .or(() -> all.filter(bytes -> bases.isEmpty()))
-                .flatMap(bytes -> secondsToTransfer(past, plan, bytes)));
+                .flatMap(bytes -> secondsToTransfer(past, limit, measured, bytes)));
     return new PlannedTarget(
         region,
         false,
@@ -99,15 +111,59 @@ record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource clock) im
         bases.stream().findFirst().map(disk -> owner(state, plan, disk)),
         transferred,
         seconds,
-        secondsToTransfer(past, plan, plan.bytes()).map(full -> Math.max(full, seconds.orElse(0L))),
+        secondsToTransfer(past, limit, measured, plan.bytes())
+            .map(full -> Math.max(full, seconds.orElse(0L))),
         free,
         Optional.empty(),
-        Optional.ofNullable(survey.refused().get(region))
-            .map(AdmissionDryRun::problem)
-            .or(
-                () ->
-                    free.filter(bytes -> bytes < neededBytes(state, plan))
-                        .map(bytes -> tooSmall("targets[" + number + "].region", region, bytes))));
+        problem(state, survey, number, route, free),
+        route,
+        waitingReason(state, route));
+  }
+
+  private Optional<Problem> problem(
+      ClusterState state, Survey survey, int number, List<RegionId> route, Optional<Long> free) {
+    RegionId region = route.get(route.size() - 1);
+    String field = "targets[" + number + "].region";
+    return Optional.ofNullable(survey.refused().get(region))
+        .map(refusal -> new Problem(refusal.field(), refusal.code().name(), refusal.text()))
+        .or(
+            () ->
+                free.filter(bytes -> bytes < neededBytes(state, survey.plan()))
+                    .map(bytes -> tooSmall(field, region, bytes)))
+        .or(
+            () ->
+                agents
+                    .links()
+                    .whyClosed(lastSource(route), region, clock.instant())
+                    .map(why -> new Problem(field, FailureCode.SOURCE_UNREACHABLE.name(), why)));
+  }
+
+  private static RegionId lastSource(List<RegionId> route) {
+    return route.get(route.size() - 2);
+  }
+
+  private Optional<String> waitingReason(ClusterState state, List<RegionId> route) {
+    RegionId region = route.get(route.size() - 1);
+    return RegionSettings.of(state, region)
+        .calendar()
+        .whyOff(region, clock.instant())
+        .or(
+            () ->
+                Optional.of("waits for hub " + lastSource(route)).filter(why -> route.size() > 2));
+  }
+
+  /** Returns the lowest of the job's limit and the region's, when the copy starts. */
+  private Optional<Long> rate(ClusterState state, CopyPlan plan, RegionId region) {
+    BandwidthCalendar calendar = RegionSettings.of(state, region).calendar();
+    Instant now = clock.instant();
+    Instant start = calendar.isOffAt(now) ? calendar.nextChange(now).orElse(now) : now;
+    return Stream.concat(
+            plan.maxBytesPerSecond().stream(),
+            calendar
+                .rateAt(start)
+                .filter(rate -> rate > 0 && !region.equals(plan.sourceRegion()))
+                .stream())
+        .min(Comparator.naturalOrder());
   }
 
   /** Returns how much more data the source has than its older version. That data is new. */
@@ -116,10 +172,11 @@ record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource clock) im
   }
 
   /** Earlier copies may have had no rate limit, or another one. */
-  private static Optional<Long> secondsToTransfer(PastCopies past, CopyPlan plan, long bytes) {
+  private static Optional<Long> secondsToTransfer(
+      PastCopies past, Optional<Long> limit, Optional<Long> measured, long bytes) {
+    Function<Long, Long> seconds = rate -> (long) Math.ceil((double) bytes / Math.max(1, rate));
     return longer(
-        past.secondsToTransfer(bytes),
-        plan.maxBytesPerSecond().map(rate -> (long) Math.ceil((double) bytes / rate)));
+        past.secondsToTransfer(bytes).or(() -> measured.map(seconds)), limit.map(seconds));
   }
 
   private static Optional<Long> longer(Optional<Long> one, Optional<Long> other) {
@@ -133,10 +190,6 @@ record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource clock) im
         .findFirst()
         .map(ImageId::value)
         .orElse(disk.value());
-  }
-
-  private static Problem problem(Refusal refusal) {
-    return new Problem(refusal.field(), refusal.code().name(), refusal.text());
   }
 
   /** Returns the free space that an agent requires before it starts the copy. */

@@ -19,6 +19,7 @@ import io.sealift.coordinator.api.ApiSettings;
 import io.sealift.coordinator.api.agent.CiphertextBlob;
 import io.sealift.coordinator.audit.CoordinatorAudit;
 import io.sealift.coordinator.audit.KeyNames;
+import io.sealift.coordinator.certificate.ClusterCertificates;
 import io.sealift.coordinator.engine.CommandSender;
 import io.sealift.coordinator.engine.EffectMessages;
 import io.sealift.coordinator.engine.JobEngine;
@@ -34,27 +35,30 @@ import io.sealift.coordinator.job.Policy;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.progress.ProgressFeed;
+import io.sealift.coordinator.region.KafkaRegionTopics;
+import io.sealift.coordinator.region.RemovedRegions;
 import io.sealift.coordinator.request.KafkaNonceLog;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.view.Archive;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.coordinator.view.OperationWatch;
-import io.sealift.copy.Generation;
 import io.sealift.copy.IdSource;
 import io.sealift.copy.RandomIdSource;
+import io.sealift.copy.RegionId;
 import io.sealift.file.Directories;
 import io.sealift.kafka.AgentListener;
-import io.sealift.kafka.BrokerCertificates;
 import io.sealift.kafka.BrokerDisks;
 import io.sealift.kafka.KafkaHealth;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.Principals;
 import io.sealift.kafka.TopicMonitor;
-import io.sealift.kafka.TopicProvisioner;
 import io.sealift.kafka.TopicReader;
 import io.sealift.kafka.Topics;
+import io.sealift.schedule.Backoff;
+import io.sealift.schedule.Retries;
 import io.sealift.schedule.Schedule;
 import io.sealift.signature.AccessKey;
 import io.sealift.telemetry.CertificateGauges;
@@ -63,7 +67,6 @@ import io.sealift.telemetry.Telemetry;
 import io.sealift.ticket.TicketSigner;
 import io.sealift.tls.CertificateFiles;
 import io.sealift.tls.CertificateMonitor;
-import io.sealift.tls.OwnCertificate;
 import io.sealift.tls.TlsCertificate;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -73,7 +76,10 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -108,6 +114,9 @@ public final class Coordinator implements AutoCloseable {
   private final JournalMark mark;
   private final Telemetry telemetry;
   private final CoordinatorAudit audits;
+  private final Policy policy;
+  private final KafkaRegionTopics regionTopics;
+  private final ClusterCertificates certificates;
   private final CountDownLatch accounts = new CountDownLatch(1);
   private int port;
   private int metricsPort;
@@ -128,20 +137,33 @@ public final class Coordinator implements AutoCloseable {
     AuditTrail trail =
         AuditTrail.open(settings.audit(), coordinatorId, telemetry.registry(), ids, clock);
     this.audits = opened(new CoordinatorAudit(trail, KeyNames.of(view, CiphertextBlob::keyOf)));
+    RemovedRegions removals = new RemovedRegions(files.removedRegions());
+    this.policy = settings.policy(removals.read());
+    String servers = settings.kafka().bootstrapServers();
+    this.regionTopics =
+        opened(
+            new KafkaRegionTopics(
+                settings.kafka(),
+                settings.authority().flatMap(own -> own.kafkaAdmin(servers)),
+                (short) settings.replicationFactor(),
+                view,
+                removals));
+    this.certificates = opened(new ClusterCertificates(settings.authority(), servers, view, clock));
   }
 
   private void open() throws IOException, InterruptedException, TimeoutException {
     KafkaSettings kafka = settings.kafka();
     KafkaHealth health = new KafkaHealth(telemetry.registry());
-    new TopicProvisioner(kafka.admin())
-        .provision(settings.regions(), (short) settings.replicationFactor());
+    certificates.watchKafka(kafka, telemetry.registry());
+    regionTopics.prepare(List.of());
     KafkaCommandSender sender = opened(new KafkaCommandSender(kafka, ids));
     TicketSigner tickets = new TicketSigner(coordinatorId);
     JournalFollower followed = new JournalFollower(view, entity -> seen(entity, sender));
     TopicReader journal = opened(TopicReader.ofJournal(kafka, health, followed, clock));
     journal.awaitCaughtUp(JOURNAL_PATIENCE);
-    requireWholeJournal();
-    requireOwnCluster();
+    new StartChecks(settings, view, mark, sealer).run();
+    Supplier<Set<RegionId>> regions = () -> followed.regionsWith(policy.knownRegions());
+    regionTopics.prepare(regions.get());
     // The engine and the API sign tickets, so agents need the ticket key before they start.
     TicketKeyAnnouncer announcer =
         opened(
@@ -149,18 +171,25 @@ public final class Coordinator implements AutoCloseable {
     JobEngine engine = opened(startEngine(kafka, tickets, health, followed));
     announcer.stopWhen(() -> engine.failure().isPresent());
     opened(
-        TopicReader.fromBeginning(
+        TopicReader.following(
+            Optional.empty(),
             kafka,
-            settings.regions().stream().map(Topics::agents).toList(),
+            () -> regions.get().stream().map(Topics::agents).toList(),
             health,
-            new AgentListener(agents, clock, clock)));
-    opened(new ProgressFeed(progress, view::visit, clock).start(kafka, settings.regions(), health));
+            new AgentListener(agents, clock, clock)
+                .observedBy(
+                    (message, at) -> {
+                      certificates.heard(message);
+                      agents.links().heard(message, at);
+                    })));
+    opened(new ProgressFeed(progress, view::visit, clock).start(kafka, regions, health));
     KafkaArchive archive = opened(KafkaArchive.start(kafka, health));
     KafkaNonceLog nonceLog = opened(KafkaNonceLog.start(kafka, nonces, health, ids, clock));
     nonceLog.awaitCaughtUp(JOURNAL_PATIENCE);
     watch(
         kafka,
         health,
+        regions,
         topic -> {
           journal.recreated(topic);
           engine.recreated(topic);
@@ -178,7 +207,9 @@ public final class Coordinator implements AutoCloseable {
                 .or(engine::failure)
                 .or(engine::standstill)
                 .or(health::problem);
-    awaitAccounts(engine);
+    awaitAccounts(engine, regions.get());
+    regionTopics.start();
+    certificates.start(announcer::publish);
     opened(new Schedule("last-uses"))
         .repeat(LastUses.INTERVAL, LastUses.INTERVAL, () -> lastUses.record(view, sender));
     startApi(roomy(sender, kafka), archive, nonceLog, tickets, whyNotReady);
@@ -201,19 +232,16 @@ public final class Coordinator implements AutoCloseable {
     return new RoomForCommands(sender, disks::shortage, clock);
   }
 
-  private void watch(KafkaSettings kafka, KafkaHealth health, Consumer<String> replaced)
-      throws IOException {
+  private void watch(
+      KafkaSettings kafka,
+      KafkaHealth health,
+      Supplier<Set<RegionId>> regions,
+      Consumer<String> replaced) {
     MeterRegistry meters = telemetry.registry();
     TopicMonitor topics =
-        opened(
-            TopicMonitor.start(
-                kafka, health, Principals.COORDINATOR, settings.regions(), replaced));
+        opened(TopicMonitor.start(kafka, health, Principals.COORDINATOR, regions, replaced));
     meters.gauge(MetricNames.KAFKA_UNDERREPLICATED, topics, TopicMonitor::underreplicated);
-    opened(TaskLag.start(kafka, settings.regions(), meters));
-    opened(BrokerCertificates.start(kafka, meters, clock));
-    OwnCertificate.open(kafka.clientCertificate(), clock.instant())
-        .ifPresent(
-            own -> CertificateGauges.register(meters, "kafka-client", clock, own::expiresAt));
+    opened(TaskLag.start(kafka, regions, meters));
   }
 
   /**
@@ -241,13 +269,18 @@ public final class Coordinator implements AutoCloseable {
    * Waits until the administrator's account exists. In a new cluster, the owner of the engine
    * creates it. Until then, the API would refuse the administrator's signature.
    */
-  private void awaitAccounts(JobEngine engine) throws InterruptedException {
+  private void awaitAccounts(JobEngine engine, Set<RegionId> regions) throws InterruptedException {
     long deadline = System.nanoTime() + ACCOUNT_PATIENCE.toNanos();
     while (!accounts.await(ENGINE_CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
       if (engine.failure().isPresent() || System.nanoTime() - deadline > 0) {
         LOGGER.atWarn().log("serving a cluster without accounts: the engine has no owner");
         return;
       }
+    }
+    // The next owner adds a new region of the settings. A standby would wait for ever.
+    Retries retries = new Retries(Backoff.NEARBY, settings.sessionTimeout().multipliedBy(2));
+    while (!view.regions().containsAll(regions) && !retries.isOver()) {
+      retries.pause();
     }
   }
 
@@ -259,37 +292,15 @@ public final class Coordinator implements AutoCloseable {
     if (entity instanceof EngineClaim claim) {
       mark.saw(claim.generation());
     }
+    if (entity instanceof Region region) {
+      if (region.isRemoved()) {
+        agents.removed(region.region());
+      } else {
+        agents.added(region.region(), clock.instant());
+      }
+    }
     sender.seen(entity);
     operations.seen(entity);
-  }
-
-  /**
-   * Refuses to start if the journal has lost records, because the rest would look like the whole
-   * state.
-   */
-  private void requireWholeJournal() throws IOException {
-    Optional<EngineClaim> claim =
-        view.read(state -> state.find(EngineClaim.class, EngineClaim.KEY));
-    Optional<String> problem =
-        mark.problem(claim.map(EngineClaim::generation).orElse(Generation.NONE));
-    if (problem.isPresent()) {
-      throw new IOException(problem.get());
-    }
-  }
-
-  /**
-   * Refuses to join a cluster if none of its secrets can be decrypted. As the owner, this
-   * coordinator could not authenticate anyone.
-   */
-  private void requireOwnCluster() throws IOException {
-    if (!sealer.fits(view.read(state -> state.all(Account.class, Account.KIND)))) {
-      throw new IOException(
-          ("coordinator.data-directory: %s cannot decrypt the secrets of the cluster at Kafka %s;"
-                  + " copy the file from a coordinator of that cluster, or run sealift restore")
-              .formatted(
-                  new CoordinatorFiles(settings.dataDirectory()).secrets(),
-                  settings.kafka().bootstrapServers()));
-    }
   }
 
   private <T extends AutoCloseable> T opened(T part) {
@@ -297,20 +308,12 @@ public final class Coordinator implements AutoCloseable {
     return part;
   }
 
-  private Policy policy() {
-    return new Policy(
-        settings.maxTargets(),
-        settings.runningPerRegion(),
-        settings.archiveAfter(),
-        settings.catalog());
-  }
-
   private JobEngine startEngine(
       KafkaSettings kafka, TicketSigner tickets, KafkaHealth health, JournalFollower followed) {
     return JobEngine.start(
         kafka,
         new JobEngine.Member(coordinatorId, settings.sessionTimeout()),
-        () -> new JobDecider(policy(), ids),
+        () -> new JobDecider(policy, ids),
         new RecordAuthenticator(sealer, Topics.COPY_REQUESTS, lastUses),
         new EffectMessages(tickets, administrator),
         new JobEngine.EngineEnvironment(
@@ -337,14 +340,16 @@ public final class Coordinator implements AutoCloseable {
                 view, sealer, nonces, nonceLog, RefusalLimit.usual(telemetry.registry()), lastUses),
             new AccessKeyMint(sealer, ids),
             tickets,
-            new AdmissionDryRun(policy(), agents, clock),
-            policy().catalog(),
+            new AdmissionDryRun(policy, agents, clock),
+            policy.catalog(),
             settings.maxTargets(),
             operations,
             telemetry,
             audits,
             AuditReader.of(settings.audit()),
             whyNotReady,
+            regionTopics,
+            certificates,
             ids,
             clock);
     ApiSettings api = settings.api();
@@ -358,6 +363,7 @@ public final class Coordinator implements AutoCloseable {
     listen(server);
     CertificateMonitor watch = opened(CertificateMonitor.start(files, shown, clock, server::show));
     CertificateGauges.register(telemetry.registry(), "api", clock, watch::expiresAt);
+    certificates.watch(() -> Map.of("the API", watch.certificate()));
   }
 
   private void listen(ApiServer server) throws IOException, InterruptedException {

@@ -11,9 +11,12 @@ import io.sealift.config.ConfigValues;
 import io.sealift.config.ExposedPort;
 import io.sealift.coordinator.account.OldSignature;
 import io.sealift.coordinator.api.ApiSettings;
+import io.sealift.coordinator.certificate.AuthoritySettings;
+import io.sealift.coordinator.job.Policy;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.CatalogPolicy.TagInheritance;
 import io.sealift.coordinator.rules.TransferRule;
+import io.sealift.coordinator.state.Region;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.telemetry.LogFormat;
@@ -25,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -33,7 +37,7 @@ import java.util.stream.Stream;
  * @param coordinatorId unique name of the coordinator. If absent, a random id is stored in the data
  *     directory.
  * @param sessionTimeout after this time without a sign of life, another coordinator takes over
- * @param regions all regions of the cluster
+ * @param regions the first regions of the cluster
  * @param dataDirectory contains the administrator's access key and the key that encrypts secrets.
  *     All coordinators of a cluster need the same two files.
  * @param port the port of the API; 0 means any free port
@@ -64,6 +68,7 @@ public record CoordinatorSettings(
     OldSignature oldSignature,
     Optional<RegionId> kmsRegion,
     Optional<CertificateFiles> certificate,
+    Optional<AuthoritySettings> authority,
     AuditSettings audit) {
 
   private static final ConfigKey<String> ID =
@@ -82,7 +87,9 @@ public record CoordinatorSettings(
               + " less than their group.min.session.timeout.ms.");
   private static final ConfigKey<List<RegionId>> REGIONS =
       ConfigKey.required(
-          "regions", ConfigType.listOf(ConfigType.REGION), "All regions of the cluster.");
+          "regions",
+          ConfigType.listOf(ConfigType.REGION),
+          "The first regions. `sealift region add` and `region remove` change the regions later.");
   private static final ConfigKey<String> BOOTSTRAP =
       ConfigKey.required(
           "kafka.bootstrap-servers",
@@ -236,7 +243,9 @@ public record CoordinatorSettings(
 
   /** All settings, for the reference page. */
   public static final List<ConfigKey<?>> KEYS =
-      Stream.concat(OWN_KEYS.stream(), AuditSettings.KEYS.stream()).toList();
+      Stream.of(OWN_KEYS, AuthoritySettings.KEYS, AuditSettings.KEYS)
+          .flatMap(List::stream)
+          .toList();
 
   private static final CertificateSettings TLS = new CertificateSettings(CERTIFICATE, KEY);
   private static final List<ConfigCheck> CHECKS =
@@ -245,8 +254,7 @@ public record CoordinatorSettings(
           new ExposedPort(List.of(BIND), CERTIFICATE, CLEAR_TEXT),
           new ExposedPort(List.of(MetricsAddress.BIND), CERTIFICATE, CLEAR_TEXT),
           MetricsAddress.differsFrom(PORT),
-          KafkaSettings.exposure(BOOTSTRAP),
-          CoordinatorSettings::unknownRegions);
+          KafkaSettings.exposure(BOOTSTRAP));
 
   public CoordinatorSettings {
     regions = Set.copyOf(regions);
@@ -278,11 +286,22 @@ public record CoordinatorSettings(
         replicationFactor,
         DEFAULT_RESERVE,
         DEFAULT_ARCHIVE,
-        CatalogPolicy.defaults(regions),
+        CatalogPolicy.DEFAULTS,
         OldSignature.ACCEPTED,
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         AuditSettings.IN_LOG);
+  }
+
+  Policy policy(List<Region> removed) {
+    return new Policy(
+        maxTargets,
+        runningPerRegion,
+        archiveAfter,
+        catalog,
+        Stream.concat(removed.stream(), regions.stream().sorted().map(Region::configured))
+            .toList());
   }
 
   ApiSettings api() {
@@ -309,38 +328,44 @@ public record CoordinatorSettings(
         oldSignature,
         kmsRegion,
         certificate,
+        authority,
         otherAudit);
   }
 
-  /** Reports unknown regions. A misspelled region would otherwise not require encryption. */
-  private static List<String> unknownRegions(ConfigValues values) {
-    Stream<RegionId> encrypted = values.find(ENCRYPTED_REGIONS).orElse(List.of()).stream();
-    Stream<RegionId> linked =
-        values.find(TRANSFER).orElse(List.of()).stream().flatMap(TransferRule::regions);
-    return Stream.of(
-            unknown(values, ENCRYPTED_REGIONS, encrypted),
-            unknown(values, TRANSFER, linked),
-            unknown(values, KMS_REGION, values.find(KMS_REGION).stream()))
-        .flatMap(problems -> problems)
-        .toList();
-  }
-
-  private static Stream<String> unknown(
-      ConfigValues values, ConfigKey<?> key, Stream<RegionId> given) {
-    Optional<List<RegionId>> known = values.find(REGIONS);
-    return given
-        .filter(region -> known.isPresent() && !known.get().contains(region))
-        .map(region -> "%s: %s is not in regions".formatted(key.name(), region));
+  /**
+   * Names a setting with an unknown region. A misspelled one would otherwise not require
+   * encryption.
+   */
+  Optional<String> unknownRegion(Predicate<RegionId> isInJournal) {
+    Map<ConfigKey<?>, Stream<RegionId>> named =
+        Map.of(
+            ENCRYPTED_REGIONS,
+            catalog.encryptedRegions().stream(),
+            TRANSFER,
+            catalog.transfers().stream().flatMap(TransferRule::regions),
+            KMS_REGION,
+            kmsRegion.stream());
+    return named.entrySet().stream()
+        .flatMap(
+            setting ->
+                setting
+                    .getValue()
+                    .filter(isInJournal.or(regions::contains).negate())
+                    .map(
+                        region ->
+                            "%s: %s is no region of the cluster"
+                                .formatted(setting.getKey().name(), region)))
+        .sorted()
+        .findFirst();
   }
 
   private static CatalogPolicy catalog(ConfigValues values) {
-    CatalogPolicy defaults = CatalogPolicy.defaults(Set.copyOf(values.get(REGIONS)));
+
     return new CatalogPolicy(
-        defaults.regions(),
         values.get(INHERIT_TAGS) ? TagInheritance.INHERITED : TagInheritance.OWN_ONLY,
         values.get(MAX_IMAGE).bytes(),
         values.get(MAX_IMAGES),
-        defaults.maxShares(),
+        CatalogPolicy.DEFAULTS.maxShares(),
         Set.copyOf(values.find(ENCRYPTED_REGIONS).orElse(List.of())),
         values.get(TRANSFER));
   }
@@ -374,6 +399,7 @@ public record CoordinatorSettings(
         values.get(OLD_SIGNATURE) ? OldSignature.ACCEPTED : OldSignature.REFUSED,
         values.find(KMS_REGION),
         TLS.read(values),
+        AuthoritySettings.of(values),
         AuditSettings.of(values));
   }
 }

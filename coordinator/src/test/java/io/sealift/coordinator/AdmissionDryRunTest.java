@@ -16,6 +16,7 @@ import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.TestRegions;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
@@ -51,7 +52,7 @@ class AdmissionDryRunTest {
   private static final SnapshotId SOURCE = new SnapshotId("s-1");
   private static final long STORED = 1000;
 
-  private final ClusterState state = new ClusterState();
+  private final ClusterState state = TestRegions.state(EAST, WEST, SOUTH);
   private final LiveAgents agents = new LiveAgents();
   private final AdmissionDryRun dryRun =
       new AdmissionDryRun(Policy.defaults(Set.of(EAST, WEST, SOUTH)), agents, () -> NOW);
@@ -246,7 +247,8 @@ class AdmissionDryRunTest {
             0,
             1,
             NOW.minusSeconds(10),
-            Transfer.AUTO));
+            Transfer.AUTO,
+            Optional.empty()));
     put(
         new CopyJob(
             new CopyJobId("j-2"),

@@ -7,6 +7,7 @@ import io.sealift.config.ConfigException;
 import io.sealift.copy.RegionId;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -111,17 +112,22 @@ class CoordinatorSettingsTest {
                 .catalog()
                 .encrypts(new RegionId("north")))
         .isTrue();
-    assertThatThrownBy(
-            () ->
-                read("kafka.bootstrap-servers = localhost:9092", "copy.encrypted-regions = nroth"))
-        .hasMessage("copy.encrypted-regions: nroth is not in regions");
+    for (String line :
+        List.of(
+            "copy.encrypted-regions = nroth",
+            "copy.transfer = north>nroth=plain",
+            "api.kms-region = nroth")) {
+      CoordinatorSettings settings = read("kafka.bootstrap-servers = localhost:9092", line);
+      assertThat(settings.unknownRegion(region -> false))
+          .contains(line.replaceFirst(" =.*", ": nroth is no region of the cluster"));
+      assertThat(settings.unknownRegion(new RegionId("nroth")::equals)).isEmpty();
+    }
   }
 
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       value = {
-        "north>nroth=plain | nroth is not in regions",
         "quick | must be one of auto, plain, compact, full",
         "Bank=plain | 'account id must be 1 to 40 lower-case letters, digits or inner hyphens'"
       })

@@ -13,10 +13,12 @@ import io.sealift.agent.grant.GrantedKeys;
 import io.sealift.agent.grant.SourceClient;
 import io.sealift.agent.grant.SourceManifests;
 import io.sealift.agent.importexport.ImportExportDirectory;
+import io.sealift.agent.intake.RemovalListener;
 import io.sealift.agent.kms.CachedKeys;
 import io.sealift.agent.kms.KeyCache;
 import io.sealift.agent.kms.KeyWork;
 import io.sealift.agent.kms.Kms;
+import io.sealift.agent.link.LinkProbes;
 import io.sealift.agent.pull.Links;
 import io.sealift.agent.pull.Sources;
 import io.sealift.agent.server.AnnouncementHandler;
@@ -54,6 +56,8 @@ import io.sealift.copy.RandomIdSource;
 import io.sealift.delta.PageIndexes;
 import io.sealift.http.BlockConnection;
 import io.sealift.kafka.AgentListener;
+import io.sealift.kafka.RecordAge;
+import io.sealift.kafka.RecordHandler;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.AgentRegistry;
 import io.sealift.protocol.Endpoint;
@@ -144,7 +148,7 @@ final class AgentServices implements AutoCloseable {
             reporter.hint(new DamageSuspected(settings.agentId(), settings.region(), id, segment));
     CommittedSnapshots snapshots =
         new CommittedSnapshots(settings.region(), store, keys, suspicions);
-    this.exchange = exchange(settings);
+    this.exchange = AgentTasks.openExchange(settings);
 
     AttemptMetrics metrics = new AttemptMetrics(telemetry.registry());
     UnfinishedSnapshots unfinished = new UnfinishedSnapshots(settings.region(), store, keys);
@@ -179,7 +183,8 @@ final class AgentServices implements AutoCloseable {
             telemetry.registry());
     AgentGauges.register(telemetry.registry(), this::space, certificate, selfTest, clock);
     RegionAgentSettings.Ports ports = settings.ports();
-    this.blockEndpoint = endpoint(blockServer.listen(settings.bindHost(), ports.block()));
+    this.blockEndpoint =
+        endpoint(blockServer.listen(settings.bindHost(), ports.block()), ports.advertisedBlock());
     this.controlServer =
         new ControlServer(
             vertx,
@@ -187,7 +192,9 @@ final class AgentServices implements AutoCloseable {
             new ControlServer.Handlers(gate, snapshots, kms, exchange),
             transfers,
             blockEndpoint);
-    this.controlEndpoint = endpoint(controlServer.listen(settings.bindHost(), ports.control()));
+    this.controlEndpoint =
+        endpoint(
+            controlServer.listen(settings.bindHost(), ports.control()), ports.advertisedControl());
     this.management = management(telemetry, ready);
   }
 
@@ -242,19 +249,9 @@ final class AgentServices implements AutoCloseable {
     };
   }
 
-  private static Optional<ImportExportDirectory> exchange(RegionAgentSettings settings)
-      throws StoreException {
-    if (settings.exchange().isEmpty()) {
-      return Optional.empty();
-    }
-    RegionAgentSettings.ImportExport wanted = settings.exchange().get();
-    return Optional.of(
-        ImportExportDirectory.open(
-            wanted.directory(), settings.storeDirectory(), settings.agentId(), wanted.converter()));
-  }
-
-  private Endpoint endpoint(Future<Integer> listening) {
-    return new Endpoint(settings.advertisedHost(), Futures.await(listening, "open a port"));
+  private Endpoint endpoint(Future<Integer> listening, Optional<Integer> advertised) {
+    return new Endpoint(
+        settings.advertisedHost(), advertised.orElse(Futures.await(listening, "open a port")));
   }
 
   /**
@@ -294,12 +291,20 @@ final class AgentServices implements AutoCloseable {
     return links;
   }
 
+  LinkProbes linkProbes(AgentName own) {
+    return new LinkProbes(own, sources, directives::fetchesFrom, links::rateFrom);
+  }
+
   AgentRegistry agents() {
     return agents;
   }
 
   AgentListener agentListener() {
     return new AgentListener(agents, steady, clock);
+  }
+
+  RecordHandler removalListener(RecordHandler next) {
+    return new RemovalListener(agents, steady, new RecordAge(clock), next);
   }
 
   TicketVerifier tickets() {

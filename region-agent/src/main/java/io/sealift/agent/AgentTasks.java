@@ -12,6 +12,7 @@ import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.snapshot.OlderSnapshots;
 import io.sealift.agent.snapshot.UnfinishedSnapshots;
 import io.sealift.agent.store.SegmentStore;
+import io.sealift.agent.store.StoreException;
 import io.sealift.agent.task.ChangeKey;
 import io.sealift.agent.task.CommitTarget;
 import io.sealift.agent.task.CopySegment;
@@ -66,5 +67,17 @@ record AgentTasks(
             TaskMessage.ReadManifests.class,
             work -> new ReadManifests(store, catalog.on(work), committed.on(work)))
         .with(TaskMessage.ChangeKey.class, work -> new ChangeKey(catalog.on(work)));
+  }
+
+  /** Opens the exchange directory, if the settings name one. */
+  static Optional<ImportExportDirectory> openExchange(RegionAgentSettings settings)
+      throws StoreException {
+    if (settings.exchange().isEmpty()) {
+      return Optional.empty();
+    }
+    RegionAgentSettings.ImportExport wanted = settings.exchange().get();
+    return Optional.of(
+        ImportExportDirectory.open(
+            wanted.directory(), settings.storeDirectory(), settings.agentId(), wanted.converter()));
   }
 }

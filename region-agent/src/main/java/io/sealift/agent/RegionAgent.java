@@ -13,10 +13,12 @@ import io.sealift.agent.kms.MonitoredKms;
 import io.sealift.agent.kms.local.KnownKeys;
 import io.sealift.agent.kms.local.LocalKms;
 import io.sealift.agent.kms.local.RegionKeyRing;
+import io.sealift.agent.link.LinkProbes;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.file.StoreMarker;
 import io.sealift.audit.AuditTrail;
 import io.sealift.copy.AgentName;
+import io.sealift.copy.FailureCode;
 import io.sealift.copy.RandomIdSource;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.KafkaHealth;
@@ -39,6 +41,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -73,6 +76,7 @@ public final class RegionAgent implements AutoCloseable {
   private final List<TopicReader> readers = new ArrayList<>();
   private final TaskConsumer tasks;
   private final Heartbeat heartbeat;
+  private final LinkProbes probes;
   private final Optional<CertificateRenewal> renewal;
   // The other timers read the store, so they may hang together with an attempt.
   private final Schedule stalls = new Schedule("stalls");
@@ -119,6 +123,7 @@ public final class RegionAgent implements AutoCloseable {
             health,
             telemetry.registry());
     AgentName name = new AgentName(settings.region(), settings.agentId());
+    this.probes = services.linkProbes(name);
     this.renewal = certificate.map(own -> new CertificateRenewal(name, own, reporter, clock));
     this.heartbeat =
         new Heartbeat(
@@ -207,14 +212,15 @@ public final class RegionAgent implements AutoCloseable {
                 settings.kafka(),
                 List.of(Topics.DIRECTIVES),
                 health,
-                new DirectiveListener(
-                        services.tickets(),
-                        services.directives(),
-                        services.admission(),
-                        knownKeys,
-                        time,
-                        Clock.systemUTC())
-                    .observedBy(message -> renewal.ifPresent(own -> own.heard(message)))));
+                services.removalListener(
+                    new DirectiveListener(
+                            services.tickets(),
+                            services.directives(),
+                            services.admission(),
+                            knownKeys,
+                            time,
+                            Clock.systemUTC())
+                        .observedBy(message -> renewal.ifPresent(own -> own.heard(message))))));
     TopicReader agents =
         reading(
             TopicReader.fromBeginningOfAll(
@@ -225,21 +231,26 @@ public final class RegionAgent implements AutoCloseable {
     awaitCaughtUp(control, Topics.DIRECTIVES);
     awaitCaughtUp(agents, Topics.addresses(settings.region()));
     RegionId region = settings.region();
+    if (services.agents().isRemoved(region)) {
+      throw new StoreException(FailureCode.REGION_REMOVED, removal(region));
+    }
     watch =
         TopicMonitor.start(
             settings.kafka(),
             health,
             Principals.agent(region),
-            List.of(region),
+            () -> Set.of(region),
             topic -> {
               readers.forEach(reader -> reader.recreated(topic));
               tasks.recreated(topic);
             });
     awaitStoreAndKeyRing();
     heartbeat.start();
+    probes.start(reporter::report);
     renewal.ifPresent(CertificateRenewal::start);
     Duration second = RunningAttempts.WATCH_INTERVAL;
     stalls.repeat(second, second, () -> services.watch(settings.limits().stallTimeout()));
+    stalls.repeat(second, second, () -> stopIfRemoved(region));
     tasks.start();
     services.startHousekeeping(this::storeLost);
     ready.set(true);
@@ -249,6 +260,19 @@ public final class RegionAgent implements AutoCloseable {
         .addKeyValue("region", settings.region())
         .addKeyValue("management", services.managementEndpoint())
         .log("region agent ready");
+  }
+
+  private void stopIfRemoved(RegionId region) {
+    if (services.agents().isRemoved(region) && ready.compareAndSet(true, false)) {
+      tasks.stop();
+      services.stop();
+      failure.complete(removal(region));
+    }
+  }
+
+  private static String removal(RegionId region) {
+    return "region %1$s was removed from the cluster; to use it again: sealift region add %1$s"
+        .formatted(region);
   }
 
   private TopicReader reading(TopicReader reader) {
@@ -327,6 +351,7 @@ public final class RegionAgent implements AutoCloseable {
     }
     tasks.close();
     stalls.close();
+    probes.close();
     // Not earlier: other agents refuse requests from an agent that is not registered.
     heartbeat.close();
     if (watch != null) {

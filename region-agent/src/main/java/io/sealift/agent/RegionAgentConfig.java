@@ -95,6 +95,16 @@ public final class RegionAgentConfig {
           ConfigType.integer(0, MAX_PORT),
           "0",
           "Port for data keys, uploads and downloads. 0 means any free port.");
+  private static final ConfigKey<Integer> ADVERTISED_BLOCK_PORT =
+      ConfigKey.optional(
+          "agent.advertised-block-port",
+          ConfigType.integer(1, MAX_PORT),
+          "The port that a router forwards to the block port. Default: that port itself.");
+  private static final ConfigKey<Integer> ADVERTISED_CONTROL_PORT =
+      ConfigKey.optional(
+          "agent.advertised-control-port",
+          ConfigType.integer(1, MAX_PORT),
+          "The port that a router forwards to the control port. Default: that port itself.");
   private static final ConfigKey<Integer> MANAGEMENT_PORT =
       ConfigKey.withDefault(
           "agent.management-port",
@@ -168,6 +178,8 @@ public final class RegionAgentConfig {
           ADVERTISED,
           BLOCK_PORT,
           CONTROL_PORT,
+          ADVERTISED_BLOCK_PORT,
+          ADVERTISED_CONTROL_PORT,
           MANAGEMENT_PORT,
           MANAGEMENT_BIND,
           MANAGEMENT_CERTIFICATE,
@@ -218,7 +230,11 @@ public final class RegionAgentConfig {
         values.get(BIND),
         values.find(ADVERTISED).orElse(values.get(BIND)),
         new RegionAgentSettings.Ports(
-            values.get(BLOCK_PORT), values.get(CONTROL_PORT), values.get(MANAGEMENT_PORT)),
+            values.get(BLOCK_PORT),
+            values.get(CONTROL_PORT),
+            values.get(MANAGEMENT_PORT),
+            values.find(ADVERTISED_BLOCK_PORT),
+            values.find(ADVERTISED_CONTROL_PORT)),
         new RegionAgentSettings.Limits(
             values.get(SLOTS) == 0 ? defaults.slots() : values.get(SLOTS),
             defaults.sweepPeriod(),

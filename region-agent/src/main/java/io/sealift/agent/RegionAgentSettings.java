@@ -49,9 +49,16 @@ public record RegionAgentSettings(
    */
   public record Management(String bindHost, Optional<CertificateFiles> certificate) {}
 
-  /** The ports to listen on; 0 means any free port. */
-  public record Ports(int block, int control, int management) {
-    public static final Ports ANY = new Ports(0, 0, 0);
+  /**
+   * The ports to listen on, where 0 means any free port, and those that a router forwards to them.
+   */
+  public record Ports(
+      int block,
+      int control,
+      int management,
+      Optional<Integer> advertisedBlock,
+      Optional<Integer> advertisedControl) {
+    public static final Ports ANY = new Ports(0, 0, 0, Optional.empty(), Optional.empty());
   }
 
   /**

@@ -18,6 +18,11 @@ public record CoordinatorFiles(Path directory) {
     return directory.resolve("administrator.env");
   }
 
+  /** The directory that names the removed regions. */
+  public Path removedRegions() {
+    return directory.resolve("removed-regions");
+  }
+
   /** The newest generation of the journal that the coordinator has seen. */
   public Path journalMark() {
     return directory.resolve("journal.generation");

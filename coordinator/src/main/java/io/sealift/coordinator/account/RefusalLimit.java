@@ -2,6 +2,8 @@ package io.sealift.coordinator.account;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.sealift.coordinator.refusal.Reason;
+import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.telemetry.MetricNames;
 import java.time.Instant;
 import java.util.HashMap;
@@ -41,11 +43,16 @@ public final class RefusalLimit {
   }
 
   /** Counts a refusal. Returns it, or above the limit one without the reason. */
-public RefusedException counted(RefusedException refusal, String address, Instant now) {
-return count(address, now) ? refusal : new RefusedException(Reason.TOO_MANY_REQUESTS, "authorization", "too many failed attempts from this address, try again in a minute");
-}
+  public RefusedException counted(RefusedException refusal, String address, Instant now) {
+    return count(address, now)
+        ? refusal
+        : new RefusedException(
+            Reason.TOO_MANY_REQUESTS,
+            "authorization",
+            "too many failed attempts from this address, try again in a minute");
+  }
 
-/** Counts a refusal. Returns whether the address is still within its limit. */
+  /** Counts a refusal. Returns whether the address is still within its limit. */
   public boolean count(String address, Instant now) {
     int count = increment(address, Math.floorDiv(now.getEpochSecond(), MINUTE_SECONDS));
     refusals.increment();

@@ -19,6 +19,7 @@ import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.api.http.SessionCookie;
 import io.sealift.coordinator.api.rest.AccountsResource;
 import io.sealift.coordinator.api.rest.AuditResource;
+import io.sealift.coordinator.api.rest.CertificatesResource;
 import io.sealift.coordinator.api.rest.DownloadsResource;
 import io.sealift.coordinator.api.rest.ExportsResource;
 import io.sealift.coordinator.api.rest.FamiliesResource;
@@ -26,12 +27,14 @@ import io.sealift.coordinator.api.rest.HealthResource;
 import io.sealift.coordinator.api.rest.ImagesResource;
 import io.sealift.coordinator.api.rest.ImportsResource;
 import io.sealift.coordinator.api.rest.JobsResource;
+import io.sealift.coordinator.api.rest.JoinResource;
 import io.sealift.coordinator.api.rest.KeyTrials;
 import io.sealift.coordinator.api.rest.KeysResource;
 import io.sealift.coordinator.api.rest.OpenApiResource;
 import io.sealift.coordinator.api.rest.OperationsResource;
 import io.sealift.coordinator.api.rest.QuotasResource;
 import io.sealift.coordinator.api.rest.RebuildResource;
+import io.sealift.coordinator.api.rest.RegionChangesResource;
 import io.sealift.coordinator.api.rest.RegionsResource;
 import io.sealift.coordinator.api.rest.RepairResource;
 import io.sealift.coordinator.api.rest.ResourceGroupsResource;
@@ -43,6 +46,7 @@ import io.sealift.coordinator.api.rest.TokensResource;
 import io.sealift.coordinator.api.rest.TransferOffers;
 import io.sealift.coordinator.api.rest.VmDisksResource;
 import io.sealift.coordinator.view.CatalogReader;
+import io.sealift.coordinator.view.ClusterView;
 import io.sealift.coordinator.view.FamilyReader;
 import io.sealift.coordinator.view.JobLookup;
 import io.sealift.coordinator.view.JobReader;
@@ -191,7 +195,6 @@ public final class ApiServer implements AutoCloseable {
                 commands,
                 services.operations(),
                 new AgentKeyUses(calls),
-                services.catalogPolicy().regions(),
                 settings.kmsRegion()));
     return new RpcServer(
         pipeline,
@@ -203,14 +206,8 @@ public final class ApiServer implements AutoCloseable {
   private void addResources(
       Routes routes, ApiServices services, AgentCalls calls, AgentUploads uploads) {
     CatalogReader catalog = new CatalogReader(services.progress(), services.agents());
-    JobReader jobs =
-        new JobReader(
-            services.progress(),
-            region -> services.agents().isAlive(region, services.clock().instant()),
-            QUEUE_PICTURE_AGE);
-    RegionReader regions =
-        new RegionReader(
-            services.catalogPolicy().regions(), services.agents(), services.progress());
+    JobReader jobs = new JobReader(services.progress(), services.agents(), QUEUE_PICTURE_AGE);
+
     Commands commands = new Commands(services.commands(), workers);
     TransferOffers offers =
         new TransferOffers(
@@ -218,8 +215,7 @@ public final class ApiServer implements AutoCloseable {
     new ImagesResource(services.view(), catalog, commands, services.clock()).addTo(routes);
     new DownloadsResource(services.view(), offers, services.clock()).addTo(routes);
     new SharesResource(services.view(), commands).addTo(routes);
-    new VmDisksResource(services.view(), commands, new AgentKeyUses(calls), regions.regions())
-        .addTo(routes);
+    new VmDisksResource(services.view(), commands, new AgentKeyUses(calls)).addTo(routes);
     AgentFiles files = new AgentFiles(calls);
     new ExportsResource(services.view(), commands, files).addTo(routes);
     KeyTrials keyTrials = new KeyTrials(new AgentKeyTrials(calls));
@@ -246,15 +242,31 @@ public final class ApiServer implements AutoCloseable {
         .addTo(routes);
     new ResourceGroupsResource(services.view(), commands, services.ids()).addTo(routes);
     new AuditResource(services.auditLog()).addTo(routes);
-    new RegionsResource(services.view(), regions, services.maxTargets(), services.clock())
-        .addTo(routes);
+    addRegions(routes, services, commands);
     new RebuildResource(commands).addTo(routes);
-    new RestoreResource(services.view(), commands, regions.regions()).addTo(routes);
+    new RestoreResource(services.view(), commands).addTo(routes);
     new RepairResource(commands).addTo(routes);
     new OperationsResource(services.view(), catalog, services.archive()).addTo(routes);
     new TokensResource(services.authenticator().tokens(), services.clock()).addTo(routes);
     new OpenApiResource().addTo(routes);
     new HealthResource(services.whyNotReady()).addTo(routes);
+  }
+
+  private static void addRegions(Routes routes, ApiServices services, Commands commands) {
+    ClusterView view = services.view();
+    RegionReader regions = new RegionReader(services.agents(), services.progress());
+    new RegionsResource(view, regions, services.maxTargets(), services.clock()).addTo(routes);
+    new RegionChangesResource(view, services.regionTopics(), commands).addTo(routes);
+    new CertificatesResource(view, services.certificates(), commands, services.clock())
+        .addTo(routes);
+    new JoinResource(
+            view,
+            services.certificates(),
+            regions,
+            commands,
+            services.authenticator().refusals(),
+            services.clock())
+        .addTo(routes);
   }
 
   private static HttpServerOptions options(ApiSettings settings) {

@@ -5,9 +5,11 @@ import io.sealift.coordinator.account.AccessKeyMint;
 import io.sealift.coordinator.account.Authenticator;
 import io.sealift.coordinator.api.rest.DryRun;
 import io.sealift.coordinator.audit.CoordinatorAudit;
+import io.sealift.coordinator.certificate.ClusterCertificates;
 import io.sealift.coordinator.engine.CommandSender;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
+import io.sealift.coordinator.region.RegionTopics;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.view.Archive;
 import io.sealift.coordinator.view.ClusterView;
@@ -42,5 +44,7 @@ public record ApiServices(
     CoordinatorAudit audits,
     Optional<AuditReader> auditLog,
     Supplier<Optional<String>> whyNotReady,
+    RegionTopics regionTopics,
+    ClusterCertificates certificates,
     IdSource ids,
     InstantSource clock) {}

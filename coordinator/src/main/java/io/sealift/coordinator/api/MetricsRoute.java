@@ -18,7 +18,6 @@ final class MetricsRoute {
             services.view(),
             services.agents(),
             services.progress(),
-            services.catalogPolicy().regions(),
             services.telemetry().registry());
     return routes.open(
         "/metrics",

@@ -5,12 +5,14 @@ import io.sealift.coordinator.engine.GenerationGate;
 import io.sealift.coordinator.engine.JournalCodec;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.copy.Generation;
 import io.sealift.protocol.MessageFormatException;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -28,6 +30,7 @@ public final class JournalSummary {
   private final Set<String> fatal = new HashSet<>();
 
   private final Map<String, Account> accounts = new HashMap<>();
+  private final Map<String, Region> regions = new TreeMap<>();
   private @Nullable Instant createdAt;
   private boolean unconfirmed;
 
@@ -52,6 +55,8 @@ public final class JournalSummary {
     if (entity.orElse(null) instanceof Account account
         && account.accountId().equals(Account.FIRST_ADMINISTRATOR)) {
       createdAt = account.createdAt();
+    } else if (entity.orElse(null) instanceof Region region) {
+      regions.put(key, region);
     } else if (key.equals(Restore.KEY)) {
       unconfirmed = entity.orElse(null) instanceof Restore restore && !restore.confirmed();
     }
@@ -99,6 +104,11 @@ public final class JournalSummary {
    */
   public Optional<Instant> createdAt() {
     return Optional.ofNullable(createdAt);
+  }
+
+  /** The regions that are not removed. */
+  public List<Region> regions() {
+    return regions.values().stream().filter(region -> !region.isRemoved()).toList();
   }
 
   /** Whether a restore waits for its confirmation. */

@@ -10,6 +10,7 @@ import io.sealift.kafka.ClusterProvisioner;
 import io.sealift.kafka.FetchMonitor;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.LoneConsumer;
+import io.sealift.kafka.Principals;
 import io.sealift.kafka.Topics;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
@@ -151,13 +152,15 @@ public record JournalTopic(KafkaSettings settings) {
   /**
    * Deletes the journal and creates an empty one. Also creates all missing topics and access rules,
    * as a new Kafka needs them. This needs the rights of a super user.
+   *
+   * @param allowed the configured regions among them, whose agents get access at once
    */
-  public void recreate(Collection<RegionId> regions, short replicas)
+  public void recreate(Collection<RegionId> regions, Collection<RegionId> allowed, short replicas)
       throws IOException, InterruptedException {
     ClusterProvisioner provisioner = new ClusterProvisioner(settings);
     try {
       List<String> unused = provisioner.deleteJournal();
-      provisioner.provision(regions, replicas);
+      provisioner.provision(regions, Principals.agents(allowed), replicas);
     } catch (IOException e) {
       if (e.getCause() instanceof AuthorizationException refused) {
         throw failure("create", refused);

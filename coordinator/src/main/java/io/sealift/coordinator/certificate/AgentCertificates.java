@@ -1,34 +1,53 @@
 package io.sealift.coordinator.certificate;
 
+import io.sealift.copy.AgentName;
+import io.sealift.copy.RegionId;
+import io.sealift.protocol.AgentMessage;
+import io.sealift.tls.Expiry;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
 /**
- * The certificates that agents have shown. A hostile region can neither fill the memory nor keep the
- * authority busy: each region has two places. Thread-safe.
+ * The certificates that agents have shown. A hostile region can neither fill the memory nor keep
+ * the authority busy: each region has two places. Thread-safe.
  */
 final class AgentCertificates {
-private static final Duration SILENCE = AgentMessage.CertificateHeld.INTERVAL.multipliedBy(2);
+  private static final Duration SILENCE = AgentMessage.CertificateHeld.INTERVAL.multipliedBy(2);
 
-record Held(AgentName agent, X509Certificate certificate, Instant heardAt) {}
+  record Held(AgentName agent, X509Certificate certificate, Instant heardAt) {}
 
-private final Map<RegionId, Held> earliest = new TreeMap<>();
-private final Map<RegionId, Held> waiting = new HashMap<>();
+  private final Map<RegionId, Held> earliest = new TreeMap<>();
+  private final Map<RegionId, Held> waiting = new HashMap<>();
 
-synchronized void heard(Held held) {
-earliest.merge(held.agent().region(), held, AgentCertificates::moreUrgent);
-waiting.merge(held.agent().region(), held, AgentCertificates::moreUrgent);
-}
+  synchronized void heard(Held held) {
+    earliest.merge(held.agent().region(), held, AgentCertificates::moreUrgent);
+    waiting.merge(held.agent().region(), held, AgentCertificates::moreUrgent);
+  }
 
-private static Held moreUrgent(Held old, Held fresh) {
-boolean isOutdated = old.agent().equals(fresh.agent()) || old.heardAt().plus(SILENCE).isBefore(fresh.heardAt());
-return isOutdated || Expiry.of(fresh.certificate()).isBefore(Expiry.of(old.certificate())) ? fresh : old;
-}
+  private static Held moreUrgent(Held old, Held fresh) {
+    boolean isOutdated =
+        old.agent().equals(fresh.agent()) || old.heardAt().plus(SILENCE).isBefore(fresh.heardAt());
+    return isOutdated || Expiry.of(fresh.certificate()).isBefore(Expiry.of(old.certificate()))
+        ? fresh
+        : old;
+  }
 
-/** For each region, the certificate that expires first. It stays while the whole region is silent. */
-synchronized List<Held> earliest() { return List.copyOf(earliest.values()); }
+  /**
+   * For each region, the certificate that expires first. It stays while the whole region is silent.
+   */
+  synchronized List<Held> earliest() {
+    return List.copyOf(earliest.values());
+  }
 
-/** The same among those that were shown since the last call. */
-synchronized List<Held> takeWaiting() {
-List<Held> taken = List.copyOf(waiting.values());
-waiting.clear();
-return taken;
-}
+  /** The same among those that were shown since the last call. */
+  synchronized List<Held> takeWaiting() {
+    List<Held> taken = List.copyOf(waiting.values());
+    waiting.clear();
+    return taken;
+  }
 }

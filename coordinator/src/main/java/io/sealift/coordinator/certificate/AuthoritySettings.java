@@ -1,5 +1,18 @@
 package io.sealift.coordinator.certificate;
 
+import io.sealift.authority.CertificateDirectory;
+import io.sealift.authority.RoleCertificate;
+import io.sealift.config.ConfigKey;
+import io.sealift.config.ConfigType;
+import io.sealift.config.ConfigValues;
+import io.sealift.kafka.KafkaSettings;
+import io.sealift.kafka.Principals;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
 /**
  * The settings of the online authority.
  *
@@ -8,19 +21,47 @@ package io.sealift.coordinator.certificate;
  * @param joinUrl the coordinator's address for new sites
  */
 public record AuthoritySettings(Path directory, Duration lifetime, Optional<String> joinUrl) {
-public static final ConfigKey<Path> DIRECTORY = ConfigKey.optional("authority.directory", ConfigType.PATH,
- "Directory of `sealift init certificates`, with the authority's key. With it, sites join by token, and the certificates of agents and in this directory renew themselves.");
-public static final ConfigKey<Duration> LIFETIME = ConfigKey.withDefault("authority.certificate-lifetime", ConfigType.duration(Duration.ofMinutes(1), Duration.ofDays(825)), "365d",
- "How long new certificates are valid. They are renewed after a third of this time.");
-public static final ConfigKey<String> JOIN_URL = ConfigKey.optional("authority.join-url", ConfigType.TEXT,
- "Address of the API for `sealift join`, without a proxy that ends TLS. Default: the address that the administrator uses.");
+  public static final ConfigKey<Path> DIRECTORY =
+      ConfigKey.optional(
+          "authority.directory",
+          ConfigType.PATH,
+          "Directory of `sealift init certificates`, with the authority's key. With it, sites join"
+              + " by token, and the certificates of agents and in this directory renew themselves."
+              + " With its `admin` certificate, the coordinator creates topics and access rules.");
+  public static final ConfigKey<Duration> LIFETIME =
+      ConfigKey.withDefault(
+          "authority.certificate-lifetime",
+          ConfigType.duration(Duration.ofMinutes(1), Duration.ofDays(825)),
+          "365d",
+          "How long new certificates are valid. They are renewed after a third of this time.");
+  public static final ConfigKey<String> JOIN_URL =
+      ConfigKey.optional(
+          "authority.join-url",
+          ConfigType.TEXT,
+          "Address of the API for `sealift join`, without a proxy that ends TLS. Default: the"
+              + " address that the administrator uses.");
 
-public static final List<ConfigKey<?>> KEYS = List.of(DIRECTORY, LIFETIME, JOIN_URL);
+  public static final List<ConfigKey<?>> KEYS = List.of(DIRECTORY, LIFETIME, JOIN_URL);
 
-/** Empty if the operator keeps the authority elsewhere. */
-public static Optional<AuthoritySettings> of(ConfigValues values) {
-return values.find(DIRECTORY).map(directory -> new AuthoritySettings(directory, values.get(LIFETIME), values.find(JOIN_URL)));
-}
+  /** Empty if the operator keeps the authority elsewhere. */
+  public static Optional<AuthoritySettings> of(ConfigValues values) {
+    return values
+        .find(DIRECTORY)
+        .map(
+            directory ->
+                new AuthoritySettings(directory, values.get(LIFETIME), values.find(JOIN_URL)));
+  }
 
-public CertificateDirectory at(Instant now) { return new CertificateDirectory(directory, now, lifetime); }
+  /** The rights of a Kafka super user, if the directory has the certificate {@code admin}. */
+  public Optional<KafkaSettings> kafkaAdmin(String servers) {
+    return Optional.of(new RoleCertificate(directory.resolve(Principals.ADMIN)))
+        .filter(RoleCertificate::isPresent)
+        .map(
+            admin ->
+                new KafkaSettings(servers, RoleCertificate.clientProperties(admin.directory())));
+  }
+
+  public CertificateDirectory at(Instant now) {
+    return new CertificateDirectory(directory, now, lifetime);
+  }
 }

@@ -1,117 +1,239 @@
 package io.sealift.coordinator.certificate;
 
+import io.micrometer.core.instrument.MeterRegistry;
+import io.sealift.authority.CertificateAuthority;
+import io.sealift.authority.CertificateDirectory;
+import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.state.Region;
+import io.sealift.coordinator.view.ClusterView;
+import io.sealift.copy.AgentName;
+import io.sealift.copy.RegionId;
+import io.sealift.kafka.BrokerCertificates;
+import io.sealift.kafka.KafkaSettings;
+import io.sealift.protocol.AgentMessage;
+import io.sealift.protocol.DirectiveMessage;
+import io.sealift.schedule.Schedule;
+import io.sealift.telemetry.CertificateGauges;
+import io.sealift.tls.Expiry;
+import io.sealift.tls.ExpiryLog;
+import io.sealift.tls.OwnCertificate;
+import io.sealift.tls.Pem;
+import io.sealift.tls.TlsCertificate;
+import java.io.IOException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+
 /**
- * Knows when the certificates of brokers, agents and this coordinator expire. With the authority, it
- * renews them. Every coordinator does this: a second renewal does no harm. Thread-safe; has a thread.
+ * Knows when the certificates of brokers, agents and this coordinator expire. With the authority,
+ * it renews them. Every coordinator does this: a second renewal does no harm. Thread-safe; has a
+ * thread.
  */
 public final class ClusterCertificates implements AutoCloseable {
-private static final Duration SHORTEST_CHECK = Duration.ofSeconds(2);
-private static final int CHECKS_PER_LIFETIME = 30;
+  private static final Duration SHORTEST_CHECK = Duration.ofSeconds(2);
+  private static final int CHECKS_PER_LIFETIME = 30;
 
-/** Sends a message to all agents. */
-@FunctionalInterface
-public interface Sender { void send(DirectiveMessage message) throws IOException, InterruptedException; }
+  /** Sends a message to all agents. */
+  @FunctionalInterface
+  public interface Sender {
+    void send(DirectiveMessage message) throws IOException, InterruptedException;
+  }
 
-private final Optional<AuthoritySettings> authority;
-private final String kafka;
-private final ClusterView view;
-private final InstantSource clock;
-private final AgentCertificates agents = new AgentCertificates();
-private final List<Supplier<Map<String, X509Certificate>>> others = new CopyOnWriteArrayList<>();
-private final Schedule timer = new Schedule("certificates");
-private final ExpiryLog warnings = new ExpiryLog();
+  private final Optional<AuthoritySettings> authority;
+  private final String kafka;
+  private final ClusterView view;
+  private final InstantSource clock;
+  private final AgentCertificates agents = new AgentCertificates();
+  private final List<Supplier<Map<String, X509Certificate>>> others = new CopyOnWriteArrayList<>();
+  private final Schedule timer = new Schedule("certificates");
+  private final ExpiryLog warnings = new ExpiryLog();
+  private volatile Optional<BrokerCertificates> brokers = Optional.empty();
 
-public ClusterCertificates(Optional<AuthoritySettings> authority, String kafka, ClusterView view, InstantSource clock) {
-this.authority = authority; this.kafka = kafka; this.view = view; this.clock = clock;
-}
+  public ClusterCertificates(
+      Optional<AuthoritySettings> authority, String kafka, ClusterView view, InstantSource clock) {
+    this.authority = authority;
+    this.kafka = kafka;
+    this.view = view;
+    this.clock = clock;
+  }
 
-public Optional<AuthoritySettings> authority() { return authority; }
+  public Optional<AuthoritySettings> authority() {
+    return authority;
+  }
 
-/** Refuses a request that needs the authority, if this coordinator does not have it. */
-public AuthoritySettings requireAuthority() {
-return authority.orElseThrow(() -> RefusedException.conflict("authority", "this coordinator signs no certificates, because authority.directory is not set"));
-}
+  /** Refuses a request that needs the authority, if this coordinator does not have it. */
+  public AuthoritySettings requireAuthority() {
+    return authority.orElseThrow(
+        () ->
+            RefusedException.conflict(
+                "authority",
+                "this coordinator signs no certificates, because authority.directory is not set"));
+  }
 
-/** The addresses of the brokers, for new sites. */
-public String kafka() { return kafka; }
+  /** The addresses of the brokers, for new sites. */
+  public String kafka() {
+    return kafka;
+  }
 
-/** Adds certificates to watch, by the words for their holders. */
-public void watch(Supplier<Map<String, X509Certificate>> certificates) { others.add(certificates); }
+  /**
+   * Watches the certificates of the brokers, and this coordinator's own for Kafka.
+   *
+   * @throws IOException if its own has expired
+   */
+  public void watchKafka(KafkaSettings settings, MeterRegistry meters) throws IOException {
+    OwnCertificate.open(settings.clientCertificate(), clock.instant())
+        .ifPresent(
+            own -> {
+              CertificateGauges.register(meters, "kafka-client", clock, own::expiresAt);
+              watch(() -> Map.of("the coordinator for Kafka", own.current()));
+            });
+    brokers = Optional.of(BrokerCertificates.start(settings, meters, clock));
+    watch(brokers.get()::shown);
+  }
 
-/**
- * Starts the renewals and the warnings in the log.
- *
- * @throws IOException if the authority cannot be read
- */
-public void start(Sender sender) throws IOException {
-Duration minute = Duration.ofMinutes(1);
-if (authority.isPresent()) {
-AuthoritySettings own = authority.get();
-CertificateAuthority unused = own.at(clock.instant()).authority();
-timer.repeat(Duration.ZERO, Collections.min(List.of(minute, own.lifetime().dividedBy(CHECKS_PER_LIFETIME))), () -> renewFiles(own));
-timer.repeat(SHORTEST_CHECK, SHORTEST_CHECK, () -> renewAgents(own, sender));
-}
-timer.repeat(minute.dividedBy(2), minute, this::warn);
-}
+  /** Adds certificates to watch, by the words for their holders. */
+  public void watch(Supplier<Map<String, X509Certificate>> certificates) {
+    others.add(certificates);
+  }
 
-/** Takes every message of an agent, and ignores all but certificates. */
-public void heard(AgentMessage message) {
-if (message instanceof AgentMessage.CertificateHeld held) {
-AgentName agent = new AgentName(held.region(), held.agentId());
-try {
-agents.heard(new AgentCertificates.Held(agent, Pem.certificates(holder(agent), held.certificate()).get(0), clock.instant()));
-} catch (IOException e) { ExpiryLog.notRenewed(e); }
-}}
+  /**
+   * Starts the renewals and the warnings in the log.
+   *
+   * @throws IOException if the authority cannot be read
+   */
+  public void start(Sender sender) throws IOException {
+    Duration minute = Duration.ofMinutes(1);
+    if (authority.isPresent()) {
+      AuthoritySettings own = authority.get();
+      CertificateAuthority unused = own.at(clock.instant()).authority();
+      timer.repeat(
+          Duration.ZERO,
+          Collections.min(List.of(minute, own.lifetime().dividedBy(CHECKS_PER_LIFETIME))),
+          () -> renewFiles(own));
+      timer.repeat(SHORTEST_CHECK, SHORTEST_CHECK, () -> renewAgents(own, sender));
+    }
+    timer.repeat(minute.dividedBy(2), minute, this::warn);
+  }
 
-/** Whether the certificate has the name of the region that shows it, and the region exists. */
-private boolean isOwn(AgentCertificates.Held held) {
-return view.read(state -> Region.active(state, held.agent().region()))
- .filter(region -> region.principal().equals(TlsCertificate.commonNameOf(held.certificate()))).isPresent();
-}
+  /** Takes every message of an agent, and ignores all but certificates. */
+  public void heard(AgentMessage message) {
+    if (message instanceof AgentMessage.CertificateHeld held) {
+      AgentName agent = new AgentName(held.region(), held.agentId());
+      try {
+        agents.heard(
+            new AgentCertificates.Held(
+                agent,
+                Pem.certificates(holder(agent), held.certificate()).get(0),
+                clock.instant()));
+      } catch (IOException e) {
+        ExpiryLog.notRenewed(e);
+      }
+    }
+  }
 
-void renewAgents(AuthoritySettings own, Sender sender) throws InterruptedException {
-for (AgentCertificates.Held held : agents.takeWaiting()) {
-try {
-Optional<X509Certificate> renewed = isOwn(held) ? own.at(clock.instant()).renewed(held.certificate()) : Optional.empty();
-if (renewed.isPresent()) { sender.send(new DirectiveMessage.CertificateRenewed(held.agent().region(), Pem.of(List.of(renewed.get())))); }
-} catch (IOException e) { ExpiryLog.notRenewed(e); }
-}}
+  /** Whether the certificate has the name of the region that shows it, and the region exists. */
+  private boolean isOwn(AgentCertificates.Held held) {
+    return view.read(state -> Region.active(state, held.agent().region()))
+        .filter(
+            region -> region.principal().equals(TlsCertificate.commonNameOf(held.certificate())))
+        .isPresent();
+  }
 
-private void renewFiles(AuthoritySettings own) {
-try { own.at(clock.instant()).renewAll(); } catch (IOException e) { ExpiryLog.notRenewed(e); }
-}
+  void renewAgents(AuthoritySettings own, Sender sender) throws InterruptedException {
+    for (AgentCertificates.Held held : agents.takeWaiting()) {
+      try {
+        Optional<X509Certificate> renewed =
+            isOwn(held) ? own.at(clock.instant()).renewed(held.certificate()) : Optional.empty();
+        if (renewed.isPresent()) {
+          sender.send(
+              new DirectiveMessage.CertificateRenewed(
+                  held.agent().region(), Pem.of(List.of(renewed.get()))));
+        }
+      } catch (IOException e) {
+        ExpiryLog.notRenewed(e);
+      }
+    }
+  }
 
-private void warn() {
-list().stream().filter(CertificateJson::needsUser).forEach(found -> warnings.warn("the certificate of " + found.holder(), found.expiresAt(), clock.instant()));
-}
+  private void renewFiles(AuthoritySettings own) {
+    try {
+      own.at(clock.instant()).renewAll();
+    } catch (IOException e) {
+      ExpiryLog.notRenewed(e);
+    }
+  }
 
-/** Returns the certificates in use, the earliest expiry first. For a region, it has only the earliest one. */
-public List<CertificateJson> list() {
-List<CertificateJson> all = new ArrayList<>();
-others.forEach(source -> source.get().forEach((holder, certificate) -> all.add(json(holder, Optional.empty(), certificate))));
-for (AgentCertificates.Held held : agents.earliest()) {
-RegionId region = held.agent().region();
-if (view.read(state -> state.regions().contains(region))) { all.add(json(holder(held.agent()), Optional.of(region), held.certificate())); }
-}
-all.sort(Comparator.comparing(CertificateJson::expiresAt).thenComparing(CertificateJson::holder));
-return all;
-}
+  private void warn() {
+    list().stream()
+        .filter(CertificateJson::needsUser)
+        .forEach(
+            found ->
+                warnings.warn(
+                    "the certificate of " + found.holder(), found.expiresAt(), clock.instant()));
+  }
 
-private static String holder(AgentName agent) { return "agent %s of region %s".formatted(agent.agentId(), agent.region()); }
+  /**
+   * Returns the certificates in use, the earliest expiry first. For a region, it has only the
+   * earliest one.
+   */
+  public List<CertificateJson> list() {
+    List<CertificateJson> all = new ArrayList<>();
+    others.forEach(
+        source ->
+            source
+                .get()
+                .forEach(
+                    (holder, certificate) -> all.add(json(holder, Optional.empty(), certificate))));
+    for (AgentCertificates.Held held : agents.earliest()) {
+      RegionId region = held.agent().region();
+      if (view.read(state -> state.regions().contains(region))) {
+        all.add(json(holder(held.agent()), Optional.of(region), held.certificate()));
+      }
+    }
+    all.sort(
+        Comparator.comparing(CertificateJson::expiresAt).thenComparing(CertificateJson::holder));
+    return all;
+  }
 
-private CertificateJson json(String holder, Optional<RegionId> region, X509Certificate certificate) {
-Instant now = clock.instant();
-Optional<AuthoritySettings> renewer = authority.filter(own -> renews(own.at(now), certificate));
-Duration warning = renewer.map(own -> own.lifetime().dividedBy(3)).filter(overdue -> overdue.compareTo(Expiry.WARNING) < 0).orElse(Expiry.WARNING);
-Instant end = Expiry.of(certificate);
-return new CertificateJson(holder, region, end, renewer.isPresent(), end.isBefore(now.plus(warning)));
-}
+  private static String holder(AgentName agent) {
+    return "agent %s of region %s".formatted(agent.agentId(), agent.region());
+  }
 
-private static boolean renews(CertificateDirectory directory, X509Certificate certificate) {
-try { return directory.hasIssued(certificate) && Expiry.of(certificate).isBefore(directory.authority().self().expiresAt()); }
-catch (IOException e) { return false; }
-}
+  private CertificateJson json(
+      String holder, Optional<RegionId> region, X509Certificate certificate) {
+    Instant now = clock.instant();
+    Optional<AuthoritySettings> renewer = authority.filter(own -> renews(own.at(now), certificate));
+    Duration warning =
+        renewer
+            .map(own -> own.lifetime().dividedBy(3))
+            .filter(overdue -> overdue.compareTo(Expiry.WARNING) < 0)
+            .orElse(Expiry.WARNING);
+    Instant end = Expiry.of(certificate);
+    return new CertificateJson(
+        holder, region, end, renewer.isPresent(), end.isBefore(now.plus(warning)));
+  }
 
-@Override
-public void close() { timer.close(); }
+  private static boolean renews(CertificateDirectory directory, X509Certificate certificate) {
+    try {
+      return directory.hasIssued(certificate)
+          && Expiry.of(certificate).isBefore(directory.authority().self().expiresAt());
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  @Override
+  public void close() {
+    timer.close();
+    brokers.ifPresent(BrokerCertificates::close);
+  }
 }

@@ -41,6 +41,8 @@ public sealed interface Command
         AccountCommand,
         FileCommand,
         HealthCommand,
+        RegionCommand,
+        JoinTokenCommand,
         StackCommand,
         FamilyCommand {
   /**

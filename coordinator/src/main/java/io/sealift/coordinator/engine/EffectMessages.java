@@ -13,10 +13,14 @@ import io.sealift.coordinator.state.ArchivedWork;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.Region;
+import io.sealift.coordinator.state.RegionRate;
+import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.Suspended;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
+import io.sealift.copy.RegionId;
 import io.sealift.copy.Right;
 import io.sealift.kafka.Topics;
 import io.sealift.kafka.TraceHeader;
@@ -81,10 +85,39 @@ public final class EffectMessages {
     // The stores come last: an agent that has heard of its store has heard of its keys.
     return Stream.of(
             suspended(changes.state()),
+            removedKeys(changes),
+            changes.state().all(Region.class, Region.KIND).stream().flatMap(this::ofRegion),
+            changes.state().regions().stream()
+                .map(region -> control(RegionRate.directive(changes.state(), region))),
             KeyDirectives.all(changes.state()).stream().map(this::control),
             changes.state().all(RegionStore.class, RegionStore.KIND).stream().map(this::accepted))
         .flatMap(messages -> messages)
         .toList();
+  }
+
+  private static Stream<ProducerRecord<String, byte[]>> removedKeys(Changes changes) {
+    return KeyDirectives.removed(changes).map(EffectMessages::tombstone);
+  }
+
+  private static ProducerRecord<String, byte[]> tombstone(String key) {
+    return new ProducerRecord<>(Topics.DIRECTIVES, key, null);
+  }
+
+  /**
+   * If the name of a removed region is added again, its agents must find no store, key ring or
+   * limit.
+   */
+  private Stream<ProducerRecord<String, byte[]>> ofRegion(Region region) {
+    RegionId id = region.region();
+    DirectiveMessage removed = new DirectiveMessage.RegionRemoved(id);
+    if (!region.isRemoved()) {
+      return Stream.of(tombstone(removed.key())).filter(again -> region.generation() > 1);
+    }
+    return Stream.of(
+        control(removed),
+        tombstone(DirectiveMessage.StoreAccepted.KIND + id),
+        control(DirectiveMessage.KeyRingAccepted.none(id)),
+        control(new DirectiveMessage.RegionDirective(id, Optional.empty(), Optional.empty())));
   }
 
   /** Agents that outlived a restore still accept the tickets of suspended access keys. */
@@ -102,12 +135,20 @@ public final class EffectMessages {
       Changes changes, JobDecider decider, List<ProducerRecord<String, byte[]>> deadLetters) {
     List<ProducerRecord<String, byte[]>> messages = new ArrayList<>(deadLetters);
     for (CopyJobId over : Directives.expired(changes)) {
-      messages.add(new ProducerRecord<>(Topics.DIRECTIVES, over.value(), null));
+      messages.add(tombstone(over.value()));
     }
     addDirectives(messages, changes, changes.directedJobs(), decider.roster());
     Map<String, Optional<Entity>> records = changes.records();
-    KeyDirectives.removed(changes)
-        .forEach(key -> messages.add(new ProducerRecord<>(Topics.DIRECTIVES, key, null)));
+    removedKeys(changes).forEach(messages::add);
+    for (Optional<Entity> changed : records.values()) {
+      if (changed.orElse(null) instanceof Region region) {
+        ofRegion(region).forEach(messages::add);
+      } else if (changed.orElse(null) instanceof RegionRate rate) {
+        messages.add(control(RegionRate.directive(changes.state(), rate.region())));
+      } else if (changed.orElse(null) instanceof RegionSettings settings) {
+        messages.add(control(RegionRate.directive(changes.state(), settings.region())));
+      }
+    }
     KeyDirectives.changed(changes.state(), records)
         .forEach(directive -> messages.add(control(directive)));
     records.values().stream()
@@ -157,9 +198,7 @@ public final class EffectMessages {
 
   private ProducerRecord<String, byte[]> told(Right right, Changes.Standing standing) {
     RightWithdrawn withdrawn = new RightWithdrawn(right);
-    return standing == Changes.Standing.WITHDRAWN
-        ? control(withdrawn)
-        : new ProducerRecord<>(Topics.DIRECTIVES, withdrawn.key(), null);
+    return standing == Changes.Standing.WITHDRAWN ? control(withdrawn) : tombstone(withdrawn.key());
   }
 
   private ProducerRecord<String, byte[]> accepted(RegionStore store) {

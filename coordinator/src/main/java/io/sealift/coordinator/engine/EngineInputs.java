@@ -5,6 +5,7 @@ import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.job.Changes;
 import io.sealift.coordinator.job.Decision;
 import io.sealift.coordinator.job.JobDecider;
+import io.sealift.coordinator.state.Region;
 import io.sealift.copy.TraceParent;
 import io.sealift.kafka.RecordAge;
 import io.sealift.kafka.RegionCodec;
@@ -97,6 +98,11 @@ final class EngineInputs {
         case Topics.COMMANDS -> command(record, changes, now);
         case Topics.COPY_REQUESTS -> requests.decide(record, changes, now);
         default -> {
+          if (Region.of(changes.state(), Topics.regionOf(record.topic()))
+              .filter(Region::isRemoved)
+              .isPresent()) {
+            return;
+          }
           if (record.topic().startsWith(Topics.ALL_AGENTS)) {
             agent(record, changes, now);
           } else {

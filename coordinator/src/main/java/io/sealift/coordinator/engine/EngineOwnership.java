@@ -79,7 +79,11 @@ final class EngineOwnership implements AutoCloseable {
     taken.lock().lock();
     try {
       time = EngineTime.after(taken.state(), clock.instant(), System.nanoTime());
-      direct(effects::atClaim);
+      direct(
+          changes -> {
+            decider.claimed(changes, clock.instant());
+            effects.atClaim(changes);
+          });
     } finally {
       taken.lock().unlock();
     }

@@ -1,10 +1,13 @@
 package io.sealift.coordinator.engine;
 
 import io.sealift.copy.RegionId;
+import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.Topics;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -38,5 +41,21 @@ final class InputTopics {
    */
   String member(String coordinatorId) {
     return "%s.%08x".formatted(coordinatorId, names.hashCode());
+  }
+
+  /** Returns the properties of the engine's consumer. */
+  Map<String, Object> consumer(KafkaSettings settings, JobEngine.Member member) {
+    Map<String, Object> properties = settings.consumer(Topics.ENGINE_GROUP);
+    properties.put(
+        ConsumerConfig.PARTITION_ASSIGNMENT_STRATEGY_CONFIG, OneOwnerAssignor.class.getName());
+    // A killed coordinator that restarts quickly gets its assignment back without waiting for the
+    // old session to time out.
+    properties.put(ConsumerConfig.GROUP_INSTANCE_ID_CONFIG, member(member.coordinatorId()));
+    int sessionMillis = (int) member.sessionTimeout().toMillis();
+    properties.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, sessionMillis);
+    // A standby learns from the answer to a heartbeat that the owner is gone.
+    properties.put(ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG, sessionMillis / 12);
+    properties.putAll(RecordKey.CONSUMER_PROPERTIES);
+    return properties;
   }
 }

@@ -3,12 +3,12 @@ package io.sealift.coordinator.engine;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.coordinator.audit.CoordinatorAudit;
 import io.sealift.coordinator.job.JobDecider;
+import io.sealift.coordinator.state.Region;
 import io.sealift.copy.Generation;
 import io.sealift.kafka.ClientClock;
 import io.sealift.kafka.FetchMonitor;
 import io.sealift.kafka.KafkaHealth;
 import io.sealift.kafka.KafkaSettings;
-import io.sealift.kafka.Topics;
 import io.sealift.schedule.Backoff;
 import io.sealift.telemetry.MetricNames;
 import java.time.Clock;
@@ -18,13 +18,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.CloseOptions.GroupMembershipOperation;
-import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -57,7 +57,7 @@ public final class JobEngine implements AutoCloseable {
   private final KafkaSettings settings;
   private final Member member;
   private final Supplier<JobDecider> deciders;
-  private final InputTopics topics;
+  private final List<Region> knownRegions;
   private final RequestAuthenticator authenticator;
   private final EffectMessages effects;
   private final Clock clock;
@@ -85,7 +85,7 @@ public final class JobEngine implements AutoCloseable {
     this.settings = settings;
     this.member = member;
     this.deciders = deciders;
-    this.topics = new InputTopics(deciders.get().policy().regions());
+    this.knownRegions = deciders.get().policy().knownRegions();
     this.authenticator = authenticator;
     this.effects = effects;
     this.clock = environment.clock();
@@ -165,6 +165,10 @@ public final class JobEngine implements AutoCloseable {
     recreated.add(topic);
   }
 
+  private InputTopics topics() {
+    return new InputTopics(followed.regionsWith(knownRegions));
+  }
+
   private boolean isClosing() {
     return closing.getCount() == 0;
   }
@@ -172,7 +176,8 @@ public final class JobEngine implements AutoCloseable {
   @SuppressWarnings("checkstyle:IllegalCatch") // The engine restarts after any exception.
   private void run() {
     while (!isClosing() && failure == null) {
-      try (KafkaConsumer<String, byte[]> consumer = new KafkaConsumer<>(consumerProperties());
+      try (KafkaConsumer<String, byte[]> consumer =
+              new KafkaConsumer<>(topics().consumer(settings, member));
           ClientClock waits = new ClientClock(consumer::wakeup)) {
         polling = consumer;
         new Session(consumer, waits).run();
@@ -220,21 +225,6 @@ public final class JobEngine implements AutoCloseable {
     return problem.getMessage() + ": " + cause;
   }
 
-  private Map<String, Object> consumerProperties() {
-    Map<String, Object> properties = settings.consumer(Topics.ENGINE_GROUP);
-    properties.put(
-        ConsumerConfig.PARTITION_ASSIGNMENT_STRATEGY_CONFIG, OneOwnerAssignor.class.getName());
-    // A killed coordinator that restarts quickly gets its assignment back without waiting for the
-    // old session to time out.
-    properties.put(ConsumerConfig.GROUP_INSTANCE_ID_CONFIG, topics.member(member.coordinatorId()));
-    int sessionMillis = (int) member.sessionTimeout().toMillis();
-    properties.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, sessionMillis);
-    // A standby learns from the answer to a heartbeat that the owner is gone.
-    properties.put(ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG, sessionMillis / 12);
-    properties.putAll(RecordKey.CONSUMER_PROPERTIES);
-    return properties;
-  }
-
   private void pause() {
     try {
       if (closing.await(Backoff.ENGINE.longest().toMillis(), TimeUnit.MILLISECONDS)) {
@@ -268,6 +258,7 @@ public final class JobEngine implements AutoCloseable {
     private final ClientClock waits;
     private @Nullable EngineOwnership ownership;
     private boolean assigned;
+    private long regionChanges = -1;
     // Whether records may be waiting that are as old as a pause of this process.
     private boolean behind;
     private long claimedAtNanos;
@@ -279,10 +270,11 @@ public final class JobEngine implements AutoCloseable {
     }
 
     void run() throws JournalLostException {
-      consumer.subscribe(topics.names(), this);
+
       try {
         while (!isClosing()) {
           turnedAtNanos = System.nanoTime();
+          followRegions();
           beginAnew();
           behind |= System.nanoTime() - polledAtNanos > PAUSE_NANOS;
           ConsumerRecords<String, byte[]> records = waits.poll(() -> fetches.poll(consumer, POLL));
@@ -337,6 +329,16 @@ public final class JobEngine implements AutoCloseable {
           .addKeyValue("coordinatorId", member.coordinatorId())
           .addKeyValue("generation", generation.number())
           .log("engine claimed");
+    }
+
+    private void followRegions() {
+      if (regionChanges != followed.regionChanges()) {
+        regionChanges = followed.regionChanges();
+        List<String> names = topics().names();
+        if (!consumer.subscription().equals(Set.copyOf(names))) {
+          consumer.subscribe(names, this);
+        }
+      }
     }
 
     private void beginAnew() throws JournalLostException {

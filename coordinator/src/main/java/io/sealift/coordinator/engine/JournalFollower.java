@@ -2,19 +2,24 @@ package io.sealift.coordinator.engine;
 
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.copy.Generation;
+import io.sealift.copy.RegionId;
 import io.sealift.kafka.RecordHandler;
 import io.sealift.protocol.MessageFormatException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -49,6 +54,8 @@ public final class JournalFollower implements RecordHandler {
   /** The offset after the last record that the state contains. Changes only under the lock. */
   private volatile long end;
 
+  private final AtomicLong regionChanges = new AtomicLong();
+
   /** The engine's own records from the last appends, by offset. The reader removes them. */
   private final Map<Long, Change> appended = new ConcurrentHashMap<>();
 
@@ -78,6 +85,24 @@ public final class JournalFollower implements RecordHandler {
   public JournalFollower(ClusterView view, Consumer<Entity> seen) {
     this.view = view;
     this.seen = seen;
+  }
+
+  /** Grows when a region is added or removed. Takes no lock. */
+  long regionChanges() {
+    return regionChanges.get();
+  }
+
+  /** The regions of the journal so far, and the configured ones that the next owner will add. */
+  public Set<RegionId> regionsWith(List<Region> known) {
+    Set<RegionId> regions = new TreeSet<>();
+    view.visit(
+        seen -> {
+          regions.addAll(seen.regions());
+          known.stream()
+              .filter(region -> !region.isRemoved() && Region.of(seen, region.region()).isEmpty())
+              .forEach(region -> regions.add(region.region()));
+        });
+    return regions;
   }
 
   @Override
@@ -178,6 +203,9 @@ public final class JournalFollower implements RecordHandler {
     if (valid) {
       view.apply(change.key(), change.value());
       change.entity().ifPresent(seen);
+      if (change.key().startsWith(Region.KIND)) {
+        regionChanges.incrementAndGet();
+      }
     }
   }
 

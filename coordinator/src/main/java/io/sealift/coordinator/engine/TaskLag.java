@@ -1,7 +1,8 @@
 package io.sealift.coordinator.engine;
 
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.MultiGauge;
+import io.micrometer.core.instrument.Tags;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.SteadyClient;
@@ -18,7 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Collectors;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
@@ -37,22 +38,19 @@ public final class TaskLag implements AutoCloseable {
   private static final long PATIENCE_SECONDS = 10;
 
   private final Map<RegionId, Long> lags = new ConcurrentHashMap<>();
-  private final Map<String, RegionId> regionsByGroup;
+  private final Supplier<Set<RegionId>> regions;
+  private final MultiGauge gauges;
   private final SteadyClient<Admin> admin;
   private final Schedule repeating = new Schedule("task-lag");
 
-  private TaskLag(KafkaSettings settings, Set<RegionId> regions, MeterRegistry meters) {
-    this.regionsByGroup =
-        regions.stream().collect(Collectors.toMap(Topics::agentGroup, region -> region));
+  private TaskLag(KafkaSettings settings, Supplier<Set<RegionId>> regions, MeterRegistry meters) {
+    this.regions = regions;
     this.admin = SteadyClient.admin(settings.admin());
-    for (RegionId region : regions) {
-      Gauge.builder(MetricNames.TASK_LAG, () -> valueOf(region))
-          .tag("region", region.value())
-          .register(meters);
-    }
+    this.gauges = MultiGauge.builder(MetricNames.TASK_LAG).register(meters);
   }
 
-  public static TaskLag start(KafkaSettings settings, Set<RegionId> regions, MeterRegistry meters) {
+  public static TaskLag start(
+      KafkaSettings settings, Supplier<Set<RegionId>> regions, MeterRegistry meters) {
     TaskLag lag = new TaskLag(settings, regions, meters);
     lag.repeating.repeat(Duration.ZERO, INTERVAL, lag::ask);
     return lag;
@@ -64,9 +62,15 @@ public final class TaskLag implements AutoCloseable {
 
   // Each group is queried separately, because the query fails for a group that does not exist.
   private void ask() throws InterruptedException {
-    for (var entry : regionsByGroup.entrySet()) {
-      String group = entry.getKey();
-      RegionId region = entry.getValue();
+    Set<RegionId> all = regions.get();
+    gauges.register(
+        all.stream()
+            .<MultiGauge.Row<?>>map(
+                region ->
+                    MultiGauge.Row.of(Tags.of("region", region.value()), () -> valueOf(region)))
+            .toList());
+    for (RegionId region : all) {
+      String group = Topics.agentGroup(region);
       try {
         sum(admin
                 .get()

@@ -91,11 +91,11 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
 
   private void announce() throws IOException, InterruptedException {
     publish(signer.announcement());
-}
+  }
 
-/** Sends a directive that is no part of the cluster's state. Waits up to 30 s for Kafka. */
-public void publish(DirectiveMessage message) throws IOException, InterruptedException {
-send(new ProducerRecord<>(Topics.DIRECTIVES, message.key(), codec.encode(message)));
+  /** Sends a directive that is no part of the cluster's state. Waits up to 30 s for Kafka. */
+  public void publish(DirectiveMessage message) throws IOException, InterruptedException {
+    send(new ProducerRecord<>(Topics.DIRECTIVES, message.key(), codec.encode(message)));
   }
 
   private void send(ProducerRecord<String, byte @Nullable []> record)

@@ -45,7 +45,7 @@ record CatalogDecider(
     } else if (command instanceof CatalogCommand.CreateImage create) {
       return createImage(account, create.request());
     } else if (command instanceof CatalogCommand.CancelCopy cancel) {
-      Image image = DeletionRules.cancelled(state(), policy, account, cancel);
+      Image image = DeletionRules.cancelled(state(), account, cancel);
       lifecycle.cancel(state().target(new TargetId(image.jobId(), image.region())).orElseThrow());
       return image.imageId().value();
     } else if (command instanceof CatalogCommand.DeleteImage delete) {
@@ -75,7 +75,7 @@ record CatalogDecider(
     } else if (command instanceof CatalogCommand.PutAlias put) {
       return KeyRules.put(state(), account, put);
     } else if (command instanceof CatalogCommand.DeleteAlias delete) {
-      return KeyRules.delete(state(), policy.regions(), account, delete);
+      return KeyRules.delete(state(), state().regions(), account, delete);
     } else if (command instanceof CatalogCommand.ProtectKey protect) {
       return KeyRules.protect(state(), account, protect);
     }
@@ -90,7 +90,7 @@ record CatalogDecider(
     if (command instanceof AccountCommand.CreateAccount create) {
       return AccountRules.create(state(), caller, create, now);
     } else if (command instanceof AccountCommand.AddAccessKey add) {
-      return AccountRules.addKey(state(), policy, caller, add);
+      return AccountRules.addKey(state(), caller, add);
     } else if (command instanceof AccountCommand.RecordKeyUses uses) {
       return AccountRules.recordUses(state(), uses);
     } else if (command instanceof AccountCommand.ChangeAccessKey change) {
@@ -134,10 +134,7 @@ record CatalogDecider(
     }
     Releases releases =
         new Releases(
-            changes,
-            lifecycle.versions(),
-            new FamilyVersions(state(), image.version().family()),
-            policy);
+            changes, lifecycle.versions(), new FamilyVersions(state(), image.version().family()));
     Version version = Version.of(state(), image.version());
     if (ImageProfile.of(state(), image.imageId()).standing() == ImageProfile.Standing.DEPRECATED) {
       releases.withdraw(version, false);

@@ -8,6 +8,8 @@ import io.sealift.coordinator.command.FamilyCommand;
 import io.sealift.coordinator.command.FileCommand;
 import io.sealift.coordinator.command.HealthCommand;
 import io.sealift.coordinator.command.ImportRequest;
+import io.sealift.coordinator.command.JoinTokenCommand;
+import io.sealift.coordinator.command.RegionCommand;
 import io.sealift.coordinator.command.StackCommand;
 import io.sealift.coordinator.refusal.Refusal;
 import io.sealift.coordinator.refusal.RefusedException;
@@ -117,18 +119,18 @@ final class CommandDecider {
     } else if (command instanceof Command.VerifyImage verify) {
       return verify(account, verify);
     } else if (command instanceof Command.RebuildRegion rebuild) {
-      RegionId region = Rebuilding.allowed(state(), policy.regions(), account, rebuild);
+      RegionId region = Rebuilding.allowed(state(), state().regions(), account, rebuild);
       return operate(account, region, Rebuilding.begun(rebuild.effect()));
     } else if (command instanceof Command.ConfirmRestore confirm) {
       return new Restoring(changes, policy, lifecycle, ids, now).confirm(account, confirm);
     } else if (command instanceof Command.AcceptStore accept) {
       return new StoreReplacement(changes, lifecycle, ids, now)
-          .accept(account, FieldRules.region("region", accept.region(), policy.regions()));
+          .accept(account, FieldRules.region("region", accept.region(), state().regions()));
     } else if (command instanceof Command.AcceptKeyRing accept) {
       return new KeyRingReplacement(changes, lifecycle, ids, now)
           .accept(
               account,
-              FieldRules.region("region", accept.region(), policy.regions()),
+              FieldRules.region("region", accept.region(), state().regions()),
               accept.effect());
     } else if (command instanceof CatalogCommand wanted) {
       return catalog().decide(account, wanted);
@@ -137,8 +139,10 @@ final class CommandDecider {
     } else if (command instanceof FileCommand files) {
       return new FileDecider(changes, policy.catalog(), jobs, lifecycle, ids, now)
           .decide(account, files);
-    } else if (command instanceof HealthCommand.SetScrub set) {
-      return new Scrubs(changes, ids, now).set(account, set, policy.regions());
+    } else if (command instanceof RegionCommand regions) {
+      return new RegionDecider(changes, policy, lifecycle, ids, now).decide(account, regions);
+    } else if (command instanceof JoinTokenCommand tokens) {
+      return new RegionDecider(changes, policy, lifecycle, ids, now).decide(account, tokens);
     } else if (command instanceof HealthCommand.RepairImage repair) {
       return new Repairs(changes, lifecycle, policy.catalog(), roster, ids, now)
           .requested(account, repair);
@@ -169,7 +173,7 @@ final class CommandDecider {
   }
 
   private String setQuota(AccountId caller, Command.SetQuota wanted) {
-    QuotaRules.requireValid(state(), policy.regions(), caller, wanted);
+    QuotaRules.requireValid(state(), state().regions(), caller, wanted);
     AccountId account = wanted.account();
     RegionId region = wanted.region();
     Optional<Quota> quota = wanted.bytes().map(bytes -> new Quota(account, region, bytes));
@@ -231,7 +235,7 @@ final class CommandDecider {
   }
 
   private KeyCommands keys() {
-    return new KeyCommands(state(), policy.regions(), ids);
+    return new KeyCommands(state(), state().regions(), ids);
   }
 
   private TargetRights rights() {

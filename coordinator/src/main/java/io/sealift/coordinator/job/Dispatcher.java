@@ -2,6 +2,7 @@ package io.sealift.coordinator.job;
 
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.RegionRate;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.SegmentRef;
 import io.sealift.coordinator.state.TargetCopy;
@@ -73,15 +74,28 @@ final class Dispatcher {
     }
     FileWork files = new FileWork(changes, roster, lifecycle);
     for (RegionId region : regions) {
+      dispatches.add(Decision.repeated("rate of region " + region, () -> followCalendar(region)));
       dispatches.add(Decision.repeated("store of region " + region, () -> compare(region)));
       if (Restore.holds(state(), region)) {
         continue;
       }
+      dispatches.add(
+          Decision.repeated(
+              "copies via region " + region,
+              () -> new HubCopies(changes, lifecycle).advance(region)));
       dispatches.add(Decision.repeated("segments of region " + region, () -> fillWindow(region)));
       dispatches.add(Decision.repeated("files of region " + region, () -> files.start(region)));
       dispatches.add(Decision.repeated("garbage of region " + region, () -> deleteGarbage(region)));
     }
     return dispatches;
+  }
+
+  /** A region with agents is visited every two seconds, so a new window holds within that time. */
+  private void followCalendar(RegionId region) {
+    RegionRate rate = RegionRate.at(state(), region, roster.agents(region, changes.time()), now);
+    if (!rate.equals(RegionRate.of(state(), region))) {
+      changes.put(rate);
+    }
   }
 
   private void compare(RegionId region) {
@@ -131,7 +145,12 @@ final class Dispatcher {
     }
     int slots = roster.slots(region, changes.time());
     int beside = roster.agents(region, changes.time()) * AgentMessage.LIMITED_BESIDE_SLOTS;
-    for (; room > 0 && inWindow(region, beside) < slots * Policy.WINDOW_PER_SLOT; room--) {
+    int allowed = RegionRate.of(state(), region).segmentsAtOnce();
+    for (;
+        room > 0
+            && state().work().dispatchedSegments(region) < allowed
+            && inWindow(region, beside) < slots * Policy.WINDOW_PER_SLOT;
+        room--) {
       Optional<TargetId> next = state().segmentQueue().next(region, Math.max(1, slots / 2), beside);
       if (next.isEmpty()) {
         return;

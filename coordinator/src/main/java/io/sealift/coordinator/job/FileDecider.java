@@ -58,8 +58,8 @@ record FileDecider(
         Operation.begun(
                 new CopyJobId(CopyJobId.PREFIX + ids.next()),
                 account,
-                FieldRules.region("region", wanted.request().region(), policy.regions()),
-                ExportRules.check(state(), policy, account, wanted.request()),
+                FieldRules.region("region", wanted.request().region(), state().regions()),
+                ExportRules.check(state(), account, wanted.request()),
                 now)
             .causedBy(changes.cause());
     changes.put(operation);

@@ -4,6 +4,7 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.rules.HoldRules;
+import io.sealift.coordinator.rules.Hubs;
 import io.sealift.coordinator.rules.QuotaRules;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
@@ -188,7 +189,11 @@ record JobControl(
         .flatMap(changes.state()::image)
         .ifPresent(image -> changes.put(image.withSnapshots(Image.Status.WAITING, snapshots)));
     TargetState waiting = new TargetState.Waiting(now);
-    lifecycle.move(target.nextRound(snapshots, waiting), waiting);
+    lifecycle.move(
+        target
+            .nextRound(snapshots, waiting)
+            .through(Hubs.hop(changes.state(), job, target.region()), target.mode()),
+        waiting);
     lifecycle.evaluateJob(job.jobId());
     changes.direct(job.jobId());
   }

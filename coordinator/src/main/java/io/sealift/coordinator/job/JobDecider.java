@@ -2,6 +2,7 @@ package io.sealift.coordinator.job;
 
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
+import io.sealift.coordinator.command.RegionCommand;
 import io.sealift.coordinator.refusal.Reason;
 import io.sealift.coordinator.refusal.Refusal;
 import io.sealift.coordinator.refusal.RefusedException;
@@ -63,9 +64,19 @@ public final class JobDecider {
     return roster;
   }
 
+  /** Makes the first decisions of a new owner. */
+  public void claimed(Changes changes, Instant now) {
+    new RegionDecider(changes, policy, new TargetLifecycle(changes, ids, now), ids, now)
+        .reconcile();
+  }
+
   public void command(Changes changes, CommandMessage message, Instant now) {
     Changes.Mark before = changes.mark();
     new CommandDecider(changes, policy, roster, liveness, ids, now).decide(message);
+    if (message.command() instanceof RegionCommand) {
+      // Rules may cover other regions now.
+      families.forget();
+    }
     new JobEvents(ids).keyRings(changes, before, now);
   }
 

@@ -18,6 +18,7 @@ import io.sealift.coordinator.state.UsageIndex;
 import io.sealift.coordinator.state.Version;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.IdSource;
+import io.sealift.copy.RegionId;
 import io.sealift.copy.RequestToken;
 import io.sealift.protocol.JobEventMessage;
 import java.time.Instant;
@@ -231,6 +232,10 @@ record JobEvents(IdSource ids) {
         usage.accountId().value(),
         now,
         data);
+  }
+
+  JobEventMessage region(String what, RegionId region, Instant now) {
+    return event("region." + what, region.value(), now, Map.of("region", region.value()));
   }
 
   JobEventMessage confirmed(AccountId administrator, Instant now) {

@@ -8,6 +8,7 @@ import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.CopyPlan;
 import io.sealift.coordinator.rules.CopyRules;
 import io.sealift.coordinator.rules.FieldRules;
+import io.sealift.coordinator.rules.Hubs;
 import io.sealift.coordinator.rules.ImportPlan;
 import io.sealift.coordinator.state.AcceptedRequest;
 import io.sealift.coordinator.state.ClusterState;
@@ -31,7 +32,6 @@ import io.sealift.copy.RequestToken;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.CopyMode;
-import io.sealift.protocol.SourceSnapshot;
 import io.sealift.protocol.StrictJson;
 import io.sealift.protocol.Transfer;
 import io.sealift.signature.Hashes;
@@ -118,7 +118,8 @@ final class JobFactory {
             0,
             1,
             now,
-            wanted.transfer());
+            wanted.transfer(),
+            Optional.empty());
     changes.put(target);
     changes.tell(events.target(target, plan.bytes(), now));
   }
@@ -215,7 +216,8 @@ final class JobFactory {
             0,
             1,
             now,
-            target.transfer()));
+            target.transfer(),
+            Hubs.hop(state(), job, target.region())));
   }
 
   private ImageId addCopy(
@@ -300,7 +302,7 @@ final class JobFactory {
             key,
             Snapshot.Status.CREATING,
             job.jobId(),
-            source.map(JobFactory::asSource),
+            source.map(Snapshot::asSource),
             Optional.empty(),
             Optional.empty(),
             0,
@@ -309,11 +311,6 @@ final class JobFactory {
             source.map(Snapshot::origin).orElse(id),
             Optional.empty()));
     return id;
-  }
-
-  private static SourceSnapshot asSource(Snapshot source) {
-    return new SourceSnapshot(
-        source.region(), source.snapshotId(), source.prepared().orElseThrow().sealId());
   }
 
   CopyJob importImage(AccountId account, ImportPlan plan, Object request) {

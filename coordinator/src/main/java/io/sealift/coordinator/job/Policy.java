@@ -1,8 +1,10 @@
 package io.sealift.coordinator.job;
 
 import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.coordinator.state.Region;
 import io.sealift.copy.RegionId;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -12,9 +14,15 @@ import java.util.Set;
  * @param runningPerAccountAndRegion targets that run at once. The others wait.
  * @param archiveAfter jobs and operations move to the archive this long after their end
  * @param catalog limits for the rules of the ECS and KMS interfaces
+ * @param knownRegions what the coordinator knows without the journal: removed regions, then
+ *     configured ones
  */
 public record Policy(
-    int maxTargets, int runningPerAccountAndRegion, Duration archiveAfter, CatalogPolicy catalog) {
+    int maxTargets,
+    int runningPerAccountAndRegion,
+    Duration archiveAfter,
+    CatalogPolicy catalog,
+    List<Region> knownRegions) {
   /** The upper limit for the {@code maxTargets} setting. */
   public static final int MAX_TARGETS_LIMIT = 64;
 
@@ -72,10 +80,11 @@ public record Policy(
   }
 
   public static Policy defaults(Set<RegionId> regions) {
-    return new Policy(5, 5, Duration.ofDays(30), CatalogPolicy.defaults(regions));
-  }
-
-  public Set<RegionId> regions() {
-    return catalog.regions();
+    return new Policy(
+        5,
+        5,
+        Duration.ofDays(30),
+        CatalogPolicy.DEFAULTS,
+        regions.stream().sorted().map(Region::configured).toList());
   }
 }

@@ -70,7 +70,7 @@ record RebuildReports(
       changes.put(
           new Restore(
               now,
-              policy.regions().stream().sorted().toList(),
+              changes.state().regions().stream().sorted().toList(),
               false,
               FinishedRestore.highestVersion(changes.state())));
     }

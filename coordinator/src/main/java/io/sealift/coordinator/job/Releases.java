@@ -1,7 +1,6 @@
 package io.sealift.coordinator.job;
 
 import io.sealift.coordinator.refusal.RefusedException;
-import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.DueReleases;
 import io.sealift.coordinator.rules.RuleCopies;
 import io.sealift.coordinator.state.FamilyVersions;
@@ -20,13 +19,12 @@ import java.util.stream.Collectors;
  * Moves {@code latest}. Under a rule, it moves only to a version that all required regions have,
  * unless a user forces it.
  */
-record Releases(
-    Changes changes, VersionLedger ledger, FamilyVersions family, CatalogPolicy policy) {
+record Releases(Changes changes, VersionLedger ledger, FamilyVersions family) {
 
   private static final String FIELD = "imageId";
 
   private List<RegionId> required() {
-    return family.rule().map(rule -> rule.required(policy.regions())).orElse(List.of());
+    return family.rule().map(rule -> rule.required(changes.state().regions())).orElse(List.of());
   }
 
   private int latest() {
@@ -44,7 +42,7 @@ record Releases(
         .findFirst()
         .filter(newest -> newest.has(Standing.SKIPPED))
         .ifPresent(newest -> ledger.move(newest, Standing.WAITING));
-    DueReleases due = new DueReleases(family, copies.rule(), policy);
+    DueReleases due = new DueReleases(family, copies.rule());
     // Oldest first: a ready one is released before the next one gets ready.
     Optional<Version> next =
         due.complete().stream()

@@ -5,6 +5,7 @@ import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.FieldRules;
+import io.sealift.coordinator.rules.Hubs;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
@@ -85,7 +86,7 @@ record Repairs(
         new AccountResources(state(), account)
             .requireImage(Optional.empty(), request.imageId().value());
     Optional<RegionId> from =
-        request.from().map(region -> FieldRules.region("from", region, policy.regions()));
+        request.from().map(region -> FieldRules.region("from", region, state().regions()));
     if (image.status() != Image.Status.DAMAGED && image.status() != Image.Status.LOST) {
       throw refusal(image, "it is neither damaged nor lost");
     }
@@ -177,10 +178,13 @@ record Repairs(
     return state()
         .health()
         .equalTo(broken, status)
-        .filter(source -> from.isEmpty() || from.get().equals(source.region()))
         .filter(
             source ->
-                policy.regions().contains(source.region())
+                from.map(source.region()::equals)
+                    .orElseGet(() -> Hubs.isDirect(state(), source.region(), broken.region())))
+        .filter(
+            source ->
+                state().regions().contains(source.region())
                     && SnapshotChecks.mayRun(state(), source.region()))
         .filter(
             source -> source.prepared().isPresent() && SnapshotChecks.isReadable(state(), source))

@@ -75,7 +75,7 @@ record Replicator(
     }
     ReplicationRule rule = family.rule().get();
     RuleCopies copies = new RuleCopies(family, rule, policy, this::hasAgent, now);
-    Releases releases = new Releases(changes, lifecycle.versions(), family, policy);
+    Releases releases = new Releases(changes, lifecycle.versions(), family);
     boolean moves = true;
     while (moves) {
       moves = releases.advance(copies);
@@ -88,7 +88,7 @@ record Replicator(
             .filter(image -> image.isBeingMade() && image.source().isPresent())
             .toList();
     boolean waits = HeldFamily.isHeld(state(), family.id());
-    for (RegionId region : rule.regions(policy.regions())) {
+    for (RegionId region : rule.regions(state().regions())) {
       waits |=
           fill(
               copies,
@@ -155,7 +155,7 @@ record Replicator(
       RuleCopies copies, Image image, TargetCopy target, Optional<VersionId> next) {
     boolean hasOtherSource =
         !hasAgent(image.source().orElseThrow().region())
-            && !copies.sources(image.version()).isEmpty()
+            && !copies.sources(image.version(), image.region()).isEmpty()
             && state().work().tasksOf(target.id()).stream().anyMatch(CopyTask::isBlocked);
     return state().segments().plainBytes(target.snapshots()) == 0
         && !(target.state() instanceof TargetState.Paused)

@@ -33,7 +33,7 @@ import java.util.Optional;
  * and counted as fenced.
  */
 final class ReportDecider {
-  private static final int SILENT_TRIES = 3;
+
   private final Changes changes;
   private final Policy policy;
   private final TaskLiveness liveness;
@@ -300,7 +300,7 @@ final class ReportDecider {
       return;
     }
     if (code == FailureCode.NO_TICKET || code == FailureCode.NO_AGENT) {
-      handedBack(task, code, report.reason());
+      waits().handedBack(task, code, report.reason());
       return;
     }
     if (code == FailureCode.PAUSED || code == FailureCode.CANCELLED) {
@@ -322,13 +322,13 @@ final class ReportDecider {
     CopyTask failed = task.afterFailure(liveness.bytesDone(task.taskId()));
     boolean again = code.retryable() && failed.failures() < Policy.ATTEMPTS_PER_TASK;
     if (task.work() instanceof CopyTask.Delete) {
-      tryLater(failed);
+      waits().tryLater(failed);
       return;
     }
     if (task.work() instanceof CopyTask.Check check) {
       // One file that hangs must not keep the region's other snapshots from being checked.
       if (again || (code.isOutage() && code != FailureCode.STALLED)) {
-        tryLater(failed);
+        waits().tryLater(failed);
       } else {
         checks.ended(task, check, check.snapshots().size());
       }
@@ -346,11 +346,11 @@ final class ReportDecider {
     TargetCopy counted = target.get().withFailedAttempt();
     changes.put(counted);
     if (code.isOutage() && counted.mode() != CopyMode.IMPORTED) {
-      heldUp(task, counted, code, reason);
+      waits().heldUp(task, counted, code, reason);
     } else if (again && code == FailureCode.STALLED) {
-      heldUp(failed, counted, code, reason);
+      waits().heldUp(failed, counted, code, reason);
     } else if (again) {
-      tryLater(failed);
+      waits().tryLater(failed);
     } else {
       if (code.mayBeDamage()) {
         checks.suspectSources(counted, task);
@@ -359,42 +359,18 @@ final class ReportDecider {
     }
   }
 
-  private void tryLater(CopyTask failed) {
-    changes.put(failed.parked(changes.time().plus(Backoff.TASK.after(failed.failures()))));
-  }
-
-  /**
-   * Handles a task that an agent could not start. The agent may have registered after the task was
-   * published, or may have an older release than the task needs. The next try usually succeeds.
-   * After several failed tries, users see the reason for the wait.
-   */
-  private void handedBack(CopyTask task, FailureCode code, String reason) {
-    Instant next = changes.time().plus(Backoff.TASK.after(task.dispatch()));
-    Instant since = task.outage().map(CopyTask.Outage::since).orElse(changes.time());
-    changes.put(
-        task.dispatch() <= SILENT_TRIES
-            ? task.parked(next)
-            : task.heldUp(new CopyTask.Outage(code, reason, since), next));
-  }
-
-  private void heldUp(CopyTask task, TargetCopy target, FailureCode code, String reason) {
-    Instant since = task.outage().map(CopyTask.Outage::since).orElse(changes.time());
-    if (since.plus(Policy.OUTAGE_PATIENCE).isAfter(changes.time())) {
-      CopyTask.Outage outage = new CopyTask.Outage(code, reason, since);
-      changes.put(task.heldUp(outage, changes.time().plus(Backoff.TASK.after(task.dispatch()))));
-    } else {
-      lifecycle.fail(target, code, reason);
-    }
-  }
-
   private void operateFailed(CopyTask failed, boolean again, String reason) {
     if (again) {
-      tryLater(failed);
+      waits().tryLater(failed);
       return;
     }
     state()
         .operation(failed.jobId())
         .ifPresent(operation -> KeyReports.failed(changes, operation, reason, now));
     changes.remove(failed.key());
+  }
+
+  private TaskWaits waits() {
+    return new TaskWaits(changes, lifecycle);
   }
 }

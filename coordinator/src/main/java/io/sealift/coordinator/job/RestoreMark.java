@@ -8,7 +8,9 @@ import io.sealift.coordinator.state.Family;
 import io.sealift.coordinator.state.FamilyShare;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
+import io.sealift.coordinator.state.JoinTokens;
 import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Suspended;
 import java.time.Instant;
@@ -24,8 +26,8 @@ import java.util.function.Consumer;
  * Computes the records that follow a backup in a restored journal. They are written in the same
  * transaction, so no coordinator ever sees the backup without them.
  *
- * <p>The records mark the journal, suspend all access keys and shares, and take back all work that
- * agents had. Confined to one thread.
+ * <p>The records mark the journal, suspend all access keys, shares and added regions, and take back
+ * all work that agents had. Confined to one thread.
  */
 public final class RestoreMark {
   private final Map<String, Entity> affected = new TreeMap<>();
@@ -45,6 +47,8 @@ public final class RestoreMark {
   private static boolean isAffected(Entity entity) {
     return entity instanceof Account
         || entity instanceof CopyTask
+        || entity instanceof JoinTokens
+        || (entity instanceof Region region && region.standing() == Region.Standing.ADDED)
         || entity instanceof FamilyShare
         || (entity instanceof ImageProfile profile && !profile.shares().isEmpty())
         || (entity instanceof Operation operation && operation.state() == Operation.State.RUNNING);
@@ -79,6 +83,8 @@ public final class RestoreMark {
       } else if (entity instanceof FamilyShare share) {
         put.accept(new Suspended.OfFamily(share));
         records.put(share.key(), Optional.empty());
+      } else if (entity instanceof Region region) {
+        put.accept(new Suspended.OfRegion(region.region()));
       } else if (entity instanceof Operation operation) {
         put.accept(
             operation.failed("the cluster was restored from a backup; check the result", now));

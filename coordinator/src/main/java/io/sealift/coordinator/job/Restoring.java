@@ -10,6 +10,7 @@ import io.sealift.coordinator.state.FinishedRestore;
 import io.sealift.coordinator.state.HeldFamily;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Suspended;
@@ -100,14 +101,23 @@ record Restoring(
     }
     Set<String> except = Set.copyOf(command.except());
     List<Entity> weakened = new ArrayList<>();
+    List<RegionId> removed = new ArrayList<>();
     for (Suspended right : rights) {
       changes.remove(right.key());
-      if (except.contains(right.name())) {
+      if (right instanceof Suspended.OfRegion site) {
+        if (except.contains(site.name())) {
+          removed.add(site.region());
+        }
+      } else if (except.contains(right.name())) {
         state().account(right.account()).ifPresent(weakened::add);
       } else {
         giveBack(right);
       }
     }
+    removed.forEach(
+        region ->
+            new RegionDecider(changes, policy, lifecycle, ids, now)
+                .remove(Region.active(state(), region).orElseThrow()));
     rights().endLost(lifecycle, weakened);
     List.copyOf(state().byPrefix(HeldFamily.KIND).keySet()).forEach(changes::remove);
     Restore.of(state())
@@ -163,8 +173,8 @@ record Restoring(
     }
   }
 
-  private void keepOrEnd(Restore restore) {
-    if (restore.confirmed() && restore.compared().containsAll(policy.regions())) {
+  void keepOrEnd(Restore restore) {
+    if (restore.confirmed() && restore.compared().containsAll(state().regions())) {
       changes.remove(Restore.KEY);
       changes.put(new FinishedRestore(restore.at(), restore.compared(), restore.highestVersion()));
     } else {

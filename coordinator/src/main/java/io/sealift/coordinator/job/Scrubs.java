@@ -1,15 +1,12 @@
 package io.sealift.coordinator.job;
 
-import io.sealift.coordinator.command.HealthCommand;
+import io.sealift.coordinator.command.RegionChange;
 import io.sealift.coordinator.refusal.RefusedException;
-import io.sealift.coordinator.rules.AccountResources;
-import io.sealift.coordinator.rules.FieldRules;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Scrub;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetId;
-import io.sealift.copy.AccountId;
 import io.sealift.copy.IdSource;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.CommittedSnapshot;
@@ -20,7 +17,6 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /** Decides the steps of each region's scrub. A region has one step at a time. */
 record Scrubs(Changes changes, IdSource ids, Instant now) {
@@ -41,22 +37,20 @@ record Scrubs(Changes changes, IdSource ids, Instant now) {
     return changes.state();
   }
 
-  String set(AccountId account, HealthCommand.SetScrub wanted, Set<RegionId> regions) {
-    new AccountResources(state(), account).requireAdministrator();
-    Scrub scrub = Scrub.of(state(), FieldRules.region("region", wanted.region(), regions));
-    long every = wanted.everySeconds().orElse(scrub.everySeconds());
+  void set(RegionId region, RegionChange wanted) {
+    Scrub scrub = Scrub.of(state(), region);
+    long every = wanted.scrubEverySeconds().orElse(scrub.everySeconds());
     if (every < 0 || every > MAX_EVERY.toSeconds()) {
       throw RefusedException.invalid(
           "scrubEverySeconds", "must be at most %d days".formatted(MAX_EVERY.toDays()));
     }
-    long rate = wanted.bytesPerSecond().orElse(scrub.bytesPerSecond());
+    long rate = wanted.scrubBytesPerSecond().orElse(scrub.bytesPerSecond());
     if (rate < MIN_BYTES_PER_SECOND) {
       throw RefusedException.invalid("scrubBytesPerSecond", "must be at least 1 MiB per second");
     }
     changes.ensure(
         new Scrub(
             scrub.region(), every, rate, scrub.pass().filter(pass -> every > 0), scrub.last()));
-    return scrub.region().value();
   }
 
   /** Starts the region's next step if a pass runs or is due. */

@@ -72,7 +72,7 @@ record StackDecider(Changes changes, Policy policy, JobFactory jobs, TargetLifec
   }
 
   private CopyPlan plan(AccountId account, StackRequest request) {
-    StackRules.check(state(), policy.catalog(), account, request);
+    StackRules.check(state(), account, request);
     return new CopyRules(state(), policy.catalog(), policy.maxTargets(), account)
         .check(request.copy(), CopyOption.ECS);
   }

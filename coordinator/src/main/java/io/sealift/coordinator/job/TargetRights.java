@@ -6,6 +6,7 @@ import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.FamilyShare;
+import io.sealift.coordinator.state.Hop;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.ReferenceIndex;
@@ -87,6 +88,10 @@ record TargetRights(ClusterState state, CatalogPolicy policy) {
   /** Returns the first missing right, or empty if the target may continue. */
   Optional<Loss> loss(TargetCopy target) {
     CopyJob job = state.job(target.jobId()).orElseThrow();
+    if (!state.regions().contains(target.region())) {
+      return Optional.of(
+          new Loss(FailureCode.REGION_REMOVED, "region %s was removed".formatted(target.region())));
+    }
     // A repair only keeps what the account already has.
     boolean isRepair = job.kind() == CopyJob.Kind.REPAIR;
     Stream<Optional<Loss>> losses =
@@ -94,7 +99,7 @@ record TargetRights(ClusterState state, CatalogPolicy policy) {
             isRepair ? Optional.empty() : ofAccount(target.account()),
             ofKey(target.account(), target.keyReference()),
             isRepair ? Optional.empty() : ofEncryption(target, job),
-            job.sourceSnapshots().stream()
+            target.hubCopy().map(Hop.HubCopy::disks).orElse(job.sourceSnapshots()).stream()
                 .flatMap(source -> ofSource(target, job, source).stream())
                 .findFirst());
     return losses.flatMap(Optional::stream).findFirst();

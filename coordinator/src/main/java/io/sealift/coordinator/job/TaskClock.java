@@ -6,6 +6,7 @@ import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.RegionRate;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.IdSource;
@@ -126,7 +127,24 @@ final class TaskClock {
 
   private void again(CopyTask task) {
     liveness.forget(task.taskId());
-    changes.dispatch(task.redispatched(changes.time()));
+    if (exceedsRate(task)) {
+      // The segment waits in the queue again.
+      changes.remove(task.key());
+    } else {
+      changes.dispatch(task.redispatched(changes.time()));
+    }
+  }
+
+  /**
+   * Whether the region is off, or its rate has fallen so far that the task's ticket has expired.
+   */
+  private boolean exceedsRate(CopyTask task) {
+    int allowed = RegionRate.of(state(), task.region()).segmentsAtOnce();
+    boolean wasTooSlow =
+        task.outage().filter(outage -> outage.code() == FailureCode.TICKET_REFUSED).isPresent();
+    return task.work() instanceof CopyTask.Segment
+        && (allowed == 0
+            || (wasTooSlow && state().work().dispatchedSegments(task.region()) >= allowed));
   }
 
   /**

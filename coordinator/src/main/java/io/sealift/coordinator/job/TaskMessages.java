@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job;
 
+import io.sealift.coordinator.state.BandwidthCalendar;
 import io.sealift.coordinator.state.CatalogEntry;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
@@ -8,6 +9,7 @@ import io.sealift.coordinator.state.Garbage;
 import io.sealift.coordinator.state.ImportSource;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RateLimit;
+import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
@@ -149,6 +151,9 @@ public record TaskMessages(ClusterState state, TaskTickets tickets) {
   }
 
   private Duration limitedTime(CopyTask task, long segmentBytes) {
+    if (!RegionSettings.of(state, task.region()).calendar().equals(BandwidthCalendar.UNLIMITED)) {
+      return RateLimit.LOWEST.timeFor(segmentBytes);
+    }
     return state
         .job(task.jobId())
         .flatMap(CopyJob::maxBytesPerSecond)

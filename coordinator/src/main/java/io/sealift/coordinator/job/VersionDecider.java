@@ -53,11 +53,11 @@ record VersionDecider(
   }
 
   private Releases releases(FamilyVersions family) {
-    return new Releases(changes, lifecycle.versions(), family, policy);
+    return new Releases(changes, lifecycle.versions(), family);
   }
 
   private String replicate(FamilyCommand.Replicate request) {
-    Family wanted = new ReplicationRules(state(), policy, account).check(request);
+    Family wanted = new ReplicationRules(state(), account).check(request);
     FamilyVersions family = new FamilyVersions(state(), wanted.id());
     if (!wanted.rule().equals(family.rule())) {
       changes.put(wanted);
@@ -133,7 +133,7 @@ record VersionDecider(
     ImageReference reference = own(delete.image());
     FamilyVersions family = reference.family();
     Optional<RegionId> region =
-        delete.region().map(named -> FieldRules.region("region", named, policy.regions()));
+        delete.region().map(named -> FieldRules.region("region", named, state().regions()));
     List<Version> versions = chosen(reference, delete.allVersions());
     if (region.isEmpty()) {
       versions.stream()

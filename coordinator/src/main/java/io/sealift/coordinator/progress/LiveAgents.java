@@ -22,7 +22,13 @@ public final class LiveAgents extends AgentRegistry {
   private static final Duration ABSENCE = Duration.ofMinutes(1);
 
   private final Map<RegionId, Instant> lastHeard = new HashMap<>();
+  private final KnownLinks links = new KnownLinks(this);
   private @Nullable Instant firstHeard;
+
+  /** Which of them reach each other. */
+  public KnownLinks links() {
+    return links;
+  }
 
   @Override
   public synchronized void heard(AgentRegistered agent, Instant at) {

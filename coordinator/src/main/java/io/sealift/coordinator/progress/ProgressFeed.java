@@ -18,9 +18,11 @@ import io.sealift.protocol.ReportMessage.SegmentSealed;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
@@ -61,11 +63,11 @@ public final class ProgressFeed implements RecordHandler {
 
   /** Starts to read the reports of the last hour and all later ones. */
   public TopicReader start(
-      KafkaSettings settings, Collection<RegionId> regions, KafkaHealth health) {
-    return TopicReader.since(
-        clock.instant().minus(AGE),
+      KafkaSettings settings, Supplier<Set<RegionId>> regions, KafkaHealth health) {
+    return TopicReader.following(
+        Optional.of(clock.instant().minus(AGE)),
         settings,
-        regions.stream().map(Topics::reports).toList(),
+        () -> regions.get().stream().map(Topics::reports).toList(),
         health,
         this);
   }

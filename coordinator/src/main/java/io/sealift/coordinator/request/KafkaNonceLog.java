@@ -81,10 +81,10 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
 
     this.producer = SteadyClient.producer(properties);
     this.reader =
-        TopicReader.since(
-            clock.instant().minus(STILL_COUNTS),
+        TopicReader.following(
+            Optional.of(clock.instant().minus(STILL_COUNTS)),
             settings,
-            List.of(Topics.NONCES),
+            () -> List.of(Topics.NONCES),
             health,
             this::read);
   }

@@ -55,8 +55,7 @@ public final class AccountRules {
         id.value(), new Account(id, request.role(), List.of(stored(request.key())), now));
   }
 
-  public static CatalogChange addKey(
-      ClusterState state, CatalogPolicy policy, AccountId caller, AddAccessKey request) {
+  public static CatalogChange addKey(ClusterState state, AccountId caller, AddAccessKey request) {
     new AccountResources(state, caller).requireAdministrator();
     Account account = account(state, request.accountId());
     if (account.accessKeys().size() >= MAX_KEYS) {
@@ -64,7 +63,7 @@ public final class AccountRules {
           "accountId", "has %d access keys already; delete one first".formatted(MAX_KEYS));
     }
     requireNewKey(state, request.key());
-    request.scope().ifPresent(scope -> requireValid(state, policy, account, scope));
+    request.scope().ifPresent(scope -> requireValid(state, account, scope));
     request.description().ifPresent(text -> FieldRules.requirePrintable("description", text));
     if (request.description().filter(text -> text.length() > MAX_DESCRIPTION).isPresent()) {
       throw RefusedException.invalid(
@@ -82,8 +81,7 @@ public final class AccountRules {
     return CatalogChange.of(request.key().id(), account.withKeys(keys));
   }
 
-  private static void requireValid(
-      ClusterState state, CatalogPolicy policy, Account account, AccessScope scope) {
+  private static void requireValid(ClusterState state, Account account, AccessScope scope) {
     if (scope.allow() == AccessScope.Allow.PUSH && account.role() == Role.VIEWER) {
       throw RefusedException.invalid(
           "allow",
@@ -93,9 +91,7 @@ public final class AccountRules {
       throw RefusedException.invalid(
           "scope", "has more than %d bytes of names; use several keys".formatted(MAX_SCOPE_BYTES));
     }
-    scope
-        .regions()
-        .forEach(region -> FieldRules.region("region", region.value(), policy.regions()));
+    scope.regions().forEach(region -> FieldRules.region("region", region.value(), state.regions()));
     for (String image : scope.images()) {
       int slash = image.indexOf('/');
       if (slash >= 0 && state.account(image.substring(0, slash)).isEmpty()) {

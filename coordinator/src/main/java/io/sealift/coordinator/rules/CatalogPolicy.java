@@ -11,7 +11,6 @@ import java.util.Set;
 /**
  * The settings and limits that the rules of the ECS and KMS interfaces use.
  *
- * @param regions the regions of this cluster
  * @param inheritance whether a copy inherits the tags of its source
  * @param maxImageBytes {@code CopyImage} refuses larger images; their snapshots can be copied
  *     instead
@@ -22,13 +21,15 @@ import java.util.Set;
  * @param transfers the first rule that fits a copy counts; without one, it is {@link Transfer#AUTO}
  */
 public record CatalogPolicy(
-    Set<RegionId> regions,
     TagInheritance inheritance,
     long maxImageBytes,
     int maxImages,
     int maxShares,
     Set<RegionId> encryptedRegions,
     List<TransferRule> transfers) {
+  public static final CatalogPolicy DEFAULTS =
+      new CatalogPolicy(TagInheritance.INHERITED, 2L << 40, 100_000, 50, Set.of(), List.of());
+
   /** Whether a copy inherits the tags of its source. */
   public enum TagInheritance {
     INHERITED,
@@ -36,7 +37,7 @@ public record CatalogPolicy(
   }
 
   public CatalogPolicy {
-    regions = Set.copyOf(regions);
+
     encryptedRegions = Set.copyOf(encryptedRegions);
     transfers = List.copyOf(transfers);
   }
@@ -63,10 +64,5 @@ public record CatalogPolicy(
       throw RefusedException.forbidden("transfer", refusal.get());
     }
     return wanted.orElse(setting);
-  }
-
-  public static CatalogPolicy defaults(Set<RegionId> regions) {
-    return new CatalogPolicy(
-        regions, TagInheritance.INHERITED, 2L << 40, 100_000, 50, Set.of(), List.of());
   }
 }

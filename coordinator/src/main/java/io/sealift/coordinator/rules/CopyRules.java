@@ -118,7 +118,7 @@ public final class CopyRules {
 
   private CopyPlan plan(CopyRequest request, Set<CopyOption> options, TargetRefusals refusals) {
     var token = FieldRules.token(request.requestToken());
-    RegionId region = FieldRules.region("region", request.region(), policy.regions());
+    RegionId region = FieldRules.region("region", request.region(), state.regions());
     List<RegionId> regions = regions(request.targets());
     Source source = source(request, region, options);
     if (options.contains(CopyOption.LIMITED_SIZE) && source.diskBytes() > policy.maxImageBytes()) {
@@ -131,14 +131,20 @@ public final class CopyRules {
     for (int i = 0; i < regions.size(); i++) {
       try {
         RegionId to = regions.get(i);
-        targets.add(
+        String field = "targets[" + i + "]";
+        RegionId from = Hubs.between(state, region, to).orElse(region);
+        CopyPlan.Target target =
             target(
-                "targets[" + i + "]",
+                field,
                 request.targets().get(i),
                 to,
                 source,
                 versions,
-                policy.transfer(own.account(), region, to, transfer)));
+                policy.transfer(own.account(), from, to, transfer));
+        if (!target.isPresent()) {
+          Hubs.requireAtHub(state, field + ".region", source.snapshots(), to, regions);
+        }
+        targets.add(target);
       } catch (RefusedException e) {
         refusals.add(regions.get(i), e);
       }
@@ -172,7 +178,7 @@ public final class CopyRules {
       String field = "targets[" + i + "].region";
       RegionId region =
           FieldRules.region(
-              Reason.UNKNOWN_TARGET_REGION, field, targets.get(i).region(), policy.regions());
+              Reason.UNKNOWN_TARGET_REGION, field, targets.get(i).region(), state.regions());
       if (!seen.add(region)) {
         throw RefusedException.invalid(field, region + " is named twice");
       }

@@ -38,7 +38,7 @@ public final class CreateImageRules {
       CreateImageRequest request,
       Instant now) {
     AccountResources own = new AccountResources(state, account);
-    RegionId region = FieldRules.region("region", request.region(), policy.regions());
+    RegionId region = FieldRules.region("region", request.region(), state.regions());
     requireWellFormed(request);
     List<Snapshot> snapshots = snapshots(own, region, request.snapshots());
     List<SnapshotId> ids = snapshots.stream().map(Snapshot::snapshotId).toList();

@@ -23,9 +23,8 @@ public final class DeletionRules {
   private DeletionRules() {}
 
   /** Returns the image with the copy to cancel. */
-  public static Image cancelled(
-      ClusterState state, CatalogPolicy policy, AccountId account, CancelCopy request) {
-    String region = FieldRules.region("region", request.region(), policy.regions()).value();
+  public static Image cancelled(ClusterState state, AccountId account, CancelCopy request) {
+    String region = FieldRules.region("region", request.region(), state.regions()).value();
     Image image =
         new AccountResources(state, account).requireImage(Optional.of(region), request.imageId());
     if (image.source().isEmpty()) {

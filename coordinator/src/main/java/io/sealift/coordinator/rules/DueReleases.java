@@ -8,7 +8,7 @@ import io.sealift.coordinator.state.Version.Standing;
 import java.util.List;
 
 /** The versions that a rule can release without a further copy. The engine and dry runs ask it. */
-public record DueReleases(FamilyVersions family, ReplicationRule rule, CatalogPolicy policy) {
+public record DueReleases(FamilyVersions family, ReplicationRule rule) {
   /**
    * Returns the unreleased versions after the latest that all required regions have, newest first.
    */
@@ -17,7 +17,7 @@ public record DueReleases(FamilyVersions family, ReplicationRule rule, CatalogPo
         .newestFirst()
         .takeWhile(version -> !family.isReleased(version))
         .filter(version -> !version.has(Standing.WITHDRAWN) && !version.has(Standing.SKIPPED))
-        .filter(version -> family.isComplete(version.id(), rule.required(policy.regions())))
+        .filter(version -> family.isComplete(version.id(), rule.required(family.state().regions())))
         .toList();
   }
 

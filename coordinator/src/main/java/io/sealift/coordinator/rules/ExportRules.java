@@ -24,8 +24,8 @@ public final class ExportRules {
   private ExportRules() {}
 
   public static Operation.Export check(
-      ClusterState state, CatalogPolicy policy, AccountId account, ExportImageRequest request) {
-    String region = FieldRules.region("region", request.region(), policy.regions()).value();
+      ClusterState state, AccountId account, ExportImageRequest request) {
+    String region = FieldRules.region("region", request.region(), state.regions()).value();
     if (request.prefix().isPresent() && !PREFIX.matcher(request.prefix().get()).matches()) {
       throw new RefusedException(Reason.MALFORMED_PREFIX, "prefix");
     }

@@ -3,6 +3,7 @@ package io.sealift.coordinator.rules;
 import io.sealift.coordinator.refusal.Reason;
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.ImageProfile.Traits;
+import io.sealift.coordinator.state.RateLimit;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.RequestToken;
 import io.sealift.protocol.ForeignText;
@@ -31,7 +32,7 @@ public final class FieldRules {
   private static final int MAX_RETENTION_DAYS = 65_536;
 
   /** In bytes per second. At a lower rate, a block would not arrive within agents' time limits. */
-  private static final long LEAST_RATE = 64 << 10;
+  private static final long LEAST_RATE = RateLimit.LOWEST.bytesPerSecond();
 
   private FieldRules() {}
 

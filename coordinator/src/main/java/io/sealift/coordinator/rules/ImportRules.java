@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /** The rules for importing images, from uploads and from files. */
@@ -36,7 +37,7 @@ public final class ImportRules {
 
   public static ImportPlan upload(
       ClusterState state, CatalogPolicy policy, AccountId account, ImportRequest request) {
-    RegionId region = FieldRules.region("region", request.region(), policy.regions());
+    RegionId region = FieldRules.region("region", request.region(), state.regions());
     AccountResources own = new AccountResources(state, account);
     Image.Attributes attributes =
         new Image.Attributes(
@@ -140,7 +141,7 @@ public final class ImportRules {
       AccountId account,
       ImportImageRequest request,
       List<FoundFile> found) {
-    RegionId region = requireWellFormed(policy, request);
+    RegionId region = requireWellFormed(state.regions(), request);
     AccountResources own = new AccountResources(state, account);
     Image.Attributes attributes =
         new Image.Attributes(
@@ -191,8 +192,8 @@ public final class ImportRules {
   }
 
   /** Checks the fields of the request, without the files or the cluster state. */
-  public static RegionId requireWellFormed(CatalogPolicy policy, ImportImageRequest request) {
-    RegionId region = FieldRules.region("region", request.region(), policy.regions());
+  public static RegionId requireWellFormed(Set<RegionId> regions, ImportImageRequest request) {
+    RegionId region = FieldRules.region("region", request.region(), regions);
     if (request.files().isEmpty() || request.files().size() > MAX_DISKS) {
       throw new RefusedException(Reason.WRONG_DISKS, "files", request.files().size());
     }

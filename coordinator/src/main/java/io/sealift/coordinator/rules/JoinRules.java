@@ -1,52 +1,97 @@
 package io.sealift.coordinator.rules;
 
+import io.sealift.coordinator.command.JoinTokenCommand;
+import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.JoinTokens;
+import io.sealift.coordinator.state.Region;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.Right;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
 /** Decides whether a machine may join with a token. Refuses with {@link RefusedException}. */
 public final class JoinRules {
-private static final Duration VALID = Duration.ofHours(1);
+  private static final Duration VALID = Duration.ofHours(1);
 
-/** Expired tokens are kept so long, for a repeated join, and to say that they are late. */
-private static final Duration KEPT = Duration.ofDays(1);
+  /** Expired tokens are kept so long, for a repeated join, and to say that they are late. */
+  private static final Duration KEPT = Duration.ofDays(1);
 
-private static final int MAX_TOKENS = 1000;
+  private static final int MAX_TOKENS = 1000;
 
-private JoinRules() {}
+  private JoinRules() {}
 
-/** Returns the region's tokens with a new one. */
-public static JoinTokens created(ClusterState state, AccountId caller, JoinTokenCommand.CreateJoinToken create, Instant now) {
-new AccountResources(state, caller).requireAdministrator();
-RegionId region = FieldRules.region("region", create.region(), state.regions());
-long seconds = create.expiresInSeconds().orElse(VALID.toSeconds());
-if (seconds < 1 || seconds > VALID.toSeconds()) { throw RefusedException.invalid("expiresInSeconds", "must be 1 to " + VALID.toSeconds()); }
-JoinTokens before = JoinTokens.of(state, Region.active(state, region).orElseThrow());
-List<JoinTokens.Token> tokens = new ArrayList<>(before.tokens());
-tokens.removeIf(token -> token.expiresAt().plus(KEPT).isBefore(now));
-if (tokens.size() >= MAX_TOKENS) {
-throw RefusedException.conflict("region", "%s has got %d join tokens within a day; try again later".formatted(region, MAX_TOKENS));
-}
-tokens.add(new JoinTokens.Token(create.tokenId(), now.plusSeconds(seconds), caller, create.accessKeyId(), Optional.empty()));
-return before.with(tokens);
-}
+  /** Returns the region's tokens with a new one. */
+  public static JoinTokens created(
+      ClusterState state, AccountId caller, JoinTokenCommand.CreateJoinToken create, Instant now) {
+    new AccountResources(state, caller).requireAdministrator();
+    RegionId region = FieldRules.region("region", create.region(), state.regions());
+    long seconds = create.expiresInSeconds().orElse(VALID.toSeconds());
+    if (seconds < 1 || seconds > VALID.toSeconds()) {
+      throw RefusedException.invalid("expiresInSeconds", "must be 1 to " + VALID.toSeconds());
+    }
+    JoinTokens before = JoinTokens.of(state, Region.active(state, region).orElseThrow());
+    List<JoinTokens.Token> tokens = new ArrayList<>(before.tokens());
+    tokens.removeIf(token -> token.expiresAt().plus(KEPT).isBefore(now));
+    if (tokens.size() >= MAX_TOKENS) {
+      throw RefusedException.conflict(
+          "region",
+          "%s has got %d join tokens within a day; try again later".formatted(region, MAX_TOKENS));
+    }
+    tokens.add(
+        new JoinTokens.Token(
+            create.tokenId(),
+            now.plusSeconds(seconds),
+            caller,
+            create.accessKeyId(),
+            Optional.empty()));
+    return before.with(tokens);
+  }
 
-/** Returns the region's tokens after a use. The same key may repeat it for a day. */
-public static JoinTokens used(ClusterState state, JoinTokenCommand.UseJoinToken use, Instant now) {
-JoinTokens all = state.regions().stream()
- .flatMap(region -> Region.active(state, region).stream())
- .map(region -> JoinTokens.of(state, region))
- .filter(tokens -> tokens.find(use.tokenId()).isPresent()).findFirst()
- .orElseThrow(JoinRules::unknown);
-JoinTokens.Token token = all.find(use.tokenId()).orElseThrow();
-if (!token.usedBy().orElse(use.holder()).equals(use.holder())) { throw refused("was used by another machine", all.region().value()); }
-if (!token.expiresAt().plus(token.usedBy().isPresent() ? KEPT : Duration.ZERO).isAfter(now)) { throw refused("expired on " + token.expiresAt().truncatedTo(ChronoUnit.SECONDS), all.region().value()); }
-if (state.account(token.createdBy()).filter(account -> account.rights().contains(Right.accessKey(token.createdWith()))).isEmpty()) {
-throw refused("was created with an access key that no longer works", all.region().value());
-}
-return all.with(all.tokens().stream().map(each -> each.equals(token) ? token.used(use.holder()) : each).toList());
-}
+  /** Returns the region's tokens after a use. The same key may repeat it for a day. */
+  public static JoinTokens used(
+      ClusterState state, JoinTokenCommand.UseJoinToken use, Instant now) {
+    JoinTokens all =
+        state.regions().stream()
+            .flatMap(region -> Region.active(state, region).stream())
+            .map(region -> JoinTokens.of(state, region))
+            .filter(tokens -> tokens.find(use.tokenId()).isPresent())
+            .findFirst()
+            .orElseThrow(JoinRules::unknown);
+    JoinTokens.Token token = all.find(use.tokenId()).orElseThrow();
+    if (!token.usedBy().orElse(use.holder()).equals(use.holder())) {
+      throw refused("was used by another machine", all.region().value());
+    }
+    if (!token.expiresAt().plus(token.usedBy().isPresent() ? KEPT : Duration.ZERO).isAfter(now)) {
+      throw refused(
+          "expired on " + token.expiresAt().truncatedTo(ChronoUnit.SECONDS), all.region().value());
+    }
+    if (state
+        .account(token.createdBy())
+        .filter(account -> account.rights().contains(Right.accessKey(token.createdWith())))
+        .isEmpty()) {
+      throw refused("was created with an access key that no longer works", all.region().value());
+    }
+    return all.with(
+        all.tokens().stream()
+            .map(each -> each.equals(token) ? token.used(use.holder()) : each)
+            .toList());
+  }
 
-/** The refusal of a token that the cluster does not have. */
-public static RefusedException unknown() { return refused("is unknown to this cluster", "NAME"); }
+  /** The refusal of a token that the cluster does not have. */
+  public static RefusedException unknown() {
+    return refused("is unknown to this cluster", "NAME");
+  }
 
-private static RefusedException refused(String problem, String region) {
-return RefusedException.forbidden("token", "%s; for a new one, run at the server: sealift region add %s".formatted(problem, region));
-}
+  private static RefusedException refused(String problem, String region) {
+    return RefusedException.forbidden(
+        "authorization",
+        "the join token %s; for a new one, run at the server: sealift region add %s"
+            .formatted(problem, region));
+  }
 }

@@ -4,6 +4,8 @@ import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.Unusable;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -31,7 +33,7 @@ public final class ReadSource {
         image
             .source()
             .filter(any -> !image.isFinished())
-            .flatMap(from -> state.image(from.imageId()))
+            .flatMap(from -> atHub(state, image).or(() -> state.image(from.imageId())))
             .filter(from -> state.images().relation(image.account(), from).isPresent())
             .filter(
                 from ->
@@ -50,6 +52,19 @@ public final class ReadSource {
     }
     UsableImages.requireReadable(state, source);
     return source;
+  }
+
+  /** The hub's image with the same disks. A site behind a hub may not reach the job's source. */
+  private static Optional<Image> atHub(ClusterState state, Image image) {
+    return state
+        .target(new TargetId(image.jobId(), image.region()))
+        .flatMap(TargetCopy::hubCopy)
+        .flatMap(
+            copy ->
+                copy.images().stream()
+                    .flatMap(id -> state.image(id).stream())
+                    .filter(other -> other.snapshots().equals(copy.disks()))
+                    .findFirst());
   }
 
   /** {@link Unusable} would skip the key of an unfinished image, and name an outage first. */

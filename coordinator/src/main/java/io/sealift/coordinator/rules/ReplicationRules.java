@@ -4,7 +4,9 @@ import io.sealift.coordinator.command.FamilyCommand.Replicate;
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Family;
+import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.KeyAlias;
+import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.ReplicationRule.Target;
 import io.sealift.copy.AccountId;
@@ -20,7 +22,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** Checks a request that sets or changes a replication rule. Checking changes nothing. */
-public record ReplicationRules(ClusterState state, CatalogPolicy policy, AccountId account) {
+public record ReplicationRules(ClusterState state, AccountId account) {
 
   private static final int MAX_KEEP = 10_000;
   private static final Duration MAX_GRACE = Duration.ofDays(366);
@@ -49,7 +51,7 @@ public record ReplicationRules(ClusterState state, CatalogPolicy policy, Account
             .map(
                 named ->
                     named.stream()
-                        .map(region -> FieldRules.region("optional", region, policy.regions()))
+                        .map(region -> FieldRules.region("optional", region, state.regions()))
                         .distinct()
                         .sorted()
                         .toList())
@@ -73,6 +75,7 @@ public record ReplicationRules(ClusterState state, CatalogPolicy policy, Account
               .formatted(
                   family.id().name(), family.rule().isEmpty() ? "; it has no rule yet" : ""));
     }
+    targets.forEach(target -> requireHub(reference.family(), target.region(), isCovered));
     targets.sort(Comparator.comparing(Target::region));
     return family.with(
         Optional.of(
@@ -85,12 +88,35 @@ public record ReplicationRules(ClusterState state, CatalogPolicy policy, Account
                 request.manual().orElse(old.manual()))));
   }
 
+  /** A hub gets each version by the rule, or because the versions are imported there. */
+  private void requireHub(FamilyVersions family, RegionId region, Predicate<RegionId> isCovered) {
+    Optional<RegionId> lacking =
+        RegionSettings.of(state, region)
+            .via()
+            .filter(isCovered.negate())
+            .filter(
+                hub ->
+                    family
+                        .newestFirst()
+                        .limit(1)
+                        .flatMap(version -> family.images(version.id()))
+                        .noneMatch(
+                            image ->
+                                image.source().isEmpty()
+                                    && List.of(hub, region).contains(image.region())));
+    if (lacking.isPresent()) {
+      throw RefusedException.invalid(
+          "targets",
+          "%1$s fetches from its hub %2$s; add %2$s to the rule".formatted(region, lacking.get()));
+    }
+  }
+
   private List<Target> targets(List<Replicate.RuleTarget> wanted, ReplicationRule old) {
     Map<RegionId, Target> targets = new TreeMap<>();
     for (int i = 0; i < wanted.size(); i++) {
       String field = "targets[" + i + "]";
       RegionId region =
-          FieldRules.region(field + ".region", wanted.get(i).region(), policy.regions());
+          FieldRules.region(field + ".region", wanted.get(i).region(), state.regions());
       KeyReference before = old.keyIn(region);
       // The rule's own key may stay while it is disabled.
       KeyReference key =

@@ -6,6 +6,7 @@ import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageIndex.Stage;
+import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.TargetCopy;
@@ -68,7 +69,7 @@ public record RuleCopies(
 
   /** Whether a required region will not get the version unless a user acts. */
   public boolean needsUser(VersionId version) {
-    return rule.required(policy.regions()).stream()
+    return rule.required(state().regions()).stream()
         .anyMatch(
             region -> step(version, region) instanceof Blocked blocked && blocked.needsUser());
   }
@@ -131,6 +132,24 @@ public record RuleCopies(
         .toList();
   }
 
+  /** Those among them that the region may read. */
+  public List<Image> sources(VersionId version, RegionId region) {
+    return sources(version).stream()
+        .filter(image -> Hubs.isDirect(state(), image.region(), region))
+        .toList();
+  }
+
+  private Step waitsFor(RegionId hub, VersionId version) {
+    Step ofHub = step(version, hub);
+    if (ofHub instanceof Blocked blocked) {
+      return new Blocked(
+          "waits for hub %s: %s".formatted(hub, blocked.reason()), blocked.needsUser());
+    }
+    return ofHub instanceof Start && !rule.covers(hub)
+        ? new Blocked("its hub %1$s does not have it; add %1$s to the rule".formatted(hub), true)
+        : new Blocked("waits for hub " + hub, false);
+  }
+
   private Stream<Image> usable(VersionId version) {
     return family
         .images(version)
@@ -139,7 +158,11 @@ public record RuleCopies(
 
   /** Each try takes another source. */
   private Step start(VersionId version, RegionId region, int tries) {
-    List<Image> sources = sources(version);
+    List<Image> sources = sources(version, region);
+    Optional<RegionId> hub = RegionSettings.of(state(), region).via();
+    if (sources.isEmpty() && hub.isPresent() && !sources(version).isEmpty()) {
+      return waitsFor(hub.get(), version);
+    }
     if (sources.isEmpty()) {
       boolean mayReturn =
           usable(version).findAny().isPresent()

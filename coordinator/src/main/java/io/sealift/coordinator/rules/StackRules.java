@@ -26,10 +26,9 @@ public final class StackRules {
 
   private StackRules() {}
 
-  public static void check(
-      ClusterState state, CatalogPolicy policy, AccountId account, StackRequest request) {
+  public static void check(ClusterState state, AccountId account, StackRequest request) {
     requireWellFormed(request);
-    FieldRules.region("region", request.copy().region(), policy.regions());
+    FieldRules.region("region", request.copy().region(), state.regions());
     if (state.references().hasStack(account, request.copy().region(), request.name())) {
       throw new RefusedException(Reason.STACK_EXISTS, "StackName", request.name());
     }

@@ -20,6 +20,9 @@ public final class ChangedRegions {
       regions.add(task.region());
     } else if (entity instanceof TargetCopy target) {
       regions.add(target.region());
+      target.awaitedHub().ifPresent(regions::add);
+    } else if (entity instanceof RegionSettings settings) {
+      regions.add(settings.region());
     } else if (entity instanceof Operation operation) {
       regions.add(operation.region());
     } else if (entity instanceof Garbage garbage) {

@@ -1,11 +1,16 @@
 package io.sealift.coordinator.state;
 
 import io.sealift.copy.KeyReference;
+import io.sealift.copy.RegionId;
 import io.sealift.protocol.KeyState;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +41,8 @@ public final class ClusterState {
   private final JobIndex jobs = new JobIndex();
   private final StateCounts counts = new StateCounts();
 
+  private NavigableSet<RegionId> regions = Collections.emptyNavigableSet();
+
   /** Replaces the entity with this key; null removes it. */
   public void apply(String key, @Nullable Entity entity) {
     @Nullable Entity before = entities.put(key, entity);
@@ -58,6 +65,21 @@ public final class ClusterState {
     families.changed(before, entity);
     jobs.changed(before, entity);
     counts.changed(before, entity);
+    if (key.startsWith(Region.KIND)) {
+      NavigableSet<RegionId> changed = new TreeSet<>(regions);
+      if (before instanceof Region region) {
+        changed.remove(region.region());
+      }
+      if (entity instanceof Region region && !region.isRemoved()) {
+        changed.add(region.region());
+      }
+      regions = Collections.unmodifiableNavigableSet(changed);
+    }
+  }
+
+  /** The cluster's regions, in order. The returned set never changes. */
+  public Set<RegionId> regions() {
+    return regions;
   }
 
   public Optional<Entity> find(String key) {

@@ -1,38 +1,61 @@
 package io.sealift.coordinator.state;
 
+import io.sealift.copy.AccountId;
+import io.sealift.copy.RegionId;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
 /**
- * The recent join tokens of a region, without their secrets. A restore removes this record,
- * because a backup does not know which tokens were used later.
+ * The recent join tokens of a region, without their secrets. A restore removes this record, because
+ * a backup does not know which tokens were used later.
  *
  * @param principal that of the region when the tokens were created. A region that is added again
  *     has another one, so the tokens do not work for it
  */
 public record JoinTokens(RegionId region, String principal, List<Token> tokens) implements Entity {
-public static final String KIND = "join-tokens/";
+  public static final String KIND = "join-tokens/";
 
-/**
- * One token.
- *
- * @param id the SHA-256 of the token
- * @param createdWith the access key of the administrator
- * @param usedBy the SHA-256 of the public key that has got a certificate
- */
-public record Token(String id, Instant expiresAt, AccountId createdBy, String createdWith, Optional<String> usedBy) {
-public Token used(String holder) { return new Token(id, expiresAt, createdBy, createdWith, Optional.of(holder)); }
-}
+  /**
+   * One token.
+   *
+   * @param id the SHA-256 of the token
+   * @param createdWith the access key of the administrator
+   * @param usedBy the SHA-256 of the public key that has got a certificate
+   */
+  public record Token(
+      String id,
+      Instant expiresAt,
+      AccountId createdBy,
+      String createdWith,
+      Optional<String> usedBy) {
+    public Token used(String holder) {
+      return new Token(id, expiresAt, createdBy, createdWith, Optional.of(holder));
+    }
+  }
 
-public JoinTokens { tokens = List.copyOf(tokens); }
+  public JoinTokens {
+    tokens = List.copyOf(tokens);
+  }
 
-/** Returns the tokens of a region, or an empty record. */
-public static JoinTokens of(ClusterState state, Region region) {
-return state.find(JoinTokens.class, KIND + region.region()).filter(found -> found.principal.equals(region.principal()))
- .orElseGet(() -> new JoinTokens(region.region(), region.principal(), List.of()));
-}
+  /** Returns the tokens of a region, or an empty record. */
+  public static JoinTokens of(ClusterState state, Region region) {
+    return state
+        .find(JoinTokens.class, KIND + region.region())
+        .filter(found -> found.principal.equals(region.principal()))
+        .orElseGet(() -> new JoinTokens(region.region(), region.principal(), List.of()));
+  }
 
-@Override
-public String key() { return KIND + region; }
+  @Override
+  public String key() {
+    return KIND + region;
+  }
 
-public Optional<Token> find(String id) { return tokens.stream().filter(token -> token.id().equals(id)).findFirst(); }
+  public Optional<Token> find(String id) {
+    return tokens.stream().filter(token -> token.id().equals(id)).findFirst();
+  }
 
-public JoinTokens with(List<Token> others) { return new JoinTokens(region, principal, others); }
+  public JoinTokens with(List<Token> others) {
+    return new JoinTokens(region, principal, others);
+  }
 }

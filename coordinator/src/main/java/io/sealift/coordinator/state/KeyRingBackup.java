@@ -13,7 +13,7 @@ import java.util.Optional;
 @JsonTypeName("key-ring-backup")
 public record KeyRingBackup(RegionId region, KeyRingId ringId, BackupCoverage coverage)
     implements Entity {
-  private static final String KIND = "key-ring-backup/";
+  public static final String KIND = "key-ring-backup/";
 
   @Override
   public String key() {

@@ -106,7 +106,7 @@ public final class QueueIndex {
     if (target.takesPlace()) {
       run(place, 1);
     }
-    if (target.state() instanceof TargetState.Waiting waiting) {
+    if (target.state() instanceof TargetState.Waiting waiting && target.awaitedHub().isEmpty()) {
       int priority = state.job(target.jobId()).map(CopyJob::priority).orElse(0);
       Queued entry = new Queued(priority, waiting.since(), target.id());
       queued.put(target.id(), entry);

@@ -27,6 +27,8 @@ public final class ReferenceIndex {
 
   private record OwnSource(AccountId account, ComparableId<?> id) {}
 
+  private record Awaited(RegionId hub) {}
+
   private record Exported(ImageId image) {}
 
   private record Group(AccountId account, String id) {}
@@ -100,6 +102,7 @@ public final class ReferenceIndex {
       }
     } else if (entity instanceof TargetCopy target && !target.state().isEnd()) {
       List.of(target.account(), target.keyReference(), target.region()).forEach(each);
+      target.hop().ifPresent(hop -> hopReferences(target, hop, each));
     } else if (entity instanceof Snapshot snapshot && isCopied(snapshot.snapshotId())) {
       each.accept(snapshot.keyReference());
     } else if (entity instanceof Operation operation
@@ -111,6 +114,22 @@ public final class ReferenceIndex {
     } else {
       memberships(entity, each);
     }
+  }
+
+  private static void hopReferences(TargetCopy target, Hop hop, Consumer<Object> each) {
+    each.accept(new Source(hop.via()));
+    target.awaitedHub().map(Awaited::new).ifPresent(each);
+    hop.copy()
+        .ifPresent(
+            copy -> {
+              copy.keys().stream().filter(key -> !key.equals(target.keyReference())).forEach(each);
+              Stream.<ComparableId<?>>concat(copy.disks().stream(), copy.images().stream())
+                  .distinct()
+                  .forEach(
+                      id ->
+                          List.of(new Source(id), new OwnSource(target.account(), id))
+                              .forEach(each));
+            });
   }
 
   private static void memberships(@Nullable Entity entity, Consumer<Object> each) {
@@ -145,7 +164,7 @@ public final class ReferenceIndex {
   }
 
   private boolean isCopied(SnapshotId id) {
-    return referrers.containsKey(new Source(id));
+    return referring(CopyJob.class, new Source(id)).findAny().isPresent();
   }
 
   private <E extends Entity> Stream<E> referring(Class<E> type, Object reference) {
@@ -154,8 +173,9 @@ public final class ReferenceIndex {
   }
 
   private Stream<TargetCopy> openTargets(Object source) {
-    return referring(CopyJob.class, source)
-        .flatMap(job -> state.targets(job).stream())
+    return Stream.concat(
+            referring(CopyJob.class, source).flatMap(job -> state.targets(job).stream()),
+            referring(TargetCopy.class, source))
         .filter(target -> !target.state().isEnd());
   }
 
@@ -173,6 +193,11 @@ public final class ReferenceIndex {
   public Stream<TargetCopy> copiesOf(ImageId source, AccountId account, RegionId target) {
     return openTargets(new OwnCopy(account, source, target))
         .filter(open -> open.region().equals(target));
+  }
+
+  /** Returns the targets that wait until this hub has their image. */
+  public Stream<TargetCopy> waitingFor(RegionId hub) {
+    return referring(TargetCopy.class, new Awaited(hub));
   }
 
   /** Returns the account's open targets. */

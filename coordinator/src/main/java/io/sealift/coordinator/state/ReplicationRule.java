@@ -61,4 +61,17 @@ public record ReplicationRule(
         .findFirst()
         .orElse(KeyReference.STORAGE);
   }
+
+  /** Returns the rule after the removal of a region. */
+  public ReplicationRule without(RegionId region) {
+    List<Target> others =
+        targets.stream().filter(target -> !target.region().equals(region)).toList();
+    return new ReplicationRule(
+        allRegions,
+        others,
+        optional.stream().filter(each -> !each.equals(region)).toList(),
+        keep,
+        graceSeconds,
+        manual);
+  }
 }

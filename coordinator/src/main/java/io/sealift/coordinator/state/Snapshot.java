@@ -59,6 +59,11 @@ public record Snapshot(
     return new SnapshotPlan(snapshotId, geometry, source);
   }
 
+  /** Returns the part that the agents of a copy need. The snapshot must be prepared. */
+  public SourceSnapshot asSource() {
+    return new SourceSnapshot(region, snapshotId, prepared.orElseThrow().sealId());
+  }
+
   public Snapshot named(String other) {
     return with(other, prepared, base, status, damage);
   }
@@ -111,6 +116,27 @@ public record Snapshot(
         status,
         old.jobId,
         old.source,
+        prepared,
+        base,
+        transferredBytes,
+        committed,
+        createdAt,
+        origin,
+        damage);
+  }
+
+  /** Returns the snapshot as a copy of another one with the same plain bytes. */
+  public Snapshot copiedFrom(SourceSnapshot other) {
+    return new Snapshot(
+        snapshotId,
+        region,
+        account,
+        name,
+        geometry,
+        keyReference,
+        status,
+        jobId,
+        Optional.of(other),
         prepared,
         base,
         transferredBytes,

@@ -3,6 +3,7 @@ package io.sealift.coordinator.state;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.ImageId;
+import io.sealift.copy.RegionId;
 import java.time.Instant;
 import java.util.List;
 
@@ -77,6 +78,34 @@ public sealed interface Suspended extends Entity {
     @Override
     public String name() {
       return share.family().account() + "/" + share.words() + ":" + share.account();
+    }
+  }
+
+  /**
+   * A region that an administrator has added. If Kafka has no rules for its agents, they get none
+   * meanwhile.
+   */
+  @JsonTypeName("suspended-region")
+  record OfRegion(RegionId region) implements Suspended {
+    public static final String PREFIX = KIND + Region.KIND;
+
+    public static boolean isSet(ClusterState state, RegionId region) {
+      return state.find(PREFIX + region).isPresent();
+    }
+
+    @Override
+    public String key() {
+      return PREFIX + region;
+    }
+
+    @Override
+    public AccountId account() {
+      return Account.FIRST_ADMINISTRATOR;
+    }
+
+    @Override
+    public String name() {
+      return "region:" + region;
     }
   }
 }

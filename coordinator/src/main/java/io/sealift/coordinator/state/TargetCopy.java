@@ -23,6 +23,7 @@ import java.util.Optional;
  * @param failedAttempts the sum over all tasks of the target
  * @param round starts at 1 and grows with each retry by the user
  * @param transfer how the blocks reach the region
+ * @param hop set if the target reads a hub's copy in place of the job's source
  */
 @JsonTypeName("target")
 public record TargetCopy(
@@ -38,7 +39,8 @@ public record TargetCopy(
     int failedAttempts,
     int round,
     Instant createdAt,
-    Transfer transfer)
+    Transfer transfer,
+    Optional<Hop> hop)
     implements Entity {
   public static final String KIND = "target/";
 
@@ -69,6 +71,35 @@ public record TargetCopy(
     return with(snapshots, changed, failedAttempts, round);
   }
 
+  /** The hub that does not have the image yet. Meanwhile the target is in no queue. */
+  public Optional<RegionId> awaitedHub() {
+    return hop.filter(way -> way.copy().isEmpty() && state instanceof TargetState.Waiting)
+        .map(Hop::via);
+  }
+
+  /** The hub's copy, while the target reads it. */
+  public Optional<Hop.HubCopy> hubCopy() {
+    return hop.filter(way -> !state.isEnd()).flatMap(Hop::copy);
+  }
+
+  public TargetCopy through(Optional<Hop> way, CopyMode other) {
+    return new TargetCopy(
+        jobId,
+        region,
+        account,
+        other,
+        keyReference,
+        imageId,
+        snapshots,
+        state,
+        bytesTotal,
+        failedAttempts,
+        round,
+        createdAt,
+        transfer,
+        way);
+  }
+
   public TargetCopy withFailedAttempt() {
     return with(snapshots, state, failedAttempts + 1, round);
   }
@@ -92,6 +123,7 @@ public record TargetCopy(
         failures,
         rounds,
         createdAt,
-        transfer);
+        transfer,
+        hop);
   }
 }

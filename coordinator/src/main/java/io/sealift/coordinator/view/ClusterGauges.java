@@ -17,7 +17,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 
 /** Gauges of jobs, targets, queues, agents and keys. They are updated for each scrape. */
@@ -41,15 +40,12 @@ public final class ClusterGauges {
 
   /** Registers the gauges. They are empty until the first {@link #refresh}. */
   public ClusterGauges(
-      ClusterView view,
-      LiveAgents agents,
-      ProgressAggregator progress,
-      Set<RegionId> regions,
-      MeterRegistry registry) {
+      ClusterView view, LiveAgents agents, ProgressAggregator progress, MeterRegistry registry) {
+
     this.view = view;
-    this.regionGauges = new RegionGauges(agents, regions, registry);
-    this.healthGauges = new HealthGauges(regions, registry);
-    this.ruleGauges = new RuleGauges(regions, registry);
+    this.regionGauges = new RegionGauges(agents, registry);
+    this.healthGauges = new HealthGauges(registry);
+    this.ruleGauges = new RuleGauges(registry);
     this.usageGauges = new UsageGauges(registry);
     this.accessKeyGauges = new AccessKeyGauges(registry);
     this.targetGauges = new TargetGauges(progress, registry);
@@ -84,7 +80,7 @@ public final class ClusterGauges {
     targets.register(targetRows, true);
     queueDepth.register(depthRows, true);
     queueAge.register(ageRows, true);
-    regionGauges.refresh(view.read(RegionGauges::keys), now);
+    regionGauges.refresh(view.regions(), view.read(RegionGauges::keys), now);
     healthGauges.refresh(view, now);
     ruleGauges.refresh(view, now);
     usageGauges.refresh(view);

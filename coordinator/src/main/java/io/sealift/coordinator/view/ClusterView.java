@@ -2,7 +2,9 @@ package io.sealift.coordinator.view;
 
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.copy.RegionId;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -61,5 +63,10 @@ public final class ClusterView {
     } finally {
       lock.unlock();
     }
+  }
+
+  /** The cluster's regions now, in order. */
+  public Set<RegionId> regions() {
+    return read(ClusterState::regions);
   }
 }

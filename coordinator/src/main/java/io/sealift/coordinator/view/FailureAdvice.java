@@ -50,6 +50,9 @@ public final class FailureAdvice {
       case NO_AGENT -> "Start an agent in the target region, then retry this target.";
       case STALLED -> "Check the disks and mounts of the region's agents, then retry this target.";
       case REGION_RESTORED -> "The job continues by itself when the region has a running agent.";
+      case REGION_REMOVED -> "Copy the image between other regions.";
+      case NOT_AT_HUB -> "Get the image to the hub, then retry the job.";
+      case BANDWIDTH_OFF -> "Change the region's bandwidth calendar, then retry this target.";
       case UNSUPPORTED ->
           "Upgrade all agents to the coordinator's version, then retry this target.";
       case INTERNAL ->
@@ -78,6 +81,8 @@ public final class FailureAdvice {
       case STALLED ->
           "The copy continues by itself, with another agent if there is one: check the disks and"
               + " mounts of this agent.";
+      case NOT_AT_HUB -> "The copy starts by itself when the hub has the image.";
+      case BANDWIDTH_OFF -> "The copy continues by itself when the calendar allows it.";
       default -> "The copy continues by itself when the problem is solved.";
     };
   }

@@ -122,7 +122,7 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
   private FamilyJson.Rule json(FamilyVersions family, ReplicationRule rule) {
     ClusterState state = family.state();
     List<FamilyJson.RuleRegion> regions = new ArrayList<>();
-    for (RegionId region : rule.regions(policy.regions())) {
+    for (RegionId region : rule.regions(family.state().regions())) {
       KeyReference named = rule.keyIn(region);
       KeyReference key =
           named.equals(KeyReference.STORAGE) && policy.encrypts(region)
@@ -150,6 +150,7 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
       Version version,
       boolean isLatest,
       Instant now) {
+    Set<RegionId> all = family.state().regions();
     List<Image> images = family.images(version.id()).toList();
     Optional<RuleCopies> wanted =
         ruled.filter(rule -> rule.kept().wanted().contains(version.id())).map(Ruled::copies);
@@ -166,7 +167,7 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
                         .orElse(now)
                         .plusSeconds(rule.copies().rule().graceSeconds()));
     Set<RegionId> regions = new TreeSet<>(images.stream().map(Image::region).toList());
-    wanted.ifPresent(copies -> regions.addAll(copies.rule().regions(policy.regions())));
+    wanted.ifPresent(copies -> regions.addAll(copies.rule().regions(all)));
     List<VersionCopy> shown = new ArrayList<>();
     for (RegionId region : regions) {
       Optional<Image> image = family.in(version.id(), region);
@@ -208,12 +209,11 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
         sizeBytes(family.state(), images),
         deleteAt,
         wanted
-            .map(copies -> family.lacking(version.id(), copies.rule().required(policy.regions())))
+            .map(copies -> family.lacking(version.id(), copies.rule().required(all)))
             .orElse(List.of()),
         wanted.filter(copies -> copies.needsUser(version.id())).isPresent(),
         family.rollbackObstacles(
-            version.id(),
-            ruled.map(rule -> rule.copies().rule().required(policy.regions())).orElse(List.of())),
+            version.id(), ruled.map(rule -> rule.copies().rule().required(all)).orElse(List.of())),
         shown);
   }
 
@@ -260,7 +260,8 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
                     shown
                         .jobId()
                         .filter(job -> !image.isFinished())
-                        .flatMap(job -> jobs.problem(state, new TargetId(job, image.region()))));
+                        .flatMap(
+                            job -> jobs.problem(state, new TargetId(job, image.region()), now)));
     List<Snapshot> disks = image.disks(state).toList();
     Optional<Long> total =
         Optional.of(

@@ -13,42 +13,44 @@ import io.sealift.telemetry.MetricNames;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Set;
 import java.util.function.ToLongFunction;
 
 /** Gauges of damage, scrubs and restores. Used by one thread at a time. */
 final class HealthGauges {
-  private final Set<RegionId> regions;
+
+  private final MeterRegistry registry;
   private final MultiGauge damaged;
   private final MultiGauge late;
   private final MultiGauge restore;
 
-  HealthGauges(Set<RegionId> regions, MeterRegistry registry) {
-    this.regions = regions;
+  HealthGauges(MeterRegistry registry) {
+
     this.damaged = MultiGauge.builder(MetricNames.SNAPSHOTS_DAMAGED).register(registry);
     this.late = MultiGauge.builder(MetricNames.SCRUB_LATE).baseUnit("seconds").register(registry);
     this.restore = MultiGauge.builder(MetricNames.RESTORE_PENDING).register(registry);
-    // The engine counts. Without a zero before it, monitoring would miss the first increase.
-    regions.forEach(region -> registry.counter(MetricNames.DAMAGE_FOUND, "region", region.value()));
+    this.registry = registry;
   }
 
   void refresh(ClusterView view, Instant now) {
+    // The engine counts. Without a zero before it, monitoring would miss the first increase.
+    view.regions()
+        .forEach(region -> registry.counter(MetricNames.DAMAGE_FOUND, "region", region.value()));
     restore.register(view.read(this::restoreSteps), true);
     damaged.register(
-        view.read(state -> rows(region -> state.health().damaged(region).size())), true);
-    late.register(view.read(state -> rows(region -> secondsLate(state, region, now))), true);
+        view.read(state -> rows(state, region -> state.health().damaged(region).size())), true);
+    late.register(view.read(state -> rows(state, region -> secondsLate(state, region, now))), true);
   }
 
   private List<Row<?>> restoreSteps(ClusterState state) {
-    long held = regions.stream().filter(region -> Restore.holds(state, region)).count();
+    long held = state.regions().stream().filter(region -> Restore.holds(state, region)).count();
     return List.of(
         Row.of(Tags.of("step", "comparison"), held),
         Row.of(
             Tags.of("step", "confirmation"), HeldFamily.waitingSince(state).isPresent() ? 1 : 0));
   }
 
-  private List<Row<?>> rows(ToLongFunction<RegionId> value) {
-    return regions.stream()
+  private static List<Row<?>> rows(ClusterState state, ToLongFunction<RegionId> value) {
+    return state.regions().stream()
         .<Row<?>>map(region -> Row.of(Tags.of("region", region.value()), value.applyAsLong(region)))
         .toList();
   }

@@ -1,14 +1,14 @@
 package io.sealift.coordinator.view;
 
+import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.progress.TargetProgress;
 import io.sealift.coordinator.progress.TargetTrace;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
-import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.Hop;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.KeyAlias;
-import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetHistory;
@@ -19,16 +19,12 @@ import io.sealift.coordinator.view.TargetJson.FailureJson;
 import io.sealift.coordinator.view.TargetJson.TargetDisk;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
-import io.sealift.copy.FailureCode;
 import io.sealift.copy.ImageId;
-import io.sealift.copy.RegionId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +33,7 @@ public final class JobReader {
   private record Pictured(QueuePlaces places, long nanos) {}
 
   private final ProgressAggregator progress;
-  private final Predicate<RegionId> hasAgent;
+  private final LiveAgents agents;
   private final Duration queueAge;
   private volatile @Nullable Pictured pictured;
 
@@ -47,8 +43,8 @@ public final class JobReader {
    * @param queueAge how long queue positions are reused, because computing them visits every open
    *     target
    */
-  public JobReader(ProgressAggregator progress, Predicate<RegionId> hasAgent, Duration queueAge) {
-    this.hasAgent = hasAgent;
+  public JobReader(ProgressAggregator progress, LiveAgents agents, Duration queueAge) {
+    this.agents = agents;
     this.progress = progress;
     this.queueAge = queueAge;
   }
@@ -113,6 +109,7 @@ public final class JobReader {
     TargetProgress done = progress.of(state, target, now);
     return new TargetJson(
         target.region(),
+        target.hop().map(Hop::via),
         target.imageId(),
         target.snapshots(),
         target.mode(),
@@ -124,17 +121,17 @@ public final class JobReader {
         transferred(state, target),
         done.bytesPerSecond(),
         done.etaSeconds(),
-        target.state() instanceof TargetState.Waiting
+        target.state() instanceof TargetState.Waiting && target.awaitedHub().isEmpty()
             ? place(state, target.id())
             : Optional.empty(),
         target.round(),
         disks(state, target),
-        waitingReason(state, target),
+        new WaitingReasons(state, agents, now).of(target),
         failure(target.state()));
   }
 
   /** Returns why a target has failed or waits. */
-  Optional<String> problem(ClusterState state, TargetId id) {
+  Optional<String> problem(ClusterState state, TargetId id, Instant now) {
     return state
         .target(id)
         .flatMap(
@@ -142,12 +139,8 @@ public final class JobReader {
                 target.state() instanceof TargetState.Paused
                     ? Optional.of("paused")
                     : failure(target.state())
-                        .or(() -> waitingReason(state, target))
+                        .or(() -> new WaitingReasons(state, agents, now).of(target))
                         .map(FailureJson::message));
-  }
-
-  private Optional<FailureJson> waitingReason(ClusterState state, TargetCopy target) {
-    return held(state, target).or(() -> outage(state, target.id())).or(() -> withoutAgent(target));
   }
 
   private static Optional<Long> transferred(ClusterState state, TargetCopy target) {
@@ -157,37 +150,6 @@ public final class JobReader {
     return target.state().isEnd()
         ? Optional.empty()
         : Optional.of(state.segments().transferredBytes(target.snapshots()));
-  }
-
-  private static Optional<FailureJson> held(ClusterState state, TargetCopy target) {
-    return target.state().isEnd() || !Restore.holds(state, target.region())
-        ? Optional.empty()
-        : Optional.of(
-            new FailureJson(
-                FailureCode.REGION_RESTORED,
-                "region %s is not compared with its store yet, after a restore"
-                    .formatted(target.region()),
-                FailureAdvice.of(FailureCode.REGION_RESTORED)));
-  }
-
-  private Optional<FailureJson> withoutAgent(TargetCopy target) {
-    return target.state().isRunning() && !hasAgent.test(target.region())
-        ? Optional.of(
-            new FailureJson(
-                FailureCode.NO_AGENT,
-                "region %s has no running agent".formatted(target.region()),
-                "The job continues by itself when an agent of the region starts."))
-        : Optional.empty();
-  }
-
-  private static Optional<FailureJson> outage(ClusterState state, TargetId id) {
-    return state.work().tasksOf(id).stream()
-        .flatMap(task -> task.outage().stream())
-        .min(Comparator.comparing(CopyTask.Outage::since))
-        .map(
-            outage ->
-                new FailureJson(
-                    outage.code(), outage.reason(), FailureAdvice.meanwhile(outage.code())));
   }
 
   private List<TargetDisk> disks(ClusterState state, TargetCopy target) {

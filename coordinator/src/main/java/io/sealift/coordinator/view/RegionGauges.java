@@ -26,7 +26,7 @@ import java.util.Set;
 /** Gauges of the regions' agents, keys and holds. Used by one thread at a time. */
 final class RegionGauges {
   private final LiveAgents agents;
-  private final Set<RegionId> regions;
+
   private final MultiGauge agentCounts;
   private final MultiGauge slots;
   private final MultiGauge keys;
@@ -35,9 +35,9 @@ final class RegionGauges {
   private final MultiGauge unsavedKeys;
   private final MultiGauge holds;
 
-  RegionGauges(LiveAgents agents, Set<RegionId> regions, MeterRegistry registry) {
+  RegionGauges(LiveAgents agents, MeterRegistry registry) {
     this.agents = agents;
-    this.regions = regions;
+
     this.agentCounts = MultiGauge.builder(MetricNames.AGENTS).register(registry);
     this.slots = MultiGauge.builder(MetricNames.SLOTS).register(registry);
     this.keys = MultiGauge.builder(MetricNames.KEYS).register(registry);
@@ -49,7 +49,7 @@ final class RegionGauges {
   }
 
   /** Regions without agents have rows too, so that monitoring can detect them. */
-  void refresh(List<KeyDescription> described, Instant now) {
+  void refresh(Set<RegionId> regions, List<KeyDescription> described, Instant now) {
     List<Row<?>> agentRows = new ArrayList<>();
     List<Row<?>> slotRows = new ArrayList<>();
     List<Row<?>> keyRows = new ArrayList<>();
@@ -86,7 +86,7 @@ final class RegionGauges {
 
   void refreshHolds(ClusterView view) {
     List<Row<?>> rows = new ArrayList<>();
-    for (RegionId region : regions) {
+    for (RegionId region : view.regions()) {
       long count = view.read(state -> state.counts().holds(region));
       rows.add(Row.of(Tags.of("region", region.value()), count));
     }
@@ -96,7 +96,7 @@ final class RegionGauges {
   void refreshKeyRings(ClusterView view) {
     List<Row<?>> rows = new ArrayList<>();
     List<Row<?>> unsaved = new ArrayList<>();
-    for (RegionId region : regions) {
+    for (RegionId region : view.regions()) {
       int keyCount =
           view.read(
               state -> KeyRingBackup.of(state, region).map(BackupCoverage::unsavedKeys).orElse(0));

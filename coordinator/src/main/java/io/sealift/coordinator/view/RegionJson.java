@@ -1,6 +1,7 @@
 package io.sealift.coordinator.view;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.coordinator.state.BandwidthCalendar;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.ImageId;
@@ -24,6 +25,8 @@ import java.util.Optional;
  * @param damagedSnapshots of the caller's account; for administrators, of all accounts
  * @param lostImages of the same accounts
  * @param brokenImages up to 10 of their damaged and lost images
+ * @param via the hub from which the region fetches
+ * @param limitBytesPerSecond the calendar's rate now: 0 for off, absent for no limit
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record RegionJson(
@@ -41,7 +44,10 @@ public record RegionJson(
     long damagedSnapshots,
     long lostImages,
     List<BrokenImage> brokenImages,
-    ScrubJson scrub) {
+    ScrubJson scrub,
+    Optional<RegionId> via,
+    BandwidthCalendar calendar,
+    Optional<Long> limitBytesPerSecond) {
 
   /** A damaged or lost image. Its name ends with its version, as in {@code web:7}. */
   public record BrokenImage(

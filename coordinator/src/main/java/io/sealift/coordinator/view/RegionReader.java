@@ -6,6 +6,7 @@ import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.ImageIndex;
 import io.sealift.coordinator.state.KeyRingBackup;
 import io.sealift.coordinator.state.KeyRingRecord;
+import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
@@ -18,17 +19,14 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * Reads regions and their agents for users. Safe for use by many threads, each inside a read of the
  * view.
- *
- * @param regions the regions of the configuration. They stay while their agents restart.
  */
-public record RegionReader(Set<RegionId> regions, LiveAgents agents, ProgressAggregator progress) {
+public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
   private static final int MAX_BROKEN = 10;
 
   /**
@@ -40,8 +38,7 @@ public record RegionReader(Set<RegionId> regions, LiveAgents agents, ProgressAgg
         state.work().openTargets().stream()
             .filter(target -> counted.test(target.account()))
             .toList();
-    return regions.stream()
-        .sorted()
+    return state.regions().stream()
         .map(region -> json(state, region, targets, counted, now))
         .toList();
   }
@@ -57,6 +54,7 @@ public record RegionReader(Set<RegionId> regions, LiveAgents agents, ProgressAgg
     List<TargetState> states = here.stream().map(TargetCopy::state).toList();
     List<AgentRegistered> alive = agents.aliveIn(region, now);
     Optional<AgentRegistered> latest = agents.latestIn(region, now);
+    RegionSettings settings = RegionSettings.of(state, region);
     return new RegionJson(
         region,
         alive.size(),
@@ -79,7 +77,10 @@ public record RegionReader(Set<RegionId> regions, LiveAgents agents, ProgressAgg
             .count(),
         state.images().broken(counted, region, ImageIndex.Stage.LOST).size(),
         broken(state, region, counted),
-        ScrubJson.of(state, region));
+        ScrubJson.of(state, region),
+        settings.via(),
+        settings.calendar(),
+        settings.calendar().rateAt(now));
   }
 
   private static List<RegionJson.BrokenImage> broken(

@@ -32,6 +32,8 @@ import java.util.Set;
  * @param confirmed false while access keys and shares are suspended, and rules are held
  * @param accessKeys the suspended access keys
  * @param shares the suspended shares
+ * @param suspendedRegions added regions that may have been removed after the backup; {@code
+ *     region:NAME} names one
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record RestoreJson(
@@ -40,6 +42,7 @@ public record RestoreJson(
     List<RegionComparison> regions,
     List<SuspendedAccessKey> accessKeys,
     List<SuspendedShare> shares,
+    List<RegionId> suspendedRegions,
     List<HeldRule> rules) {
 
   /**
@@ -138,11 +141,12 @@ public record RestoreJson(
       AccountId owner,
       AccountId sharedWith) {}
 
-  public static RestoreJson of(ClusterState state, Set<RegionId> regions) {
+  public static RestoreJson of(ClusterState state) {
     Optional<Restore> restore = Restore.of(state);
     Optional<Instant> waitingSince = HeldFamily.waitingSince(state);
     List<SuspendedAccessKey> accessKeys = new ArrayList<>();
     List<SuspendedShare> shares = new ArrayList<>();
+    List<RegionId> regions = new ArrayList<>();
     for (Suspended right : Suspended.all(state)) {
       if (right instanceof Suspended.Share share) {
         state
@@ -157,6 +161,8 @@ public record RestoreJson(
                             Optional.of(image.region()),
                             image.account(),
                             share.account())));
+      } else if (right instanceof Suspended.OfRegion site) {
+        regions.add(site.region());
       } else if (right instanceof Suspended.OfFamily held) {
         shares.add(
             new SuspendedShare(
@@ -179,13 +185,13 @@ public record RestoreJson(
         restore
             .map(
                 found ->
-                    regions.stream()
-                        .sorted()
+                    state.regions().stream()
                         .map(region -> comparison(state, found, region))
                         .toList())
             .orElseGet(() -> finished(state)),
         accessKeys,
         shares,
+        regions,
         waitingSince.isPresent()
             ? state.families().withRules().stream()
                 .filter(id -> HeldFamily.isHeld(state, id))

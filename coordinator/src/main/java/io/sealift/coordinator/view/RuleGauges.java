@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -32,7 +31,6 @@ final class RuleGauges {
   /** About the most versions that one refresh looks at. */
   static final int AT_ONCE = 1_000;
 
-  private final Set<RegionId> regions;
   private final MultiGauge behind;
   private final MultiGauge lag;
 
@@ -41,8 +39,8 @@ final class RuleGauges {
 
   private Optional<FamilyId> last = Optional.empty();
 
-  RuleGauges(Set<RegionId> regions, MeterRegistry registry) {
-    this.regions = regions;
+  RuleGauges(MeterRegistry registry) {
+
     this.behind = MultiGauge.builder(MetricNames.REPLICATION_BEHIND).register(registry);
     this.lag =
         MultiGauge.builder(MetricNames.REPLICATION_LAG).baseUnit("seconds").register(registry);
@@ -52,7 +50,7 @@ final class RuleGauges {
     view.visit(this::lookAtNext);
     List<Row<?>> counts = new ArrayList<>();
     List<Row<?>> ages = new ArrayList<>();
-    for (RegionId region : regions) {
+    for (RegionId region : view.regions()) {
       List<Instant> since =
           missing.values().stream().flatMap(of -> Stream.ofNullable(of.get(region))).toList();
       Instant oldest = since.stream().min(Comparator.naturalOrder()).orElse(now);
@@ -79,7 +77,7 @@ final class RuleGauges {
   private int lookAt(FamilyVersions family) {
     ReplicationRule rule = family.rule().orElseThrow();
     KeptVersions kept = KeptVersions.of(family, rule);
-    List<RegionId> covered = rule.regions(regions);
+    List<RegionId> covered = rule.regions(family.state().regions());
     Map<RegionId, Instant> oldest = new HashMap<>();
     for (VersionId version : kept.wanted()) {
       for (RegionId region : family.lacking(version, covered)) {

@@ -12,6 +12,7 @@ import java.util.Optional;
 /**
  * A target as users see it.
  *
+ * @param via the hub that the target reads, in place of the job's source
  * @param progress 0 to 100 percent
  * @param bytesTransferred how many bytes the region has received for finished segments. Less than
  *     their size if it had an older version of the image; absent if the target failed or was
@@ -23,6 +24,7 @@ import java.util.Optional;
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record TargetJson(
     RegionId region,
+    Optional<RegionId> via,
     Optional<ImageId> imageId,
     List<SnapshotId> snapshotIds,
     CopyMode mode,

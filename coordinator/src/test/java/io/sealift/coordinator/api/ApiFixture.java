@@ -14,12 +14,15 @@ import io.sealift.coordinator.account.RefusalLimit;
 import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.api.rest.DryRun;
 import io.sealift.coordinator.audit.RecordedAudits;
+import io.sealift.coordinator.certificate.AuthoritySettings;
+import io.sealift.coordinator.certificate.ClusterCertificates;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.refusal.Reason;
 import io.sealift.coordinator.refusal.Refusal;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.TestRegions;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.coordinator.view.OperationWatch;
 import io.sealift.copy.AccountId;
@@ -79,7 +82,7 @@ final class ApiFixture implements AutoCloseable {
     }
   }
 
-  final ClusterView view = new ClusterView();
+  final ClusterView view = TestRegions.view(TestCluster.EAST, TestCluster.WEST);
   final TestCluster cluster = new TestCluster(view);
   final OperationWatch ends = new OperationWatch(view);
   final FakeEngine engine = new FakeEngine();
@@ -141,17 +144,27 @@ final class ApiFixture implements AutoCloseable {
                 new AccessKeyMint(sealer, new RandomIdSource()),
                 tickets,
                 (state, account, request) -> dryRun.check(state, account, request),
-                CatalogPolicy.defaults(Set.of(TestCluster.EAST, TestCluster.WEST)),
+                CatalogPolicy.DEFAULTS,
                 5,
                 ends,
                 telemetry,
                 audits.audits(),
                 AuditReader.of(AuditSettings.into(auditFile(directory))),
                 () -> whyNotReady,
+                new NoRegionTopics(),
+                new ClusterCertificates(
+                    Optional.of(authority(directory)), "kafka:9092", view, () -> now),
                 new RandomIdSource(),
                 () -> now));
     port = server.start();
     metricsPort = server.startMetrics("127.0.0.1", 0);
+  }
+
+  private AuthoritySettings authority(Path directory) throws IOException {
+    AuthoritySettings authority =
+        new AuthoritySettings(directory.resolve("tls"), Duration.ofDays(365), Optional.empty());
+    authority.at(now).createAuthority();
+    return authority;
   }
 
   static Path auditFile(Path directory) {

@@ -38,7 +38,9 @@ final class DryRunTest extends WithApi {
             Optional.of(14L),
             Optional.of(50L),
             Optional.empty(),
-            problem);
+            problem,
+            List.of(),
+            Optional.empty());
     api.dryRun = (state, account, request) -> new DryRun.Verdict.Accepted(List.of(target));
   }
 

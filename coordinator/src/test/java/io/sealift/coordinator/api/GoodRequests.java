@@ -73,7 +73,7 @@ final class GoodRequests {
             commands,
             new ProgressAggregator(),
             new LiveAgents(),
-            CatalogPolicy.defaults(Set.of()),
+            CatalogPolicy.DEFAULTS,
             new RandomIdSource(),
             (region, inspection, trace) ->
                 CompletableFuture.failedFuture(new IllegalStateException()));
@@ -83,7 +83,6 @@ final class GoodRequests {
             commands,
             new OperationWatch(view),
             (region, use, trace) -> CompletableFuture.failedFuture(new IllegalStateException()),
-            Set.of(),
             Optional.empty());
     return ApiActions.of(ecs, kms).all().stream().map(RpcAction::spec);
   }

@@ -37,8 +37,9 @@ final class RolesTest {
           "POST /v1/images/:imageId/read",
           "DELETE /v1/sessions/current");
 
-  /** Takes no signature. */
-  private static final String SIGN_IN = "POST /v1/sessions";
+  /** These take no signature. */
+  private static final Set<String> UNSIGNED =
+      Set.of("POST /v1/sessions", "POST /v1/join", "POST /v1/join/status");
 
   private ApiFixture api;
   private RpcClient rpc;
@@ -94,17 +95,15 @@ final class RolesTest {
       String path = route.getKey().replaceAll(":\\w+", "x");
       for (String method : route.getValue()) {
         String name = method + " " + route.getKey();
-        if (name.equals(SIGN_IN)) {
+        if (UNSIGNED.contains(name)) {
           continue;
         }
         boolean administers =
             path.startsWith("/v1/accounts")
                 || path.equals("/v1/audit")
                 || path.startsWith("/v1/restore")
-                || path.endsWith("/rebuild")
-                || path.endsWith("/accept-key-ring")
-                || name.equals("POST /v1/regions/:region")
-                || path.endsWith("/accept-store");
+                || path.equals("/v1/certificates")
+                || (path.startsWith("/v1/region") && !name.equals("GET /v1/regions"));
         boolean looks = method.equals("GET") || FOR_VIEWERS_TOO.contains(name);
         boolean viewer = looks && !administers;
         assertThat(isLetIn(ApiFixture.VIEWER_KEY, method, path)).as(name).isEqualTo(viewer);

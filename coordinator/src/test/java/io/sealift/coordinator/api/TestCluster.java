@@ -172,7 +172,8 @@ final class TestCluster {
             0,
             1,
             NOW,
-            Transfer.AUTO));
+            Transfer.AUTO,
+            Optional.empty()));
   }
 
   static AgentRegistered agent(String id, RegionId region, int freeSlots) {

@@ -15,6 +15,7 @@ import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Account.Role;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.TestRegions;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RandomIdSource;
 import io.sealift.copy.RegionId;
@@ -47,7 +48,8 @@ final class BadRequestRecordTest {
               + "\"targets\":[{\"region\":\"north\"}]}")
           .getBytes(UTF_8);
 
-  private final ClusterState state = new ClusterState();
+  private final ClusterState state =
+      TestRegions.state(new RegionId("south"), new RegionId("north"));
   private final RecordedAudits audits = new RecordedAudits(() -> NOW);
   private EngineInputs inputs;
   private SecretSealer sealer;

@@ -70,6 +70,7 @@ class EngineMetricsTest {
         0,
         1,
         ASKED,
-        Transfer.AUTO);
+        Transfer.AUTO,
+        Optional.empty());
   }
 }

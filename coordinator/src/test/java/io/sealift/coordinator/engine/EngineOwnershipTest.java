@@ -240,7 +240,8 @@ class EngineOwnershipTest {
         0,
         1,
         Instant.EPOCH,
-        Transfer.AUTO);
+        Transfer.AUTO,
+        Optional.empty());
   }
 
   @Test
@@ -307,7 +308,8 @@ class EngineOwnershipTest {
             0,
             1,
             Instant.EPOCH,
-            Transfer.AUTO);
+            Transfer.AUTO,
+            Optional.empty());
     journal.state.apply(orphan.key(), orphan);
     command("c-1", "first");
 

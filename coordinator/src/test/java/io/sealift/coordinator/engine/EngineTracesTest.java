@@ -16,6 +16,7 @@ import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.TestRegions;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RandomIdSource;
 import io.sealift.copy.RegionId;
@@ -51,7 +52,7 @@ class EngineTracesTest {
       "{\"version\":1,\"requestToken\":\"t-1\",\"region\":\"south\",\"imageId\":\"m-none\","
           + "\"targets\":[{\"region\":\"south\"}]}";
 
-  private final ClusterState state = new ClusterState();
+  private final ClusterState state = TestRegions.state(new RegionId("south"));
   private final EffectMessages effects =
       new EffectMessages(
           new TicketSigner("tk-1"),
@@ -117,7 +118,7 @@ class EngineTracesTest {
   /** The state that another coordinator makes of the journal. */
   private static ClusterState replayed(Changes changes, UnaryOperator<ObjectNode> as)
       throws Exception {
-    ClusterState other = new ClusterState();
+    ClusterState other = TestRegions.state(new RegionId("south"));
     for (Map.Entry<String, Optional<Entity>> record : changes.records().entrySet()) {
       byte[] json = JournalCodec.encode(record.getValue().orElseThrow());
       ObjectNode read = (ObjectNode) StrictJson.mapper().readTree(json);
@@ -178,7 +179,7 @@ class EngineTracesTest {
   @Test
   void aJobsTraceIsReadFromTheJournal() throws MessageFormatException {
     Entity job = Objects.requireNonNull(TestEntities.all().get("job-traced"));
-    ClusterState other = new ClusterState();
+    ClusterState other = TestRegions.state(new RegionId("south"));
     other.apply(job.key(), JournalCodec.decode(JournalCodec.encode(job)).orElseThrow());
 
     assertThat(JobTraces.of(other, ((CopyJob) job).jobId().value())).contains(GIVEN);

@@ -333,7 +333,8 @@ final class TestEntities {
         3,
         2,
         AT,
-        Transfer.AUTO);
+        Transfer.AUTO,
+        Optional.empty());
   }
 
   private static Map<String, Operation.Kind> kinds() {

@@ -3,15 +3,20 @@ package io.sealift.coordinator.engine;
 import io.sealift.coordinator.state.AccessKeyUse;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.BandwidthCalendar;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.FinishedRestore;
 import io.sealift.coordinator.state.HeldFamily;
+import io.sealift.coordinator.state.JoinTokens;
 import io.sealift.coordinator.state.KeyRingBackup;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Quota;
 import io.sealift.coordinator.state.RebuildTally;
+import io.sealift.coordinator.state.Region;
+import io.sealift.coordinator.state.RegionRate;
+import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Restore;
@@ -20,6 +25,7 @@ import io.sealift.coordinator.state.StoreKeys;
 import io.sealift.coordinator.state.Suspended;
 import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.coordinator.state.UnreadSnapshots;
+import io.sealift.coordinator.state.WeeklyHours;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.ClusterId;
@@ -62,6 +68,7 @@ final class TestRecovery {
     RegionStore store =
         new RegionStore(
             TestEntities.SOUTH, new StoreId("st-1"), new ClusterId("cl-1"), Optional.empty());
+    all.putAll(regions());
     all.put("region-store", store);
     all.put(
         "region-store-missing", store.missing(Optional.of(new StoreId("st-2")), TestEntities.AT));
@@ -133,5 +140,36 @@ final class TestRecovery {
                     Optional.of(TestEntities.AT),
                     Optional.of("pve1"))),
             TestEntities.AT));
+  }
+
+  private static Map<String, Entity> regions() {
+    RegionId south = TestEntities.SOUTH;
+    return Map.of(
+        "region",
+        new Region(south, 2, Region.Standing.ADDED),
+        "suspended-region",
+        new Suspended.OfRegion(south),
+        "region-rate",
+        new RegionRate(south, Optional.of(65_536L), 2),
+        "region-settings",
+        new RegionSettings(
+            south,
+            Optional.of(new RegionId("hub")),
+            new BandwidthCalendar(
+                Optional.of(65_536L),
+                List.of(
+                    new BandwidthCalendar.RateWindow(WeeklyHours.parse("mon-fri 08:00-18:00"), 0)),
+                "Europe/Berlin")),
+        "join-tokens",
+        new JoinTokens(
+            south,
+            "agent-south.2",
+            List.of(
+                new JoinTokens.Token(
+                    "ab12",
+                    TestEntities.AT,
+                    Account.FIRST_ADMINISTRATOR,
+                    "ak-1",
+                    Optional.of("cd34")))));
   }
 }

@@ -156,8 +156,7 @@ class AccountRulesTest {
         new TestCluster(
             TestPolicies.withCatalog(
                 Policy.defaults(regions),
-                new CatalogPolicy(
-                    regions, TagInheritance.INHERITED, 1L << 40, 1, 50, Set.of(), List.of())));
+                new CatalogPolicy(TagInheritance.INHERITED, 1L << 40, 1, 50, Set.of(), List.of())));
     Image image = small.image(0);
     Image theirs = small.image(BOLD, "theirs", Optional.empty(), 0);
     small.accepted(ACME, new Command.SubmitCopy(copy("t1", image, to(SOUTH))));

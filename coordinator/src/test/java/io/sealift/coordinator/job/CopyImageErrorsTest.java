@@ -281,7 +281,7 @@ class CopyImageErrorsTest {
     Set<RegionId> regions = Set.of(NORTH, SOUTH, WEST);
     return TestPolicies.withCatalog(
         Policy.defaults(regions),
-        new CatalogPolicy(regions, inheritance, maxImageBytes, maxImages, 50, Set.of(), List.of()));
+        new CatalogPolicy(inheritance, maxImageBytes, maxImages, 50, Set.of(), List.of()));
   }
 
   @Test

@@ -194,7 +194,8 @@ class DecisionCostTest {
               0,
               1,
               target.createdAt(),
-              target.transfer());
+              target.transfer(),
+              Optional.empty());
       cluster.state.apply(waits.key(), waits);
     }
 

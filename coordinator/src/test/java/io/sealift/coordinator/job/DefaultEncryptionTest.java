@@ -43,7 +43,7 @@ class DefaultEncryptionTest {
     return TestPolicies.withCatalog(
         Policy.defaults(regions),
         new CatalogPolicy(
-            regions, TagInheritance.INHERITED, 2L << 40, 100_000, 50, Set.of(SOUTH), List.of()));
+            TagInheritance.INHERITED, 2L << 40, 100_000, 50, Set.of(SOUTH), List.of()));
   }
 
   private SubmitCopy copyImage(RegionId target, Optional<Boolean> encrypted) {

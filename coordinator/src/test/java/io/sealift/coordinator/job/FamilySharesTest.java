@@ -184,7 +184,7 @@ class FamilySharesTest {
     web.stores.backUp();
     web.stores.restore();
     assertThat(seenIn(NORTH)).isEmpty();
-    assertThat(RestoreJson.of(cluster.state, cluster.policy.regions()).shares()).hasSize(3);
+    assertThat(RestoreJson.of(cluster.state).shares()).hasSize(3);
 
     cluster.done(ACME, unshare("web:1"));
     cluster.done(

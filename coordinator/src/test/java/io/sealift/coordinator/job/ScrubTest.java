@@ -6,7 +6,6 @@ import static io.sealift.coordinator.job.TestCluster.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.command.HealthCommand;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Entity;
@@ -15,6 +14,7 @@ import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Scrub;
 import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.TestRegions;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.FailureCode;
@@ -50,8 +50,9 @@ class ScrubTest {
   }
 
   private static Command set(long everySeconds, long bytesPerSecond) {
-    return new HealthCommand.SetScrub(
-        NORTH.value(), Optional.of(everySeconds), Optional.of(bytesPerSecond));
+    return TestRegions.set(
+        NORTH,
+        "'scrubEverySeconds':%d,'scrubBytesPerSecond':%d".formatted(everySeconds, bytesPerSecond));
   }
 
   private Scrub scrub() {

@@ -78,9 +78,7 @@ class SuspendedRightsTest {
     assertThat(enabledKeys()).containsExactly("ak-acme", "ak-new", "ak-bold");
     assertThat(cluster.state.images().relation(BOLD, image)).isPresent();
     assertThat(Restore.of(cluster.state)).isEmpty();
-    assertThat(RestoreJson.of(cluster.state, cluster.policy.regions()).regions())
-        .as("the reports stay")
-        .hasSize(3);
+    assertThat(RestoreJson.of(cluster.state).regions()).as("the reports stay").hasSize(3);
   }
 
   @Test

@@ -79,6 +79,7 @@ final class TestCluster {
   TestCluster(Policy policy) {
     this.policy = policy;
     this.decider = new JobDecider(policy, this::next);
+    claim();
   }
 
   String next() {
@@ -92,6 +93,13 @@ final class TestCluster {
   /** Another coordinator decides from now on. It knows the journal, but no agent yet. */
   void takeOver(Policy settings) {
     decider = new JobDecider(settings, this::next);
+    claim();
+  }
+
+  private void claim() {
+    Changes changes = new Changes(state, now);
+    decider.claimed(changes, now);
+    journal.addAll(changes.records().entrySet());
   }
 
   // One batch of one input, as the engine makes it.

@@ -18,7 +18,7 @@ import java.util.Optional;
 record TestDamage(TestCluster cluster) {
   /** Makes the agents of all regions heard. */
   void agents() {
-    cluster.policy.regions().stream().sorted().forEach(region -> cluster.agents(region, 4, 4));
+    cluster.state.regions().forEach(region -> cluster.agents(region, 4, 4));
   }
 
   /** Copies an image, with another key. */

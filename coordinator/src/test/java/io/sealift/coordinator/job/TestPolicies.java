@@ -8,11 +8,19 @@ public final class TestPolicies {
 
   public static Policy withRunning(Policy policy, int perAccountAndRegion) {
     return new Policy(
-        policy.maxTargets(), perAccountAndRegion, policy.archiveAfter(), policy.catalog());
+        policy.maxTargets(),
+        perAccountAndRegion,
+        policy.archiveAfter(),
+        policy.catalog(),
+        policy.knownRegions());
   }
 
   public static Policy withCatalog(Policy policy, CatalogPolicy catalog) {
     return new Policy(
-        policy.maxTargets(), policy.runningPerAccountAndRegion(), policy.archiveAfter(), catalog);
+        policy.maxTargets(),
+        policy.runningPerAccountAndRegion(),
+        policy.archiveAfter(),
+        catalog,
+        policy.knownRegions());
   }
 }

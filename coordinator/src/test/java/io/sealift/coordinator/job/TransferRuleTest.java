@@ -29,7 +29,6 @@ class TransferRuleTest {
         TestPolicies.withCatalog(
             policy,
             new CatalogPolicy(
-                old.regions(),
                 old.inheritance(),
                 old.maxImageBytes(),
                 old.maxImages(),

@@ -192,13 +192,13 @@ class VersionRestoreTest {
     assertThat(Restore.isUnconfirmed(cluster.state)).as("keys are destroyed on time").isFalse();
     assertThat(web.availableIn(SOUTH)).containsExactly(1, 2);
     assertThat(web.latest()).isEqualTo(1);
-    RestoreJson shown = RestoreJson.of(cluster.state, cluster.policy.regions());
+    RestoreJson shown = RestoreJson.of(cluster.state);
     assertThat(shown.confirmed()).isFalse();
     assertThat(shown.restoredAt()).isPresent();
     assertThat(shown.rules()).extracting(RestoreJson.HeldRule::name).containsExactly("web");
 
     confirm();
     assertThat(web.latest()).isEqualTo(2);
-    assertThat(RestoreJson.of(cluster.state, cluster.policy.regions()).confirmed()).isTrue();
+    assertThat(RestoreJson.of(cluster.state).confirmed()).isTrue();
   }
 }

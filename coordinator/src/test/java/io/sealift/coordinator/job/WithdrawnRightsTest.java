@@ -171,7 +171,6 @@ class WithdrawnRightsTest {
         TestPolicies.withCatalog(
             policy,
             new CatalogPolicy(
-                old.regions(),
                 old.inheritance(),
                 old.maxImageBytes(),
                 old.maxImages(),

@@ -99,7 +99,8 @@ abstract class OneTarget {
         0,
         1,
         NOW,
-        Transfer.AUTO);
+        Transfer.AUTO,
+        Optional.empty());
   }
 
   static long plainBytes() {

@@ -25,7 +25,6 @@ class TransferRuleTest {
       AccountId account, RegionId from, RegionId to, Transfer expected) {
     CatalogPolicy policy =
         new CatalogPolicy(
-            Set.of(),
             TagInheritance.INHERITED,
             1,
             1,
@@ -45,7 +44,6 @@ class TransferRuleTest {
     AccountId acme = new AccountId("acme");
     CatalogPolicy policy =
         new CatalogPolicy(
-            Set.of(north),
             CatalogPolicy.TagInheritance.INHERITED,
             1,
             1,

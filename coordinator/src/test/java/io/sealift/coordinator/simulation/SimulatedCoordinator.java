@@ -160,6 +160,7 @@ final class SimulatedCoordinator {
     }
     Instant now = wallClock();
     Changes changes = new Changes(held.claimed.state(), time(held));
+    held.decider.claimed(changes, now);
     held.offsets = decideInputs(held, changes, now);
     held.decider
         .due(changes, now, subject -> false)

@@ -13,6 +13,7 @@ import io.sealift.coordinator.state.SealedSegment;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetHistory;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.TestRegions;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.AttemptId;
@@ -37,7 +38,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** What a coordinator tells whoever watches over it. */
@@ -48,11 +48,10 @@ class ClusterGaugesTest {
   private static final AccountId ALICE = new AccountId("alice");
 
   private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
-  private final ClusterView view = new ClusterView();
+  private final ClusterView view = TestRegions.view(EAST, WEST);
   private final LiveAgents agents = new LiveAgents();
   private final ProgressAggregator progress = new ProgressAggregator();
-  private final ClusterGauges gauges =
-      new ClusterGauges(view, agents, progress, Set.of(EAST, WEST), registry);
+  private final ClusterGauges gauges = new ClusterGauges(view, agents, progress, registry);
 
   private double value(String name, String... tags) {
     return registry.get(name).tags(tags).gauge().value();
@@ -227,7 +226,8 @@ class ClusterGaugesTest {
         0,
         1,
         NOW,
-        Transfer.AUTO);
+        Transfer.AUTO,
+        Optional.empty());
   }
 
   private static SegmentSealed sealed(StageTimes times) {

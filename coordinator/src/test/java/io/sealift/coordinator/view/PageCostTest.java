@@ -45,7 +45,7 @@ class PageCostTest {
   private final CatalogReader catalog =
       new CatalogReader(new ProgressAggregator(), new LiveAgents());
   private final JobReader jobs =
-      new JobReader(new ProgressAggregator(), region -> true, Duration.ZERO);
+      new JobReader(new ProgressAggregator(), new LiveAgents(), Duration.ZERO);
 
   private void put(Entity entity) {
     state.apply(entity.key(), entity);

@@ -52,7 +52,8 @@ class PastCopiesTest {
             0,
             1,
             at(began),
-            Transfer.AUTO);
+            Transfer.AUTO,
+            Optional.empty());
     add(target, "north");
   }
 
@@ -127,7 +128,8 @@ class PastCopiesTest {
             0,
             1,
             at(100),
-            Transfer.AUTO);
+            Transfer.AUTO,
+            Optional.empty());
     add(target, "north");
   }
 

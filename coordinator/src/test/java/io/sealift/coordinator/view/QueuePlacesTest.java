@@ -109,7 +109,8 @@ final class QueuePlacesTest {
               0,
               1,
               NOW,
-              Transfer.AUTO);
+              Transfer.AUTO,
+              Optional.empty());
       state.apply(target.key(), target);
     }
     state.apply(job.key(), job.withLimits(random.nextInt(3), Optional.empty()));

@@ -7,6 +7,7 @@ import io.sealift.coordinator.state.Family;
 import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ReplicationRule;
+import io.sealift.coordinator.state.TestRegions;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
@@ -18,7 +19,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -30,8 +30,8 @@ class RuleGaugesTest {
       new ReplicationRule(true, List.of(), List.of(), Optional.of(2), 0, false);
 
   private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
-  private final ClusterView view = new ClusterView();
-  private final RuleGauges gauges = new RuleGauges(Set.of(EAST, WEST), registry);
+  private final ClusterView view = TestRegions.view(EAST, WEST);
+  private final RuleGauges gauges = new RuleGauges(registry);
 
   private FamilyId rule(String name, Optional<ReplicationRule> rule) {
     Family family = new Family(new FamilyId(new AccountId("alice"), name), 0, rule);

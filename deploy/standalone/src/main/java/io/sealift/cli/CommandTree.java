@@ -35,6 +35,10 @@ import io.sealift.cli.role.DemoCommand;
 import io.sealift.cli.role.KafkaCommand;
 import io.sealift.cli.role.RegionAgentCommand;
 import io.sealift.cli.role.UpCommand;
+import io.sealift.cli.setup.JoinCommand;
+import io.sealift.cli.setup.RegionAdd;
+import io.sealift.cli.setup.RegionRemove;
+import io.sealift.cli.setup.ServerInit;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -128,8 +132,8 @@ final class CommandTree {
     program.add(
         "demo", () -> new DemoCommand(environment, given -> new CommandTree(given, input).build()));
     program.add("server", this::server);
-program.add("join", () -> new JoinCommand(environment, input));
-program.add("login", () -> new LoginCommand(environment, input));
+    program.add("join", () -> new JoinCommand(environment, input));
+    program.add("login", () -> new LoginCommand(environment, input));
     program.add("context", this::context);
     program.add("region", this::region);
     program.add(
@@ -152,12 +156,12 @@ program.add("login", () -> new LoginCommand(environment, input));
   }
 
   private CommandGroup server() {
-CommandGroup server = new CommandGroup("server", "Set up the first site of a cluster.");
-server.add("init", () -> new ServerInit(environment));
-return server;
-}
+    CommandGroup server = new CommandGroup("server", "Set up the first site of a cluster.");
+    server.add("init", () -> new ServerInit(environment));
+    return server;
+  }
 
-private CommandGroup context() {
+  private CommandGroup context() {
     CommandGroup context = new CommandGroup("context", "List, choose and delete saved clusters.");
     context.add("list", () -> new ContextList(environment));
     context.add(
@@ -183,7 +187,8 @@ private CommandGroup context() {
     CommandGroup region =
         listGroup("region", "Show and change the regions.", Listing.REGIONS, "List the regions.");
     region.add("add", () -> new RegionAdd(environment));
-region.add("set", () -> new RegionSet(environment));
+    region.add("remove", () -> new RegionRemove(environment));
+    region.add("set", () -> new RegionSet(environment));
     region.add("accept-store", () -> new AcceptStoreCommand(environment));
     region.add("accept-key-ring", () -> new AcceptKeyRingCommand(environment));
     return region;

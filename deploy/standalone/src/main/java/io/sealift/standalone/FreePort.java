@@ -87,7 +87,7 @@ public final class FreePort {
     }
   }
 
-/** Whether a server could listen on this port now. */
+  /** Whether a server could listen on this port now. */
   public static boolean isFree(int port) throws IOException {
     try (ServerSocket socket = new ServerSocket(port)) {
       return socket.isBound();
@@ -95,5 +95,4 @@ public final class FreePort {
       return false;
     }
   }
-
 }

@@ -1,10 +1,12 @@
 package io.sealift.agent.attempt;
 
 import io.sealift.agent.transfer.RateLimiter;
+import io.sealift.agent.transfer.RegionLimit;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.AttemptId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
+import io.sealift.copy.RegionId;
 import io.sealift.copy.StopSignal;
 import io.sealift.copy.TraceParent;
 import io.sealift.protocol.ReportMessage.AttemptFailed;
@@ -92,6 +94,11 @@ public final class AttemptContext implements StopSignal {
 
   public RateLimiter rateLimiter() {
     return dependencies.directives().rateLimiter(head.jobId());
+  }
+
+  /** The limit of the whole region for pulls from this source. */
+  public RegionLimit regionLimit(RegionId source) {
+    return dependencies.directives().limitFrom(source);
   }
 
   public void done(long plainBytes) {

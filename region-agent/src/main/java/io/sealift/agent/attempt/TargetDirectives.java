@@ -1,11 +1,14 @@
 package io.sealift.agent.attempt;
 
 import io.sealift.agent.transfer.RateLimiter;
+import io.sealift.agent.transfer.RegionLimit;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.RegionId;
+import io.sealift.protocol.DirectiveMessage;
 import io.sealift.protocol.DirectiveMessage.JobDirectives;
 import io.sealift.protocol.TargetDirective;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -16,6 +19,9 @@ public final class TargetDirectives {
   private final RegionId region;
   private final Map<CopyJobId, TargetDirective> directives = new ConcurrentHashMap<>();
   private final Map<CopyJobId, RateLimiter> rateLimiters = new ConcurrentHashMap<>();
+
+  private final RegionLimit regionLimit = new RegionLimit();
+  private volatile Optional<RegionId> hub = Optional.empty();
 
   public TargetDirectives(RegionId region) {
     this.region = region;
@@ -37,6 +43,24 @@ public final class TargetDirectives {
           rateLimiter.limit(directive.maxBytesPerSecond());
           return rateLimiter;
         });
+  }
+
+  /** Applies a directive, if it is about this region. */
+  public void apply(DirectiveMessage.RegionDirective newest) {
+    if (newest.region().equals(region)) {
+      regionLimit.set(newest.bytesPerSecond());
+      hub = newest.via();
+    }
+  }
+
+  /** The limit for pulls from a region. Those within this region have none. */
+  public RegionLimit limitFrom(RegionId source) {
+    return source.equals(region) ? new RegionLimit() : regionLimit;
+  }
+
+  /** Whether this region fetches from the other one. */
+  public boolean fetchesFrom(RegionId other) {
+    return !other.equals(region) && hub.orElse(other).equals(other);
   }
 
   /** Forgets a job after its directives were removed from the topic. */

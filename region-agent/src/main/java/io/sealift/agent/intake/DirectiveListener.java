@@ -5,6 +5,7 @@ import io.sealift.agent.kms.local.KnownKeys;
 import io.sealift.agent.store.StoreAdmission;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.KeyId;
+import io.sealift.copy.RegionId;
 import io.sealift.copy.Right;
 import io.sealift.kafka.RecordAge;
 import io.sealift.kafka.RecordHandler;
@@ -93,6 +94,8 @@ public final class DirectiveListener implements RecordHandler {
         tickets.forget(key.substring(TicketKey.KIND.length()));
       } else if (key.startsWith(DirectiveMessage.KeyKnown.KIND)) {
         keys.forget(new KeyId(key.substring(DirectiveMessage.KeyKnown.KIND.length())));
+      } else if (key.startsWith(StoreAccepted.KIND)) {
+        admission.forget(new RegionId(key.substring(StoreAccepted.KIND.length())));
       } else if (key.startsWith(RightWithdrawn.KIND)) {
         tickets.restore(new Right(key.substring(RightWithdrawn.KIND.length())));
       }
@@ -125,6 +128,8 @@ public final class DirectiveListener implements RecordHandler {
       }
     } else if (message instanceof JobDirectives newest) {
       directives.apply(newest);
+    } else if (message instanceof DirectiveMessage.RegionDirective ofRegion) {
+      directives.apply(ofRegion);
     } else if (message instanceof StoreAccepted store) {
       admission.heard(store);
     } else if (message instanceof DirectiveMessage.KeyRingAccepted ring) {

@@ -99,6 +99,12 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
     sendAndForget(record(agentsTopic, store));
   }
 
+  /** Replaces the region's last report about its links. */
+  public void report(AgentMessage.LinksProbed links) {
+    sendAndForget(
+        new ProducerRecord<>(agentsTopic, "links/" + links.region(), agents.encode(links)));
+  }
+
   /** Shows the agent's certificate to the coordinators. Its own record key survives compaction. */
   void show(AgentMessage.CertificateHeld held) {
     sendAndForget(

@@ -39,6 +39,7 @@ final class AgentSource implements SegmentSource {
     if (arriving.capacity() < blocks.geometry().blockSizeBytes()) {
       arriving = ByteBuffer.allocate(blocks.geometry().blockSizeBytes());
     }
+    pull.rate().request(blocks.bytes());
     pull.need(head, blocks.toBitSet());
     for (int block : blocks.numbers()) {
       ByteBuffer sealed = arriving.clear().limit(blocks.length(block));

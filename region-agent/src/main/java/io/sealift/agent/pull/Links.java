@@ -5,13 +5,14 @@ import io.sealift.agent.attempt.TransferMemory;
 import io.sealift.copy.RegionId;
 import io.sealift.delta.LinkSpeed;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 
 /** The links from other regions, which all attempts share. Safe for use by many threads. */
 public final class Links {
   /** The link from one region: its connections, and how fast one of them is. */
-  record Link(LinkConnections connections, LinkSpeed speed) {}
+  record Link(LinkConnections connections, LinkSpeed speed, ReceivedRate rate) {}
 
   private final Map<RegionId, Link> links = new ConcurrentHashMap<>();
   private final Semaphore further;
@@ -29,7 +30,12 @@ public final class Links {
 
   Link from(RegionId region) {
     return links.computeIfAbsent(
-        region, id -> new Link(new LinkConnections(further), new LinkSpeed()));
+        region, id -> new Link(new LinkConnections(further), new LinkSpeed(), new ReceivedRate()));
+  }
+
+  /** How fast the last copies from the region arrived, in bytes per second. */
+  public Optional<Long> rateFrom(RegionId region) {
+    return from(region).rate().bytesPerSecond();
   }
 
   /** Whether one connection per attempt may be too few. */

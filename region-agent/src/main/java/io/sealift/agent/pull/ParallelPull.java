@@ -118,7 +118,9 @@ public final class ParallelPull {
     if (link.isLong()) {
       return furtherPartBytes();
     }
-    return receiver.isCompressed() ? limited(pull.partBytes()) : Long.MAX_VALUE;
+    return receiver.isCompressed()
+        ? limited(pull.partBytes())
+        : pull.rate().region().requestBytes();
   }
 
   /** The largest part for a further thread. There may be many, so each needs little memory. */
@@ -128,7 +130,9 @@ public final class ParallelPull {
 
   /** A limited copy gets small parts, so that it keeps its rate and follows a new one soon. */
   private long limited(int partBytes) {
-    return Math.min(partBytes, context.rateLimiter().bytesPerSecond() / 2 / link.used());
+    return Math.min(
+        Math.min(partBytes, pull.rate().region().requestBytes()),
+        context.rateLimiter().bytesPerSecond() / 2 / link.used());
   }
 
   /** Starts as many threads as the link needs and as there are parts to pull. */

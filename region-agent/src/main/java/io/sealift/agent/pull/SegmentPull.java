@@ -71,10 +71,12 @@ public final class SegmentPull implements AutoCloseable {
   private final StageTimer timer;
   private final StopSignal stop;
   private final AtomicLong receivedBytes;
+  private final PullRate rate;
   private List<ByteRange> needed;
   private @Nullable SegmentBody body;
   private @Nullable AgentName serving;
   private long lastReadNanos;
+  private long receivedAtNanos = System.nanoTime();
 
   public SegmentPull(Sources sources, AttemptContext context, Wanted wanted, StageTimer timer) {
     this(sources, context, wanted, timer, context, new AtomicLong());
@@ -92,6 +94,7 @@ public final class SegmentPull implements AutoCloseable {
     this.wanted = wanted;
     this.timer = timer;
     this.stop = stop;
+    this.rate = new PullRate(context, wanted.source().region(), timer, stop);
     this.receivedBytes = receivedBytes;
     this.needed = List.of(new ByteRange(0, wanted.receipt().storedBytes()));
   }
@@ -107,7 +110,11 @@ public final class SegmentPull implements AutoCloseable {
 
   /** How the blocks cross, as far as it is known now. */
   LinkSpeed.Way way() {
-    return link().speed().way(wanted.transfer(), context.rateLimiter().bytesPerSecond());
+    return link().speed().way(wanted.transfer(), rate.bytesPerSecond());
+  }
+
+  PullRate rate() {
+    return rate;
   }
 
   int partBytes() {
@@ -138,14 +145,10 @@ public final class SegmentPull implements AutoCloseable {
 
   private void received(long bytes) {
     receivedBytes.addAndGet(bytes);
+    long now = System.nanoTime();
+    link().rate().arrived(bytes, receivedAtNanos, now);
+    receivedAtNanos = now;
     timer.lap(StageTimer.Stage.NETWORK);
-  }
-
-  /** A lap without a wait would book the work of other threads as the rate limit. */
-  private void keepRate(long bytes) throws FailureException {
-    if (context.rateLimiter().acquire(bytes, stop)) {
-      timer.lap(StageTimer.Stage.LIMIT);
-    }
   }
 
   private int headLength() {
@@ -157,7 +160,10 @@ public final class SegmentPull implements AutoCloseable {
    * will follow unchanged, one request gets the whole file.
    */
   public PulledHead head(OlderVersion older) throws FailureException {
-    if (older.isPresent() || way() != LinkSpeed.Way.UNCHANGED || link().connections().isLong()) {
+    if (older.isPresent()
+        || rate.region().isLimited()
+        || way() != LinkSpeed.Way.UNCHANGED
+        || link().connections().isLong()) {
       needed = List.of(new ByteRange(0, headLength()));
     }
     byte[] bytes = new byte[headLength()];
@@ -225,8 +231,7 @@ public final class SegmentPull implements AutoCloseable {
             request.blocks().bitmap(),
             part.header(),
             wanted.ticket());
-    // The length is not known yet, but earlier bytes may still exceed the rate.
-    keepRate(0);
+    rate.request(request.plainAnswerBytes());
     try {
       return Optional.of(
           sources
@@ -255,7 +260,7 @@ public final class SegmentPull implements AutoCloseable {
         throw new FailureException(FailureCode.UNSUPPORTED, "the source's answer is too long");
       }
       byte[] sealed = new byte[(int) answer.fileLength()];
-      keepRate(sealed.length);
+      rate.readAll(sealed.length);
       answer.readFully(ByteBuffer.wrap(sealed));
       link().connections().answered(sealed.length, answer.roundTripNanos(), System.nanoTime());
       received(sealed.length);
@@ -304,7 +309,7 @@ public final class SegmentPull implements AutoCloseable {
   private void readAt(long offset, ByteBuffer target) throws FailureException {
     int start = target.position();
     stop.check();
-    keepRate(target.remaining());
+    rate.read(target.remaining());
     for (int breaks = 0; ; breaks++) {
       long tried = System.nanoTime();
       try {

@@ -46,6 +46,11 @@ public final class StoreAdmission {
     notifyAll();
   }
 
+  /** Forgets the store of a removed region. */
+  public synchronized void forget(RegionId removed) {
+    accepted.remove(removed);
+  }
+
   public synchronized Verdict verdict() {
     @Nullable StoreAccepted mine = accepted.get(region);
     if (mine != null) {

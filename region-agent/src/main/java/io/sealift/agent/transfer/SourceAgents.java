@@ -101,7 +101,7 @@ public record SourceAgents(AgentRegistry agents, InstantSource clock) {
    * heard lately, in random order so that pulls are spread. Then those that fell silent or did not
    * answer within the last minutes, because an agent that lost Kafka may still serve its blocks.
    */
-  private List<AgentRegistered> candidates(RegionId region) {
+  public List<AgentRegistered> candidates(RegionId region) {
     Instant now = clock.instant();
     Instant live = now.minus(LIVE);
     List<AgentRegistered> candidates = heard(region, live, Instant.MAX);

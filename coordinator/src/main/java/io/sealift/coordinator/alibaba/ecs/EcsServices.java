@@ -91,7 +91,7 @@ public record EcsServices(
   /** Returns the region that the request names. Throws {@code unknown} if it does not exist. */
   RegionId region(RpcParameters parameters, RpcException unknown) {
     String text = parameters.required("RegionId");
-    return policy.regions().stream()
+    return view.regions().stream()
         .filter(region -> region.value().equals(text))
         .findFirst()
         .orElseThrow(() -> unknown);

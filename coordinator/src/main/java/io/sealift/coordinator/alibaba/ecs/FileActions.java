@@ -108,7 +108,7 @@ record FileActions(EcsServices services) {
             ImportedFiles.traits(given),
             services.token(given));
     FieldRules.token(request.token());
-    ImportRules.requireWellFormed(services.policy(), request);
+    ImportRules.requireWellFormed(services.view().regions(), request);
     boolean dryRun = given.flag("DryRun").orElse(false);
     return found(call, region, request)
         .thenCompose(
@@ -185,9 +185,7 @@ record FileActions(EcsServices services) {
             given.required("OSSBucket"),
             given.text("OSSPrefix"),
             ImportedFiles.exportFormat(given));
-    services
-        .view()
-        .visit(state -> ExportRules.check(state, services.policy(), call.account(), request));
+    services.view().visit(state -> ExportRules.check(state, call.account(), request));
     boolean dryRun = given.flag("DryRun").orElse(false);
     return services
         .files()

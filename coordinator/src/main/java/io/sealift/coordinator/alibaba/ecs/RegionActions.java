@@ -59,7 +59,7 @@ record RegionActions(EcsServices services) {
             .list(
                 "Regions",
                 "Region",
-                services.policy().regions().stream().sorted().map(region -> region(region, call)))
+                services.view().regions().stream().sorted().map(region -> region(region, call)))
             .node());
   }
 

@@ -16,7 +16,6 @@ import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.KeyState;
 import io.sealift.protocol.KeyUse;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * The services that the actions use.
@@ -29,7 +28,6 @@ public record KmsServices(
     Commands commands,
     OperationWatch operations,
     AgentCall<KeyUse, KeyUse.Done> keyUses,
-    Set<RegionId> regions,
     Optional<RegionId> defaultRegion) {
   /** Adds all actions of the KMS interface. */
   public void addTo(RpcActions actions) {
@@ -43,10 +41,6 @@ public record KmsServices(
 
   private static final String HOST_PREFIX = "kms.";
 
-  public KmsServices {
-    regions = Set.copyOf(regions);
-  }
-
   /**
    * Returns the region of a request. The interface is regional and has no parameter for the region,
    * so the host name contains it. If all regions share one address, clients can add a {@code
@@ -55,7 +49,7 @@ public record KmsServices(
   RegionId region(RpcCall call) {
     return namedRegion(call)
         .or(() -> defaultRegion)
-        .or(() -> regions.stream().filter(only -> regions.size() == 1).findFirst())
+        .or(() -> view.regions().stream().filter(only -> view.regions().size() == 1).findFirst())
         .orElseThrow(() -> RpcException.missing("RegionId"));
   }
 
@@ -80,7 +74,7 @@ public record KmsServices(
   }
 
   private Optional<RegionId> region(String name) {
-    return regions.stream().filter(region -> region.value().equals(name)).findFirst();
+    return view.regions().stream().filter(region -> region.value().equals(name)).findFirst();
   }
 
   /**

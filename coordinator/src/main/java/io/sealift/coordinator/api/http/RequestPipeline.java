@@ -209,7 +209,8 @@ public final class RequestPipeline {
       return authentication;
     } catch (RefusedException e) {
       audit.deny();
-      throw authenticator.refusals().counted(e, exchange.address(), now);}
+      throw authenticator.refusals().counted(e, exchange.address(), now);
+    }
   }
 
   /** Fails if another coordinator has accepted the same request before. */

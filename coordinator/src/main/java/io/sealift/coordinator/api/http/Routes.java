@@ -143,9 +143,11 @@ public final class Routes {
   }
 
   /** Adds a POST whose endpoint authenticates the caller by the body. */
-public Routes openPost(String path, RouteHandler endpoint) { return add(HttpMethod.POST, path, Access.OPEN, MAX_SIGN_IN_BYTES, Set.of(), endpoint); }
+  public Routes openPost(String path, RouteHandler endpoint) {
+    return add(HttpMethod.POST, path, Access.OPEN, MAX_SIGN_IN_BYTES, Set.of(), endpoint);
+  }
 
-/** Adds a GET that needs no authentication. */
+  /** Adds a GET that needs no authentication. */
   public Routes open(String path, Function<Call, Response> endpoint) {
     return add(HttpMethod.GET, path, Access.OPEN, 0, Set.of(), atOnce(endpoint));
   }

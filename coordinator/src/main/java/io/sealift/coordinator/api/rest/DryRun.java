@@ -49,6 +49,8 @@ public interface DryRun {
    * @param storeFreeBytes free space in the region's store; absent if no agent runs there
    * @param keyCheck absent if the key was not tried
    * @param problem the problem to fix before the target can be created
+   * @param route the regions that the bytes pass, up to this one
+   * @param waitingReason why the copy would not start at once: its hub, or the bandwidth calendar
    */
   @JsonInclude(JsonInclude.Include.NON_ABSENT)
   record PlannedTarget(
@@ -65,7 +67,9 @@ public interface DryRun {
       Optional<Long> estimatedFullSeconds,
       Optional<Long> storeFreeBytes,
       Optional<KeyCheck> keyCheck,
-      Optional<Problem> problem) {
+      Optional<Problem> problem,
+      List<RegionId> route,
+      Optional<String> waitingReason) {
     /** Returns the plan for a region that needs no copy. */
     public static PlannedTarget present(RegionId region, String keyName) {
       return new PlannedTarget(
@@ -82,6 +86,8 @@ public interface DryRun {
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
+          Optional.empty(),
+          List.of(),
           Optional.empty());
     }
 
@@ -100,7 +106,9 @@ public interface DryRun {
           estimatedFullSeconds,
           storeFreeBytes,
           Optional.of(check),
-          found);
+          found,
+          route,
+          waitingReason);
     }
   }
 

@@ -176,7 +176,7 @@ public record FamiliesResource(
               state ->
                   plan(
                       state,
-                      new ReplicationRules(state, families.policy(), call.account()).check(request),
+                      new ReplicationRules(state, call.account()).check(request),
                       List.of()));
       return CompletableFuture.completedFuture(Response.ok(planned));
     }
@@ -208,14 +208,14 @@ public record FamiliesResource(
         .rule()
         .ifPresent(
             rule -> {
-              DueReleases next = new DueReleases(family, rule, families.policy());
+              DueReleases next = new DueReleases(family, rule);
               List<Version> due = next.isAutomatic() ? next.complete() : List.of();
               due.forEach(version -> releases.add(version.number()));
               KeptVersions kept =
                   KeptVersions.of(
                       family, rule, version -> family.isReleased(version) || due.contains(version));
               for (VersionId version : kept.wanted()) {
-                rule.regions(families.policy().regions()).stream()
+                rule.regions(view.regions()).stream()
                     .filter(
                         region ->
                             family
@@ -334,9 +334,7 @@ public record FamiliesResource(
     String text =
         query.image().orElseThrow(() -> RefusedException.invalid("image", "must be given"));
     Optional<RegionId> region =
-        query
-            .region()
-            .map(named -> FieldRules.region("region", named, families.policy().regions()));
+        query.region().map(named -> FieldRules.region("region", named, view.regions()));
     Identity caller = call.identity();
     region.ifPresent(
         named ->

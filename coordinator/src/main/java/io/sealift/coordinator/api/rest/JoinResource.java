@@ -1,75 +1,166 @@
 package io.sealift.coordinator.api.rest;
 
+import io.sealift.authority.CertificateAuthority;
+import io.sealift.authority.CertificateDirectory;
+import io.sealift.authority.JoinToken;
+import io.sealift.coordinator.account.RefusalLimit;
+import io.sealift.coordinator.api.http.Call;
+import io.sealift.coordinator.api.http.Commands;
+import io.sealift.coordinator.api.http.Response;
+import io.sealift.coordinator.api.http.Routes;
+import io.sealift.coordinator.certificate.AuthoritySettings;
+import io.sealift.coordinator.certificate.ClusterCertificates;
+import io.sealift.coordinator.command.JoinTokenCommand;
+import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.rules.JoinRules;
+import io.sealift.coordinator.state.JoinTokens;
+import io.sealift.coordinator.state.KeyRingRecord;
+import io.sealift.coordinator.state.RegionStore;
+import io.sealift.coordinator.view.AgentJson;
+import io.sealift.coordinator.view.ClusterView;
+import io.sealift.coordinator.view.LinkJson;
+import io.sealift.coordinator.view.RegionReader;
+import io.sealift.copy.KeyRingId;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.StoreId;
+import io.sealift.kafka.Principals;
+import io.sealift.signature.Hashes;
+import io.sealift.tls.Pem;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.security.PublicKey;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
 /** {@code /v1/join}: the requests of a new machine. A join token in the body authenticates them. */
-public record JoinResource(ClusterView view, ClusterCertificates certificates, RegionReader regions, Commands commands, RefusalLimit refusals, InstantSource clock) {
-/**
- * @param publicKey of the machine: P-256, X.509 encoding in base64
- */
-private record Joining(String token, String publicKey) {
-@Override
-public String toString() { return "Joining"; }
-}
+public record JoinResource(
+    ClusterView view,
+    ClusterCertificates certificates,
+    RegionReader regions,
+    Commands commands,
+    RefusalLimit refusals,
+    InstantSource clock) {
+  /**
+   * @param publicKey of the machine: P-256, X.509 encoding in base64
+   */
+  private record Joining(String token, String publicKey) {
+    @Override
+    public String toString() {
+      return "Joining";
+    }
+  }
 
-/**
- * @param kafka the addresses of the brokers
- * @param storeId the store that the machine needs; absent for a new region
- * @param keyRingId the same for the key ring
- * @param agents the region's running agents
- * @param links from and to the region
- */
-private record JoinStatusJson(RegionId region, String kafka, Optional<StoreId> storeId, Optional<KeyRingId> keyRingId, List<AgentJson> agents, List<LinkJson> links) {}
+  /**
+   * @param kafka the addresses of the brokers
+   * @param storeId the store that the machine needs; absent for a new region
+   * @param keyRingId the same for the key ring
+   * @param agents the region's running agents
+   * @param links from and to the region
+   */
+  private record JoinStatusJson(
+      RegionId region,
+      String kafka,
+      Optional<StoreId> storeId,
+      Optional<KeyRingId> keyRingId,
+      List<AgentJson> agents,
+      List<LinkJson> links) {}
 
-/**
- * @param certificate in PEM
- */
-private record JoinedJson(RegionId region, String certificate) {}
+  /**
+   * @param certificate in PEM
+   */
+  private record JoinedJson(RegionId region, String certificate) {}
 
-public void addTo(Routes routes) { routes.openPost("/v1/join/status", this::getJoinStatus).openPost("/v1/join", this::join); }
+  public void addTo(Routes routes) {
+    routes.openPost("/v1/join/status", this::getJoinStatus).openPost("/v1/join", this::join);
+  }
 
-/** Tells what a machine needs to join, and whether the region's agents run. Does not use up the token. */
-private CompletionStage<Response> getJoinStatus(Call call) {
-RegionId region = admit(call).region();
-Instant now = clock.instant();
-List<AgentJson> agents = regions.agents(now).stream().filter(agent -> agent.alive() && agent.region().equals(region)).toList();
-return CompletableFuture.completedFuture(Response.ok(view.read(state -> new JoinStatusJson(region, certificates.kafka(),
- state.find(RegionStore.class, RegionStore.KIND + region).map(RegionStore::storeId), KeyRingRecord.of(state, region).ringId(), agents, LINKS))));
-}
+  /**
+   * Tells what a machine needs to join, and whether the region's agents run. Does not use up the
+   * token.
+   */
+  private CompletionStage<Response> getJoinStatus(Call call) {
+    RegionId region = admit(call).region();
+    Instant now = clock.instant();
+    List<AgentJson> agents =
+        regions.agents(now).stream()
+            .filter(agent -> agent.alive() && agent.region().equals(region))
+            .toList();
+    return CompletableFuture.completedFuture(
+        Response.ok(
+            view.read(
+                state ->
+                    new JoinStatusJson(
+                        region,
+                        certificates.kafka(),
+                        state
+                            .find(RegionStore.class, RegionStore.KIND + region)
+                            .map(RegionStore::storeId),
+                        KeyRingRecord.of(state, region).ringId(),
+                        agents,
+                        LinkJson.all(state, regions.agents(), now).stream()
+                            .filter(link -> List.of(link.source(), link.target()).contains(region))
+                            .toList()))));
+  }
 
-/** Signs a certificate for the key. Afterwards, the token works only with this key. */
-private CompletionStage<Response> join(Call call) {
-JoinTokens tokens = admit(call);
-Joining body = call.body(Joining.class);
-// Signed first, so that a failure does not use up the token.
-JoinedJson joined = new JoinedJson(tokens.region(), sign(tokens, key(body)));
-return commands.send(call, use(body), region -> Response.ok(joined));
-}
+  /** Signs a certificate for the key. Afterwards, the token works only with this key. */
+  private CompletionStage<Response> join(Call call) {
+    JoinTokens tokens = admit(call);
+    Joining body = call.body(Joining.class);
+    // Signed first, so that a failure does not use up the token.
+    JoinedJson joined = new JoinedJson(tokens.region(), sign(tokens, key(body)));
+    return commands.send(call, use(body), region -> Response.ok(joined));
+  }
 
-/** A site cannot choose host names: with the server's, it could pose as a broker or a coordinator. */
-private String sign(JoinTokens tokens, PublicKey key) {
-AuthoritySettings own = certificates.requireAuthority();
-Instant now = clock.instant();
-try {
-return Pem.of(List.of(own.at(now).authority().sign(tokens.principal(), CertificateDirectory.defaultHosts(Principals.agent(tokens.region())), key, now, own.lifetime())));
-} catch (IOException e) { throw new UncheckedIOException(e); }
-}
+  /**
+   * A site cannot choose host names: with the server's, it could pose as a broker or a coordinator.
+   */
+  private String sign(JoinTokens tokens, PublicKey key) {
+    AuthoritySettings own = certificates.requireAuthority();
+    Instant now = clock.instant();
+    try {
+      return Pem.of(
+          List.of(
+              own.at(now)
+                  .authority()
+                  .sign(
+                      tokens.principal(),
+                      CertificateDirectory.defaultHosts(Principals.agent(tokens.region())),
+                      key,
+                      now,
+                      own.lifetime())));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
 
-private JoinTokens admit(Call call) {
-Instant now = clock.instant();
-try {
-JoinTokenCommand.UseJoinToken use = use(call.body(Joining.class));
-JoinTokens tokens = view.read(state -> JoinRules.used(state, use, now));
-call.audit().by(tokens.find(use.tokenId()).orElseThrow().createdBy().value(), "JOIN_TOKEN");
-return tokens;
-} catch (RefusedException e) {
-call.audit().deny();
-throw refusals.counted(e, call.exchange().address(), now);
-}}
+  private JoinTokens admit(Call call) {
+    Instant now = clock.instant();
+    try {
+      JoinTokenCommand.UseJoinToken use = use(call.body(Joining.class));
+      JoinTokens tokens = view.read(state -> JoinRules.used(state, use, now));
+      call.audit().by(tokens.find(use.tokenId()).orElseThrow().createdBy().value(), "JOIN_TOKEN");
+      return tokens;
+    } catch (RefusedException e) {
+      call.audit().deny();
+      throw refusals.counted(e, call.exchange().address(), now);
+    }
+  }
 
-private static JoinTokenCommand.UseJoinToken use(Joining body) {
-return new JoinTokenCommand.UseJoinToken(JoinToken.parse(body.token()).orElseThrow(JoinRules::unknown).id(), Hashes.sha256Hex(key(body).getEncoded()));
-}
+  private static JoinTokenCommand.UseJoinToken use(Joining body) {
+    return new JoinTokenCommand.UseJoinToken(
+        JoinToken.parse(body.token()).orElseThrow(JoinRules::unknown).id(),
+        Hashes.sha256Hex(key(body).getEncoded()));
+  }
 
-private static PublicKey key(Joining body) {
-return CertificateAuthority.publicKey(body.publicKey()).orElseThrow(() -> RefusedException.invalid("publicKey", "must be a P-256 key, X.509 encoding in base64"));
-}
+  private static PublicKey key(Joining body) {
+    return CertificateAuthority.publicKey(body.publicKey())
+        .orElseThrow(
+            () ->
+                RefusedException.invalid(
+                    "publicKey", "must be a P-256 key, X.509 encoding in base64"));
+  }
 }

@@ -7,6 +7,7 @@ import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.state.Account.Role;
 import io.sealift.coordinator.view.AgentJson;
 import io.sealift.coordinator.view.ClusterView;
+import io.sealift.coordinator.view.LinkJson;
 import io.sealift.coordinator.view.RegionJson;
 import io.sealift.coordinator.view.RegionReader;
 import io.sealift.copy.AccountId;
@@ -25,8 +26,13 @@ public record RegionsResource(
 
   private record AgentsJson(List<AgentJson> agents) {}
 
+  private record LinksJson(List<LinkJson> links) {}
+
   public void addTo(Routes routes) {
-    routes.get("/v1/regions", this::listRegions).get("/v1/agents", this::listAgents);
+    routes
+        .get("/v1/regions", this::listRegions)
+        .get("/v1/agents", this::listAgents)
+        .get("/v1/links", this::listLinks);
   }
 
   private Response listRegions(Call call) {
@@ -42,6 +48,12 @@ public record RegionsResource(
       return account -> false;
     }
     return identity.role() == Role.ADMINISTRATOR ? account -> true : identity.account()::equals;
+  }
+
+  /** Lists which region reaches which. */
+  private Response listLinks(Call call) {
+    return Response.ok(
+        new LinksJson(view.read(state -> LinkJson.all(state, regions.agents(), clock.instant()))));
   }
 
   private Response listAgents(Call call) {

@@ -7,10 +7,8 @@ import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.coordinator.view.RestoreJson;
-import io.sealift.copy.RegionId;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /** {@code /v1/restore}, for administrators: the steps after the restore of a backup. */
@@ -23,12 +21,10 @@ public final class RestoreResource {
 
   private final ClusterView view;
   private final Commands commands;
-  private final Set<RegionId> regions;
 
-  public RestoreResource(ClusterView view, Commands commands, Set<RegionId> regions) {
+  public RestoreResource(ClusterView view, Commands commands) {
     this.view = view;
     this.commands = commands;
-    this.regions = Set.copyOf(regions);
   }
 
   public void addTo(Routes routes) {
@@ -38,7 +34,7 @@ public final class RestoreResource {
   /** Shows which regions are compared, and which access keys and shares are suspended. */
   private Response getRestore(Call call) {
     call.requireAdministrator();
-    return Response.ok(view.read(state -> RestoreJson.of(state, regions)));
+    return Response.ok(view.read(state -> RestoreJson.of(state)));
   }
 
   /** Lets the suspended access keys and shares work again. */

@@ -23,14 +23,12 @@ import io.sealift.copy.RegionId;
 import io.sealift.protocol.KeyUse;
 import io.sealift.protocol.WrappedKey;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 
 /** The passphrases of VMs' disks, and the holds of linked disks. */
-public record VmDisksResource(
-    ClusterView view, Commands commands, AgentKeyUses keyUses, Set<RegionId> regions) {
+public record VmDisksResource(ClusterView view, Commands commands, AgentKeyUses keyUses) {
   private static final String ID = "imageId";
   private static final Pattern DISK_ID =
       Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
@@ -95,7 +93,7 @@ public record VmDisksResource(
   /** Returns the passphrase of a VM's disk. Its key must be enabled; its image may be deleted. */
   private CompletionStage<Response> unwrapDiskKey(Call call) {
     DiskKey body = call.body(DiskKey.class);
-    RegionId region = FieldRules.region("region", body.region().value(), regions);
+    RegionId region = FieldRules.region("region", body.region().value(), view.regions());
     if (!body.family().matches("[^/]{1,256}")) {
       throw RefusedException.invalid("family", "must be the name of an image");
     }

@@ -33,15 +33,16 @@ const COLUMNS = () => [
   { id: 'why', label: t('restore.meaning'), isWide: true, cell: ({ operation }) => (operation && operation.failure) || t(operation ? 'restore.comparing' : 'restore.noagent') },
 ];
 
-function Confirm({ accessKeys, shares, rules, onClose, onConfirm }) {
+function Confirm({ accessKeys, shares, suspendedRegions, rules, onClose, onConfirm }) {
   const keys = accessKeys.map(({ accessKeyId, accountId }) => ({ id: accessKeyId, text: html`<span>${accountId} <code>${accessKeyId}</code></span>` }));
   const shared = shares.map(({ share, ...about }) => ({ id: share, text: t('restore.share', { region: t('region.all'), ...about }) }));
-  const confirm = (form) => onConfirm([...keys, ...shared].map(({ id }) => id).filter((id) => !form.has(id)));
+  const sites = suspendedRegions.map((region) => ({ id: 'region:' + region, text: region }));
+  const confirm = (form) => onConfirm([...keys, ...shared, ...sites].map(({ id }) => id).filter((id) => !form.has(id)));
   const group = (title, rights) => rights.length > 0 && html`<fieldset><legend>${title}</legend>
     ${rights.map(({ id, text }) => html`<label key=${id} class="row"><input type="checkbox" name=${id} defaultChecked /> ${text}</label>`)}</fieldset>`;
   return html`<${Asking} title=${t('restore.confirm')} go=${t('restore.confirm')} ready onClose=${onClose} onDo=${confirm}>
-    ${keys.length + shared.length > 0 && html`<p class="soft">${t('restore.hint')}</p>`}
-    ${group(t('accounts.keys'), keys)}${group(t('restore.shares'), shared)}
+    ${keys.length + shared.length + sites.length > 0 && html`<p class="soft">${t('restore.hint')}</p>`}
+    ${group(t('accounts.keys'), keys)}${group(t('restore.shares'), shared)}${group(t('nav.regions'), sites)}
     <p class="soft">${t('restore.rules.hint')}</p>
     ${rules.length > 0 && html`<ul>${rules.map((rule) => html`<li key=${rule.owner + '/' + rule.name}><strong>${rule.owner}/${rule.name}</strong> <span>${ruleText(rule)}</span></li>`)}</ul>`}<//>`;
 }

@@ -48,7 +48,9 @@ class KeyTrialsTest {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        problem);
+        problem,
+        List.of(),
+        Optional.empty());
   }
 
   private List<PlannedTarget> tried(PlannedTarget... targets) {

@@ -1,5 +1,6 @@
 package io.sealift.benchmark.product;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.benchmark.measure.Case;
 import io.sealift.benchmark.measure.Sample;
 import io.sealift.protocol.StrictJson;
@@ -44,11 +45,10 @@ public record ScrubbedCopy(SourceImage source, ApiCopy copy, boolean scrubs) imp
 
   private void scrub(boolean runs) throws IOException, InterruptedException, TimeoutException {
     BenchCluster cluster = source.cluster();
-    cluster
-        .client()
-        .post(
-            "/v1/regions/" + BenchCluster.SOURCE,
-            StrictJson.mapper().createObjectNode().put("scrubEverySeconds", runs ? 1 : 0));
+    ObjectNode body = StrictJson.mapper().createObjectNode();
+    body.putArray("regions").add(BenchCluster.SOURCE.toString());
+    body.putObject("change").put("scrubEverySeconds", runs ? 1 : 0);
+    cluster.client().post("/v1/region-settings", body);
     cluster.await(
         "the scrub",
         () ->

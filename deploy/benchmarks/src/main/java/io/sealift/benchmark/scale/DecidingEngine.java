@@ -45,6 +45,7 @@ final class DecidingEngine {
 
   DecidingEngine(Policy policy) {
     this.decider = new JobDecider(policy, ids);
+    decider.claimed(new Changes(state, now), now);
   }
 
   Instant now() {

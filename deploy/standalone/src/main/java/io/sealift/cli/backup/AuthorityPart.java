@@ -1,22 +1,47 @@
 package io.sealift.cli.backup;
 
+import io.sealift.authority.CertificateDirectory;
+import io.sealift.cipher.Passphrase;
+import io.sealift.cli.backup.series.Backup;
+import io.sealift.cli.backup.series.BackupContents;
+import io.sealift.cli.backup.series.BackupSeries;
+import io.sealift.cli.backup.series.Part;
+import io.sealift.cli.backup.series.RestoreRun;
+import io.sealift.tls.CertificateTrust;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Set;
+
 /** The online authority of a coordinator, where no {@link SettingsPart} has it. */
 record AuthorityPart(Path directory) implements Part {
-@Override
-public String name() { return "authority"; }
+  @Override
+  public String name() {
+    return "authority";
+  }
 
-@Override
-public BackupSeries.Written backUp(BackupSeries series, Passphrase passphrase, Instant now) throws IOException {
-// Fails without the key. The last backup of each authority is never deleted.
-X509Certificate authority = new CertificateDirectory(directory, now, Duration.ZERO).authority().self().certificate();
-Map<String, Instant> holds = Map.of(CertificateTrust.sha256(authority), BackupContents.FOREVER);
-return series.write(new BackupContents(name(), Set.of(), holds, new SavedCertificates(directory).read()), rest -> {}, passphrase, now);
-}
+  @Override
+  public BackupSeries.Written backUp(BackupSeries series, Passphrase passphrase, Instant now)
+      throws IOException {
+    // Fails without the key. The last backup of each authority is never deleted.
+    X509Certificate authority =
+        new CertificateDirectory(directory, now, Duration.ZERO).authority().self().certificate();
+    Map<String, Instant> holds = Map.of(CertificateTrust.sha256(authority), BackupContents.FOREVER);
+    return series.write(
+        new BackupContents(name(), Set.of(), holds, new SavedCertificates(directory).read()),
+        rest -> {},
+        passphrase,
+        now);
+  }
 
-@Override
-public void restore(BackupSeries series, RestoreRun run) throws IOException {
-Backup backup = run.chosenOrOldest(series);
-int restored = new SavedCertificates(directory).restore(series.read(backup, run.passphrase()), run);
-run.report().restoredFiles(name(), restored, directory, backup);
-}
+  @Override
+  public void restore(BackupSeries series, RestoreRun run) throws IOException {
+    Backup backup = run.chosenOrOldest(series);
+    int restored =
+        new SavedCertificates(directory).restore(series.read(backup, run.passphrase()), run);
+    run.report().restoredFiles(name(), restored, directory, backup);
+  }
 }

@@ -5,6 +5,8 @@ import io.sealift.cli.client.ClusterFinder;
 import io.sealift.cli.client.HostName;
 import io.sealift.cli.client.OwnDirectories;
 import io.sealift.cli.init.KafkaOptions;
+import io.sealift.cli.setup.MachineLayout;
+import io.sealift.cli.setup.Role;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.standalone.ClusterFiles;
@@ -27,7 +29,7 @@ import picocli.CommandLine.Parameters;
  * machine.
  */
 final class BackupOptions {
-  
+
   private static final int MIN_PASSPHRASE = 12;
   private static final int MAX_PASSPHRASE_BYTES = 4096;
 
@@ -47,8 +49,8 @@ final class BackupOptions {
       names = "--dir",
       paramLabel = "DIR",
       description =
-          "Directory of 'sealift up', 'server init' or 'join'; by default SEALIFT_DIR or .sealift, else the roles in"
-              + " /etc/sealift.")
+          "Directory of 'sealift up', 'server init' or 'join'; by default SEALIFT_DIR or .sealift,"
+              + " else the roles in /etc/sealift.")
   private @Nullable Path directory;
 
   @Option(
@@ -102,8 +104,10 @@ final class BackupOptions {
       throw new CommandFailure(ExitCode.USAGE, "--dir and --config: use only one of them");
     }
     if (directory != null) {
-      boolean hasRoles = !Role.configuredIn(directory).isEmpty() || (isPackage && new ClusterFiles(directory).regionNames().isEmpty());
-return hasRoles ? roles(MachineLayout.in(directory), environment) : oneProcess(directory);
+      boolean hasRoles =
+          !Role.configuredIn(directory).isEmpty()
+              || (isPackage && new ClusterFiles(directory).regionNames().isEmpty());
+      return hasRoles ? roles(MachineLayout.in(directory), environment) : oneProcess(directory);
     }
     Optional<Path> named = ClusterFinder.namedDirectory(environment);
     if (!configs.isEmpty()
@@ -119,7 +123,8 @@ return hasRoles ? roles(MachineLayout.in(directory), environment) : oneProcess(d
       return oneProcess(found.get());
     }
     Path local = Path.of(ClusterFinder.DEFAULT_DIRECTORY);
-    boolean isInstalled = isPackage || !Role.configuredIn(MachineLayout.PACKAGE.settings()).isEmpty();
+    boolean isInstalled =
+        isPackage || !Role.configuredIn(MachineLayout.PACKAGE.settings()).isEmpty();
     if (machine != null || (isInstalled && !Files.exists(local))) {
       return roles(MachineLayout.PACKAGE, environment);
     }
@@ -127,11 +132,13 @@ return hasRoles ? roles(MachineLayout.in(directory), environment) : oneProcess(d
     return oneProcess(local);
   }
 
-  private RoleProcesses roles(MachineLayout layout, Map<String, String> environment) throws IOException, CommandFailure {
-return new RoleProcesses(Optional.of(new SettingsPart(layout, machine())), List.of(), environment, kafka);
-}
+  private RoleProcesses roles(MachineLayout layout, Map<String, String> environment)
+      throws IOException, CommandFailure {
+    return new RoleProcesses(
+        Optional.of(new SettingsPart(layout, machine())), List.of(), environment, kafka);
+  }
 
-private OneProcess oneProcess(Path root) {
+  private OneProcess oneProcess(Path root) {
     return new OneProcess(new ClusterFiles(root), kafka, List.of());
   }
 

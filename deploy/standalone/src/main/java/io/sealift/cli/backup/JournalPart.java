@@ -16,7 +16,9 @@ import io.sealift.coordinator.backup.JournalRestore;
 import io.sealift.coordinator.backup.JournalSummary;
 import io.sealift.coordinator.backup.JournalTopic;
 import io.sealift.coordinator.engine.JournalMark;
+import io.sealift.coordinator.region.RemovedRegions;
 import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.Region;
 import io.sealift.copy.Generation;
 import io.sealift.copy.RandomIdSource;
 import io.sealift.copy.RegionId;
@@ -137,7 +139,7 @@ record JournalPart(
       }
       // If the saved topic itself reads as empty, its file is cut. It takes no new records.
       if (!isEmpty || contents.holds().containsKey(extent.orElseThrow().topicId())) {
-        journal.recreate(regions, replicas);
+        recreate(journal, records.summary());
       }
       restoreSecrets(contents, run);
       // If the restore fails from here on, coordinators and backups refuse the journal.
@@ -162,6 +164,24 @@ record JournalPart(
     } finally {
       Owners.inheritAll(files.directory());
     }
+  }
+
+  /**
+   * Added regions get access to a new Kafka only after the confirmation, and removed ones never.
+   */
+  private void recreate(JournalTopic journal, JournalSummary saved)
+      throws IOException, InterruptedException {
+    List<Region> removed = new RemovedRegions(files.removedRegions()).read();
+    journal.recreate(
+        saved.regions().stream().map(Region::region).toList(),
+        saved.regions().stream()
+            .filter(
+                region ->
+                    region.standing() == Region.Standing.CONFIGURED
+                        && !removed.contains(region.removed()))
+            .map(Region::region)
+            .toList(),
+        replicas);
   }
 
   /** Whether the journal in Kafka has all that the backup and this coordinator know. */

@@ -9,6 +9,7 @@ import io.sealift.cli.backup.series.RestoreRun;
 import io.sealift.cli.client.OwnDirectories;
 import io.sealift.cli.command.CommandFailures;
 import io.sealift.cli.role.KeyRingPart;
+import io.sealift.cli.setup.Role;
 import io.sealift.cli.terminal.Amounts;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;

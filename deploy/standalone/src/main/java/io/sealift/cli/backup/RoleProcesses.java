@@ -4,6 +4,7 @@ import io.sealift.cli.backup.series.Part;
 import io.sealift.cli.init.KafkaOptions;
 import io.sealift.cli.role.KafkaCommand;
 import io.sealift.cli.role.KeyRingPart;
+import io.sealift.cli.setup.Role;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.ShellWord;
@@ -12,6 +13,7 @@ import io.sealift.config.ConfigReader;
 import io.sealift.config.ConfigValues;
 import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.coordinator.account.CoordinatorFiles;
+import io.sealift.coordinator.certificate.AuthoritySettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,8 +41,13 @@ record RoleProcesses(
     Optional<CoordinatorSettings> coordinator = coordinator();
     if (coordinator.isPresent()) {
       parts.add(journal(coordinator.get()));
-Optional<Path> saved = settings.map(part -> part.layout().certificates());
-coordinator.get().authority().map(AuthoritySettings::directory).filter(directory -> !saved.equals(Optional.of(directory))).ifPresent(directory -> parts.add(new AuthorityPart(directory)));
+      Optional<Path> saved = settings.map(part -> part.layout().certificates());
+      coordinator
+          .get()
+          .authority()
+          .map(AuthoritySettings::directory)
+          .filter(directory -> !saved.equals(Optional.of(directory)))
+          .ifPresent(directory -> parts.add(new AuthorityPart(directory)));
     }
     for (Optional<Path> file : sources(Role.AGENT)) {
       Part ring = keyRing(file);
@@ -119,7 +126,8 @@ coordinator.get().authority().map(AuthoritySettings::directory).filter(directory
   public List<String> nextSteps(String program, boolean confirm)
       throws IOException, CommandFailure {
     List<String> steps = new ArrayList<>();
-    if (settings.isPresent() && settings.get().layout().isPackage()) { steps.add(
+    if (settings.isPresent() && settings.get().layout().isPackage()) {
+      steps.add(
           "systemctl enable --now "
               + Role.configuredIn(settings.get().directory()).keySet().stream()
                   .map(Role::service)

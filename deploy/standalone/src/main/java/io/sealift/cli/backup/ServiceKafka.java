@@ -8,9 +8,8 @@ import io.sealift.config.ConfigValues;
 import io.sealift.file.Directories;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.standalone.EmbeddedKafka;
+import io.sealift.standalone.FreePort;
 import java.io.IOException;
-import java.net.BindException;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -52,5 +51,4 @@ record ServiceKafka(KafkaSettings coordinator, Optional<ConfigValues> broker, Ka
       }
     }
   }
-
-  }
+}

@@ -1,40 +1,29 @@
 package io.sealift.cli.backup;
 
+import io.sealift.authority.RoleCertificate;
 import io.sealift.cipher.Passphrase;
 import io.sealift.cli.backup.series.Backup;
 import io.sealift.cli.backup.series.BackupContents;
 import io.sealift.cli.backup.series.BackupSeries;
-import io.sealift.cli.backup.series.Owners;
 import io.sealift.cli.backup.series.Part;
 import io.sealift.cli.backup.series.RestoreRun;
-import io.sealift.file.AtomicFile;
-import io.sealift.file.Directories;
+import io.sealift.cli.setup.MachineLayout;
+import io.sealift.cli.setup.Role;
 import io.sealift.signature.Hashes;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.nio.file.attribute.UserPrincipalLookupService;
-import java.nio.file.attribute.UserPrincipalNotFoundException;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /** The settings and certificates of a machine's roles, with the authority if it is here. */
 record SettingsPart(MachineLayout layout, String machine) implements Part {
   static final String PREFIX = "settings-";
-
-  
-  
 
   @Override
   public String name() {
@@ -45,15 +34,20 @@ record SettingsPart(MachineLayout layout, String machine) implements Part {
   public BackupSeries.Written backUp(BackupSeries series, Passphrase passphrase, Instant now)
       throws IOException {
     Map<String, byte[]> files = new SavedCertificates(layout.certificates()).read();
-for (Path file : Role.configuredIn(directory()).values()) { files.put(String.valueOf(file.getFileName()), Files.readAllBytes(file)); }
-Map<String, Instant> holds = new HashMap<>();
-Set<String> marks = new HashSet<>();
-files.forEach((name, content) -> {
-holds.put(name, BackupContents.FOREVER);
-// All machines have the same authorities.
-if (!name.endsWith(RoleCertificate.AUTHORITIES)) { marks.add(Hashes.sha256Hex(content)); }
-});
-return series.write(
+    for (Path file : Role.configuredIn(directory()).values()) {
+      files.put(String.valueOf(file.getFileName()), Files.readAllBytes(file));
+    }
+    Map<String, Instant> holds = new HashMap<>();
+    Set<String> marks = new HashSet<>();
+    files.forEach(
+        (name, content) -> {
+          holds.put(name, BackupContents.FOREVER);
+          // All machines have the same authorities.
+          if (!name.endsWith(RoleCertificate.AUTHORITIES)) {
+            marks.add(Hashes.sha256Hex(content));
+          }
+        });
+    return series.write(
         new BackupContents(name(), marks, holds, files), rest -> {}, passphrase, now);
   }
 
@@ -62,16 +56,21 @@ return series.write(
   public void restore(BackupSeries series, RestoreRun run) throws IOException {
     Backup backup = run.chosenOrOldest(series);
     BackupContents saved = series.read(backup, run.passphrase());
-Collection<Path> configured = Role.configuredIn(directory()).values();
-layout.createDirectories(List.of());
-int restored = new SavedCertificates(layout.certificates()).restore(saved, run);
-layout.giveCertificatesToServices();
-for (Path file : Role.filesIn(directory())) {
-String text = saved.text(String.valueOf(file.getFileName()));
-if (!text.isEmpty() && !configured.contains(file)) { layout.writeSettings(file, text); restored++; }
-}
-run.report().restoredFiles(name(), restored, directory(), backup);
-}
+    Collection<Path> configured = Role.configuredIn(directory()).values();
+    layout.createDirectories(List.of());
+    int restored = new SavedCertificates(layout.certificates()).restore(saved, run);
+    layout.giveCertificatesToServices();
+    for (Path file : Role.filesIn(directory())) {
+      String text = saved.text(String.valueOf(file.getFileName()));
+      if (!text.isEmpty() && !configured.contains(file)) {
+        layout.writeSettings(file, text);
+        restored++;
+      }
+    }
+    run.report().restoredFiles(name(), restored, directory(), backup);
+  }
 
-Path directory() { return layout.settings(); }
+  Path directory() {
+    return layout.settings();
+  }
 }

@@ -130,7 +130,7 @@ public final class HttpCall {
   }
 
   /** Whether the server was reached, even if the call failed afterwards. */
-  boolean isConnected() {
+  public boolean isConnected() {
     return isConnected;
   }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.protocol.StrictJson;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
+import io.sealift.signature.AccessKey;
 import io.sealift.signature.Acs3Signature;
 import io.sealift.signature.SignedRequest;
 import io.sealift.tls.Expiry;
@@ -22,8 +23,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Signed calls of the coordinator's REST API. While the coordinator is away, calls that can be
@@ -63,12 +66,20 @@ public final class RestClient {
     this(settings, trust(settings), patience, new Outage(notes, false), Proxies.NONE);
   }
 
-  /** Creates a client for the paths that need no access key. It trusts the servers that the context trusts. */
-public static RestClient anonymous(URI endpoint, Optional<SSLContext> trust, Duration patience) {
-return new RestClient(new ClientSettings(endpoint, new AccessKey("none", "none")), trust.map(SSLContext::getSocketFactory), patience, new Outage(note -> {}, false), Proxies.NONE);
-}
+  /**
+   * Creates a client for the paths that need no access key. It trusts the servers that the context
+   * trusts.
+   */
+  public static RestClient anonymous(URI endpoint, Optional<SSLContext> trust, Duration patience) {
+    return new RestClient(
+        new ClientSettings(endpoint, new AccessKey("none", "none")),
+        trust.map(SSLContext::getSocketFactory),
+        patience,
+        new Outage(note -> {}, false),
+        Proxies.NONE);
+  }
 
-private static Optional<SSLSocketFactory> trust(ClientSettings settings) {
+  private static Optional<SSLSocketFactory> trust(ClientSettings settings) {
     try {
       return settings.authorities().isPresent()
           ? Optional.of(TrustedAuthorities.context(settings.authorities().get()).getSocketFactory())
@@ -226,12 +237,17 @@ private static Optional<SSLSocketFactory> trust(ClientSettings settings) {
         cause);
   }
 
-  /** Whether a handshake has failed because no trusted authority has signed the server's certificate. */
-public static boolean isUntrusted(@Nullable Throwable failure) {
-return failure instanceof SSLException && String.valueOf(failure.getMessage()).contains("PKIX") && Expiry.causeOf(failure).isEmpty();
-}
+  /**
+   * Whether a handshake has failed because no trusted authority has signed the server's
+   * certificate.
+   */
+  public static boolean isUntrusted(@Nullable Throwable failure) {
+    return failure instanceof SSLException
+        && String.valueOf(failure.getMessage()).contains("PKIX")
+        && Expiry.causeOf(failure).isEmpty();
+  }
 
-private static String reason(IOException e) {
+  private static String reason(IOException e) {
     Optional<String> expired = Expiry.causeOf(e);
     if (expired.isPresent()) {
       return "its certificate %s; renew it, or check this machine's clock".formatted(expired.get());

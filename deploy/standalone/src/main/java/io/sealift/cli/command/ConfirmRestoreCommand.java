@@ -40,7 +40,7 @@ public final class ConfirmRestoreCommand extends ClientCommand {
       names = "--except",
       split = ",",
       paramLabel = "NAME",
-      description = "An access key or share from the list that stays withdrawn.")
+      description = "An access key, share or region from the list that stays withdrawn.")
   private List<String> except = new ArrayList<>();
 
   @Option(
@@ -114,7 +114,8 @@ public final class ConfirmRestoreCommand extends ClientCommand {
     operation.path("lines").forEach(line -> printout.line(name + line.asText()));
     String unfinished =
         operation.isMissingNode()
-            ? "not compared with its storage yet: start its agent, then run this command again"
+            ? "not compared with its storage yet: start its agent, and confirm if the region is"
+                  + " suspended"
             : "is being compared with its storage: run this command again later";
     printout.line(
         name
@@ -185,6 +186,16 @@ public final class ConfirmRestoreCommand extends ClientCommand {
                       share.path("owner").asText(),
                       share.path("region").asText("all regions"))));
     }
+    restore
+        .path("suspendedRegions")
+        .forEach(
+            region ->
+                rows.add(
+                    List.of(
+                        "region",
+                        "region:" + region.asText(),
+                        "-",
+                        "its site's access to the cluster")));
     return rows;
   }
 }

@@ -9,6 +9,7 @@ import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -43,7 +44,8 @@ public final class CopyCommand extends FollowingCommand {
     noteVersion(original);
     ObjectNode request = copy.request(starting, kind, original);
     if (copy.dryRun()) {
-      return printPlan(starting.postRepeatable("/v1/jobs", request), printout);
+      return printPlan(
+          starting.postRepeatable("/v1/jobs", request), request.path("region").asText(), printout);
     }
     String name = copy.nameFor(original);
     StartedCopy started =
@@ -90,11 +92,15 @@ public final class CopyCommand extends FollowingCommand {
     return JobWatcher.exitCode(job);
   }
 
-  private ExitCode printPlan(JsonNode plan, Printout printout) {
+  private ExitCode printPlan(JsonNode plan, String source, Printout printout) {
     printout.result(plan);
     boolean refused = false;
     for (JsonNode target : plan.path("targets")) {
       printout.line(target.path("region").asText() + ": " + planned(target));
+      List<String> route = target.path("route").valueStream().map(JsonNode::asText).toList();
+      if (!route.isEmpty() && !route.equals(List.of(source, target.path("region").asText()))) {
+        printout.line("  route: " + String.join(" -> ", route));
+      }
       refused |= target.has("problem");
     }
     return refused ? ExitCode.REFUSED : ExitCode.DONE;
@@ -123,7 +129,9 @@ public final class CopyCommand extends FollowingCommand {
             target.has("storeFreeBytes")
                 ? " of %s free".formatted(Amounts.bytes(target.path("storeFreeBytes").asLong()))
                 : "",
-            place == 0 ? "starts now" : "waits at place " + place,
+            target
+                .path("waitingReason")
+                .asText(place == 0 ? "starts now" : "waits at place " + place),
             time(target),
             target.path("keyName").asText("default"),
             target.path("keyCheck").asText().equals("WORKS")

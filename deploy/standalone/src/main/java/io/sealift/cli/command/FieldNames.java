@@ -35,6 +35,8 @@ final class FieldNames {
           "--base",
           "scrubBytesPerSecond",
           "--scrub-rate",
+          "windows",
+          "--during",
           "graceSeconds",
           "--grace");
 

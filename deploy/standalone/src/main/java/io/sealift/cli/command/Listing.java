@@ -133,6 +133,8 @@ public record Listing(String field, List<Filter> filters, List<Column> columns) 
                           : Wording.constant(region.path("keyRing").asText())),
               new Column("FREE", region -> Amounts.bytes(region.path("storeFreeBytes").asLong())),
               new Column("TOTAL", region -> Amounts.bytes(region.path("storeTotalBytes").asLong())),
+              new Column("VIA", region -> region.path("via").asText("-")),
+              new Column("LIMIT", region -> RegionSet.limit(region.path("limitBytesPerSecond"))),
               new Column("SCRUB", region -> scrub(region.path("scrub")))));
 
   /** Agents. */

@@ -8,9 +8,11 @@ import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.config.ConfigType;
+import io.sealift.coordinator.state.WeeklyHours;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -19,16 +21,50 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
 
-/** {@code region set}: changes a region's scrub. */
+/** {@code region set}: changes the hub, the bandwidth calendar and the scrub of regions. */
 @Command(
     name = "set",
     description = {
-      "Change how often and how fast a region checks its images for damage.",
+      "Change the hub, the bandwidth calendar or the scrub of regions.",
       "Administrators only."
     })
 public final class RegionSet extends ClientCommand {
-  @Parameters(paramLabel = "REGION", description = "The region to change.")
-  private String region = "";
+  private static final String NONE = "none";
+
+  @Parameters(
+      paramLabel = "REGION",
+      arity = "1",
+      split = ",",
+      description = "The regions to change.")
+  private List<String> regions = List.of();
+
+  @Option(
+      names = "--via",
+      paramLabel = "HUB",
+      description = "Fetch all images from this region; none for the direct way.")
+  private @Nullable String via;
+
+  @Option(
+      names = "--max-rate",
+      paramLabel = "RATE",
+      description =
+          "Bytes per second from other regions, outside the windows: as 20MiB, off, or none for no"
+              + " limit.")
+  private @Nullable String maxRate;
+
+  @Option(
+      names = "--during",
+      paramLabel = "HOURS=RATE",
+      description =
+          "A window, as 'mon-fri 08:00-18:00=2MiB' or sun=off. Can be repeated. Replaces all"
+              + " earlier windows; none removes them.")
+  private List<String> windows = List.of();
+
+  @Option(
+      names = "--zone",
+      paramLabel = "ZONE",
+      description = "Time zone of the windows, as Europe/Berlin. At first UTC.")
+  private @Nullable String zone;
 
   @Option(
       names = "--scrub-every",
@@ -70,24 +106,112 @@ public final class RegionSet extends ClientCommand {
   @Override
   protected ExitCode run(RestClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    if (everySeconds == null && bytesPerSecond == null) {
-      throw new CommandFailure(ExitCode.USAGE, "give --scrub-every, --scrub-rate or both");
-    }
     ObjectNode body = StrictJson.mapper().createObjectNode();
-    if (everySeconds != null) {
-      body.put("scrubEverySeconds", everySeconds);
-    }
-    if (bytesPerSecond != null) {
-      body.put("scrubBytesPerSecond", bytesPerSecond);
-    }
-    client.postRepeatable("/v1/regions/" + PathSteps.require("REGION", region), body);
+    regions.forEach(body.putArray("regions")::add);
+    body.set("change", change());
+    client.postRepeatable("/v1/region-settings", body);
+    ObjectNode result = StrictJson.mapper().createObjectNode();
     for (JsonNode changed : client.get("/v1/regions", Map.of()).path("regions")) {
-      if (changed.path("region").asText().equals(region)) {
-        printout.result(changed);
-        printout.line("scrub of region %s: %s".formatted(region, settings(changed.path("scrub"))));
+      if (regions.contains(changed.path("region").asText())) {
+        result.withArray("regions").add(changed);
+        print(changed, printout);
       }
     }
+    printout.result(result);
     return ExitCode.DONE;
+  }
+
+  private ObjectNode change() throws CommandFailure {
+    ObjectNode change = StrictJson.mapper().createObjectNode();
+    change
+        .put("via", via)
+        .put("zone", zone)
+        .put("scrubEverySeconds", everySeconds)
+        .put("scrubBytesPerSecond", bytesPerSecond)
+        .removeNulls();
+    if (NONE.equals(maxRate)) {
+      change.put("unlimited", true);
+    } else if (maxRate != null) {
+      change.put("maxBytesPerSecond", rate("--max-rate", maxRate));
+    }
+    if (windows.equals(List.of(NONE))) {
+      change.putArray("windows");
+    } else {
+      for (String window : windows) {
+        addWindow(change.withArray("windows").addObject(), window);
+      }
+    }
+    if (change.isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "give --via, --max-rate, --during, --zone, --scrub-every or --scrub-rate");
+    }
+    return change;
+  }
+
+  private static void addWindow(ObjectNode window, String text) throws CommandFailure {
+    String[] parts = text.split("=", 2);
+    if (parts.length < 2) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "--during: must be HOURS=RATE, as 'mon-fri 08:00-18:00=2MiB'");
+    }
+    try {
+      window
+          .put("hours", WeeklyHours.parse(parts[0]).text())
+          .put("bytesPerSecond", rate("--during", parts[1].strip()));
+    } catch (IllegalArgumentException e) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "--during: '%s' %s".formatted(parts[0], e.getMessage()), e);
+    }
+  }
+
+  private static long rate(String option, String text) throws CommandFailure {
+    try {
+      return text.equals("off") ? 0 : new ByteCount().convert(text);
+    } catch (TypeConversionException e) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "%s: '%s' %s, or off".formatted(option, text, e.getMessage()), e);
+    }
+  }
+
+  private void print(JsonNode region, Printout printout) {
+    String name = region.path("region").asText();
+    if (via != null) {
+      printout.line(
+          "%s fetches %s"
+              .formatted(
+                  name,
+                  region.has("via") ? "from its hub " + region.get("via").asText() : "directly"));
+    }
+    if (maxRate != null || zone != null || !windows.isEmpty()) {
+      JsonNode calendar = region.path("calendar");
+      printout.line(
+          "limit of region %s: now %s".formatted(name, limit(region.path("limitBytesPerSecond"))));
+      calendar
+          .path("windows")
+          .forEach(
+              window ->
+                  printout.line(
+                      "  %s %s: %s"
+                          .formatted(
+                              window.path("hours").asText(),
+                              calendar.path("zone").asText(),
+                              limit(window.path("bytesPerSecond")))));
+      if (!calendar.path("windows").isEmpty()) {
+        printout.line("  at other times: " + limit(calendar.path("maxBytesPerSecond")));
+      }
+    }
+    if (everySeconds != null || bytesPerSecond != null) {
+      printout.line("scrub of region %s: %s".formatted(name, settings(region.path("scrub"))));
+    }
+  }
+
+  /** Returns a rate of a calendar in words. */
+  static String limit(JsonNode rate) {
+    if (rate.isMissingNode()) {
+      return NONE;
+    }
+    return rate.asLong() == 0 ? "off" : Amounts.bytes(rate.asLong()) + "/s";
   }
 
   private static String settings(JsonNode scrub) {

@@ -12,6 +12,7 @@ import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.Wording;
 import io.sealift.protocol.StrictJson;
 import io.sealift.signature.AccessKey;
+import io.sealift.tls.TrustedAuthorities;
 import java.io.BufferedInputStream;
 import java.io.Console;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -122,8 +124,11 @@ public final class LoginCommand implements Callable<Integer> {
   /** Checks the address before the user types a secret. */
   private void requireServer(URI endpoint, Optional<Path> trusted)
       throws IOException, InterruptedException {
-    Optional<SSLContext> trust = trusted.isPresent() ? Optional.of(TrustedAuthorities.context(trusted.get())) : Optional.empty();
-try {
+    Optional<SSLContext> trust =
+        trusted.isPresent()
+            ? Optional.of(TrustedAuthorities.context(trusted.get()))
+            : Optional.empty();
+    try {
       JsonNode unused =
           RestClient.anonymous(endpoint, trust, Duration.ZERO)
               .withProxyOf(environment)

@@ -4,11 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.command.LinkTable;
 import io.sealift.cli.terminal.Amounts;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.Wording;
 import io.sealift.protocol.StrictJson;
+import io.sealift.tls.Expiry;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -64,13 +66,14 @@ public final class StatusCommand extends ClientCommand {
         .set("regions", regions);
     result.setAll(session.<ObjectNode>deepCopy().retain("scope", "keyExpiresAt"));
     if (!session.has("scope")) {
+      result.set("links", hurried.get("/v1/links", Map.of()).path("links"));
       result.put(
           "runningJobs",
           hurried.get("/v1/jobs", Map.of("state", "RUNNING", "limit", "1")).path("total").asInt());
     }
     if (session.path("role").asText().equals("ADMINISTRATOR")) {
       result.set("restore", hurried.get("/v1/restore", Map.of()));
-result.set("certificates", hurried.get("/v1/certificates", Map.of()).path("certificates"));
+      result.set("certificates", hurried.get("/v1/certificates", Map.of()).path("certificates"));
     }
     printout.result(result);
     printout.line("Console   %sconsole/".formatted(client.endpoint()));
@@ -89,31 +92,39 @@ result.set("certificates", hurried.get("/v1/certificates", Map.of()).path("certi
                   : Amounts.bytes(region.path("storeFreeBytes").asLong())));
     }
     printout.table(List.of("REGION", "AGENTS", "COPIES", "FREE"), rows);
+    LinkTable.print(result.path("links"), printout);
     for (JsonNode region : regions) {
       printWarnings(region, printout);
     }
     printStuckVersions(hurried.get("/v1/families", Map.of("versions", "1")), printout);
     if (session.path("role").asText().equals("ADMINISTRATOR")) {
       printBackupWarnings(regions, printout);
-result.path("certificates").forEach(certificate -> printExpiry(certificate, printout));
+      result.path("certificates").forEach(certificate -> printExpiry(certificate, printout));
     }
     return ExitCode.DONE;
   }
 
   private void printExpiry(JsonNode certificate, Printout printout) {
-if (!certificate.path("needsUser").asBoolean()) { return; }
-Instant end = Instant.parse(certificate.path("expiresAt").asText());
-Instant now = Instant.now();
-String advice = "Replace its files; no restart is needed for Sealift's processes.";
-if (certificate.path("renews").asBoolean()) {
-advice = certificate.hasNonNull("region") && end.isBefore(now)
- ? "Join the machine again: %s region add %s".formatted(spec().root().name(), certificate.path("region").asText())
- : "It was not renewed: check that the process runs, and search the logs for \"certificate\".";
-}
-printout.line("Warning: the certificate of %s %s. %s".formatted(certificate.path("holder").asText(), Expiry.words(end, now), advice));
-}
+    if (!certificate.path("needsUser").asBoolean()) {
+      return;
+    }
+    Instant end = Instant.parse(certificate.path("expiresAt").asText());
+    Instant now = Instant.now();
+    String advice = "Replace its files; no restart is needed for Sealift's processes.";
+    if (certificate.path("renews").asBoolean()) {
+      advice =
+          certificate.hasNonNull("region") && end.isBefore(now)
+              ? "Join the machine again: %s region add %s"
+                  .formatted(spec().root().name(), certificate.path("region").asText())
+              : "It was not renewed: check that the process runs, and search the logs for"
+                    + " \"certificate\".";
+    }
+    printout.line(
+        "Warning: the certificate of %s %s. %s"
+            .formatted(certificate.path("holder").asText(), Expiry.words(end, now), advice));
+  }
 
-private static void printAccount(JsonNode status, Printout printout) {
+  private static void printAccount(JsonNode status, Printout printout) {
     printout.line(
         "Account   %s (%s)"
             .formatted(

@@ -26,6 +26,7 @@ import io.sealift.protocol.Transfer;
 import io.sealift.tls.CertificateTrust;
 import java.io.IOException;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
@@ -209,9 +211,21 @@ public final class AgentClient {
     Map<String, String> headers =
         Map.of(
             "Authorization", "Sealift-Ticket " + disk.ticket(), "Content-Type", "application/json");
-    HttpCall.Answer answer =
-        new HttpCall(method, URI.create("https://" + endpoint + path), headers, Optional.of(trust))
-            .send(body, MAX_ANSWER_BYTES, stallLimit);
+    HttpCall call =
+        new HttpCall(method, URI.create("https://" + endpoint + path), headers, Optional.of(trust));
+    HttpCall.Answer answer;
+    try {
+      answer = call.send(body, MAX_ANSWER_BYTES, stallLimit);
+    } catch (IOException e) {
+      if (call.isConnected() || e instanceof SSLException) {
+        throw e;
+      }
+      throw new IOException(
+          "cannot reach the agent at %s: %s"
+              .formatted(
+                  endpoint, e instanceof UnknownHostException ? "unknown host" : e.getMessage()),
+          e);
+    }
     if (answer.status() != OK) {
       throw refusal(answer.status(), answer.body());
     }

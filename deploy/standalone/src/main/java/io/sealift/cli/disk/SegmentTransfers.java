@@ -33,6 +33,9 @@ final class SegmentTransfers {
   /** A restart of an agent fails one or two attempts, which users need not see. */
   private static final int SILENT_ATTEMPTS = 2;
 
+  /** Less than one try at a port that a firewall hides. */
+  private static final Duration SILENT_FAILURES = Duration.ofSeconds(4);
+
   /** On a slow link, another transfer keeps its place at the agent for this long. */
   private static final Duration BUSY_PATIENCE = Duration.ofHours(3);
 
@@ -165,7 +168,7 @@ final class SegmentTransfers {
             || (attempt > 1 && hasStoodFor(patience))) {
           throw e;
         }
-        if (attempt > SILENT_ATTEMPTS) {
+        if (attempt > SILENT_ATTEMPTS || hasStoodFor(SILENT_FAILURES)) {
           retryReason = Objects.requireNonNullElse(e.getMessage(), "no connection to the agent");
         }
       }

@@ -41,9 +41,16 @@ final class Examples {
                   "disk create web --region south --output vm1.qcow2",
                   "disk create web:8 -r south -o vm1.qcow2 --linked south.sock")),
           Map.entry("server init", List.of("server init --host north.example --region north")),
-Map.entry("region add", List.of("region add south")),
-Map.entry("join", List.of("join https://north.example:8080 --token TOKEN --store /srv/images")),
-Map.entry("key create", List.of("key create prod --region south")),
+          Map.entry(
+              "region set",
+              List.of(
+                  "region set shop-1,shop-2 --via eu-hub",
+                  "region set south --max-rate 20MiB --during sun=off",
+                  "region set north --scrub-every 7d --scrub-rate 200M")),
+          Map.entry("region add", List.of("region add south")),
+          Map.entry(
+              "join", List.of("join https://north.example:8080 --token TOKEN --store /srv/images")),
+          Map.entry("key create", List.of("key create prod --region south")),
           Map.entry(
               "image import",
               List.of(
@@ -64,7 +71,6 @@ Map.entry("key create", List.of("key create prod --region south")),
                   "image serve --listen :443 --certificate site.pem --private-key site.key")),
           Map.entry("image list", List.of("image list --region south")),
           Map.entry("image repair", List.of("image repair web --region south --from north")),
-          Map.entry("region set", List.of("region set north --scrub-every 7d --scrub-rate 200M")),
           Map.entry("job", List.of("job list", "job watch JOB", "job cancel JOB")),
           Map.entry("job limit", List.of("job limit JOB --max-rate 50M")),
           Map.entry(

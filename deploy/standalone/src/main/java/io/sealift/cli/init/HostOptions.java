@@ -48,7 +48,7 @@ public final class HostOptions {
   }
 
   /** Checks a host of the named role, and returns it in the form that certificates have. */
-public static String host(String host, String name) throws CommandFailure {
+  public static String host(String host, String name) throws CommandFailure {
     if (NAME.matcher(host).matches() || ADDRESS.matcher(host).matches()) {
       return host;
     }

@@ -6,11 +6,13 @@ import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.ClusterProvisioner;
+import io.sealift.kafka.Principals;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,7 +27,18 @@ public final class InitKafka implements Callable<Integer> {
 
   @Mixin private KafkaOptions options = new KafkaOptions();
 
-  @Mixin private RegionOption regions = new RegionOption();
+  @Option(
+      names = "--regions",
+      split = ",",
+      paramLabel = "REGION",
+      description = "The regions that need topics and rules.")
+  private List<String> regions = List.of();
+
+  @Option(
+      names = "--user",
+      paramLabel = "NAME",
+      description = "Kafka user of a region that was removed before, as 'region add' names it.")
+  private List<String> users = List.of();
 
   @Option(
       names = "--replication-factor",
@@ -47,15 +60,34 @@ public final class InitKafka implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException, CommandFailure {
     Counts.requireUpTo(MAX_REPLICAS, "--replication-factor", replicas);
-    List<RegionId> kept = regions.regions();
+    List<RegionId> kept = RegionOption.parse("--regions", regions);
     List<RegionId> deletedRegions = RegionOption.parse("--remove", removed);
+    if (kept.isEmpty() && deletedRegions.isEmpty()) {
+      throw new CommandFailure(ExitCode.USAGE, "give --regions, --remove or both");
+    }
+    Map<RegionId, String> agents = Principals.agents(kept);
+    for (String user : users) {
+      agents.put(
+          kept.stream()
+              .filter(region -> Principals.isAgent(user, region))
+              .findFirst()
+              .orElseThrow(
+                  () ->
+                      new CommandFailure(
+                          ExitCode.USAGE,
+                          "--user: %s belongs to none of the regions".formatted(user))),
+          user);
+    }
     if (!Collections.disjoint(kept, deletedRegions)) {
       throw new CommandFailure(
           ExitCode.USAGE, "--remove and --regions must not name the same region");
     }
     ClusterProvisioner provisioner = new ClusterProvisioner(options.kafka());
-    ClusterProvisioner.Removed deletion = provisioner.remove(deletedRegions, kept);
-    ClusterProvisioner.Outcome outcome = provisioner.provision(kept, (short) replicas);
+    ClusterProvisioner.Removed deletion = provisioner.remove(deletedRegions);
+    ClusterProvisioner.Outcome outcome =
+        kept.isEmpty()
+            ? new ClusterProvisioner.Outcome(List.of(), List.of(), List.of(), List.of())
+            : provisioner.provision(kept, agents, (short) replicas);
     ObjectNode result = StrictJson.mapper().createObjectNode();
     List<String> lines = new ArrayList<>();
     report("topics", "created topic ", outcome.topics(), result, lines);

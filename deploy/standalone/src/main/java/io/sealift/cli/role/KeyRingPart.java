@@ -89,12 +89,16 @@ public record KeyRingPart(RegionId region, Path directory, Path store) implement
   }
 
   /** Whether the directory holds the ring with this id. */
-public boolean hasRing(String ringId) throws IOException { return opens() && KeyRingCopy.read(directory).ringId().value().equals(ringId); }
+  public boolean hasRing(String ringId) throws IOException {
+    return opens() && KeyRingCopy.read(directory).ringId().value().equals(ringId);
+  }
 
-/** Whether the store has this id. */
-public boolean hasStore(String storeId) throws IOException { return StoreMarker.find(store).filter(id -> id.value().equals(storeId)).isPresent(); }
+  /** Whether the store has this id. */
+  public boolean hasStore(String storeId) throws IOException {
+    return StoreMarker.find(store).filter(id -> id.value().equals(storeId)).isPresent();
+  }
 
-/** A store that is damaged or hangs must not prevent the backup of its keys. */
+  /** A store that is damaged or hangs must not prevent the backup of its keys. */
   private Set<String> cluster() throws InterruptedException {
     FutureTask<Optional<ClusterId>> read = new FutureTask<>(() -> StoreMarker.cluster(store));
     Thread reader = new Thread(read, "store-marker");

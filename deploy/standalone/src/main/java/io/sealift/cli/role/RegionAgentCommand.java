@@ -7,11 +7,13 @@ import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.store.StoreException;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.config.ConfigException;
+import io.sealift.config.ConfigKey;
 import io.sealift.config.ConfigValues;
 import io.sealift.protocol.StrictJson;
 import io.sealift.telemetry.Telemetry;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -25,9 +27,9 @@ import picocli.CommandLine.Command;
     })
 public final class RegionAgentCommand extends RoleCommand {
   /** All settings. */
-public static final List<ConfigKey<?>> KEYS = RegionAgentConfig.KEYS;
+  public static final List<ConfigKey<?>> KEYS = RegionAgentConfig.KEYS;
 
-/** A command that reads settings from this environment too. */
+  /** A command that reads settings from this environment too. */
   public RegionAgentCommand(Map<String, String> environment) {
     super(environment);
   }

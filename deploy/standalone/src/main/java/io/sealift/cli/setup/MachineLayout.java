@@ -1,5 +1,18 @@
 package io.sealift.cli.setup;
 
+import io.sealift.authority.RoleCertificate;
+import io.sealift.cli.backup.series.Owners;
+import io.sealift.file.AtomicFile;
+import io.sealift.file.Directories;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.Stream;
+
 /**
  * Where a machine has its files.
  *
@@ -7,57 +20,83 @@ package io.sealift.cli.setup;
  * @param data has all that the roles write
  */
 public record MachineLayout(Path settings, Path data) {
-/** The directories of the Debian package. */
-public static final MachineLayout PACKAGE = new MachineLayout(Path.of("/etc/sealift"), Path.of("/var/lib/sealift"));
+  /** The directories of the Debian package. */
+  public static final MachineLayout PACKAGE =
+      new MachineLayout(Path.of("/etc/sealift"), Path.of("/var/lib/sealift"));
 
-/** The directory of this machine's agent among the certificates. */
-static final String AGENT = "agent";
+  /** The directory of this machine's agent among the certificates. */
+  static final String AGENT = "agent";
 
-/** Everything in one directory. */
-public static MachineLayout in(Path directory) {
-Path whole = directory.toAbsolutePath().normalize();
-return new MachineLayout(whole, whole);
-}
+  /** Everything in one directory. */
+  public static MachineLayout in(Path directory) {
+    Path whole = directory.toAbsolutePath().normalize();
+    return new MachineLayout(whole, whole);
+  }
 
-public boolean isPackage() { return equals(PACKAGE); }
+  public boolean isPackage() {
+    return equals(PACKAGE);
+  }
 
-public Path certificates() { return settings.resolve("tls"); }
+  public Path certificates() {
+    return settings.resolve("tls");
+  }
 
-RoleCertificate agentCertificate() { return new RoleCertificate(certificates().resolve(AGENT)); }
+  RoleCertificate agentCertificate() {
+    return new RoleCertificate(certificates().resolve(AGENT));
+  }
 
-/** Creates the missing directories of the machine and of its roles. Gives empty ones to the services. */
-public void createDirectories(Collection<Path> ofRoles) throws IOException {
-for (Path shared : List.of(settings, certificates())) {
-if (!Files.exists(shared)) {
-Directories.create(shared);
-// Whatever the umask is, the services must reach their files.
-Files.setPosixFilePermissions(shared, PosixFilePermissions.fromString("rwxr-xr-x"));
-Owners.inherit(shared);
-}}
-for (Path directory : Stream.concat(Stream.of(data.resolve("audit")), ofRoles.stream()).toList()) {
-Directories.create(directory.resolveSibling(""));
-Owners.createDirectory(directory);
-if (isPackage() && isEmpty(directory)) { Owners.giveToServices(directory, true); }
-}}
+  /**
+   * Creates the missing directories of the machine and of its roles. Gives empty ones to the
+   * services.
+   */
+  public void createDirectories(Collection<Path> ofRoles) throws IOException {
+    for (Path shared : List.of(settings, certificates())) {
+      if (!Files.exists(shared)) {
+        Directories.create(shared);
+        // Whatever the umask is, the services must reach their files.
+        Files.setPosixFilePermissions(shared, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Owners.inherit(shared);
+      }
+    }
+    for (Path directory :
+        Stream.concat(Stream.of(data.resolve("audit")), ofRoles.stream()).toList()) {
+      Directories.create(directory.resolveSibling(""));
+      Owners.createDirectory(directory);
+      if (isPackage() && isEmpty(directory)) {
+        Owners.giveToServices(directory, true);
+      }
+    }
+  }
 
-/** A new file system has only {@code lost+found}. */
-private static boolean isEmpty(Path directory) throws IOException {
-if (!Files.isDirectory(directory)) { return true; }
-try (Stream<Path> files = Files.list(directory)) { return files.allMatch(file -> file.endsWith("lost+found")); }
-}
+  /** A new file system has only {@code lost+found}. */
+  private static boolean isEmpty(Path directory) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      return true;
+    }
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.allMatch(file -> file.endsWith("lost+found"));
+    }
+  }
 
-/** Lets the services read and renew their certificates. */
-public void giveCertificatesToServices() throws IOException {
-if (isPackage()) {
-try (DirectoryStream<Path> roles = Files.newDirectoryStream(certificates())) {
-for (Path role : roles) { Owners.giveToServices(role, true); }
-}}
-Owners.inheritAll(certificates());
-}
+  /** Lets the services read and renew their certificates. */
+  public void giveCertificatesToServices() throws IOException {
+    if (isPackage()) {
+      try (DirectoryStream<Path> roles = Files.newDirectoryStream(certificates())) {
+        for (Path role : roles) {
+          Owners.giveToServices(role, true);
+        }
+      }
+    }
+    Owners.inheritAll(certificates());
+  }
 
-/** Replaces a role's settings. The services can only read them. */
-public void writeSettings(Path file, String text) throws IOException {
-AtomicFile.writePrivate(file, text);
-if (isPackage()) { Owners.giveToServices(file, false); } else { Owners.inherit(file); }
-}
+  /** Replaces a role's settings. The services can only read them. */
+  public void writeSettings(Path file, String text) throws IOException {
+    AtomicFile.writePrivate(file, text);
+    if (isPackage()) {
+      Owners.giveToServices(file, false);
+    } else {
+      Owners.inherit(file);
+    }
+  }
 }

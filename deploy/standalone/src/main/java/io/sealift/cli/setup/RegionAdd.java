@@ -1,31 +1,65 @@
 package io.sealift.cli.setup;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.cli.client.RestClient;
+import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.init.RegionOption;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.copy.RegionId;
+import io.sealift.protocol.StrictJson;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
 
 /** {@code region add}: adds a region if it is new, and prints the command for its machine. */
-@Command(name = "add", description = {"Add a region, and print the command that joins a machine to it.", "For an existing region, it prints a new command: for a further agent, or after a certificate has expired.", "Administrators only."})
+@Command(
+    name = "add",
+    description = {
+      "Add a region, and print the command that joins a machine to it.",
+      "For an existing region, it prints a new command: for a further agent, or after a certificate"
+          + " has expired.",
+      "Administrators only."
+    })
 public final class RegionAdd extends ClientCommand {
-@Parameters(paramLabel = "REGION", description = "Name of the region.")
-private String region = "";
+  @Parameters(paramLabel = "REGION", description = "Name of the region.")
+  private String region = "";
 
-/** Creates a command that finds its cluster in this environment. */
-public RegionAdd(Map<String, String> environment) { super(environment); }
+  /** Creates a command that finds its cluster in this environment. */
+  public RegionAdd(Map<String, String> environment) {
+    super(environment);
+  }
 
-@Override
-protected ExitCode run(RestClient client, Printout printout) throws IOException, InterruptedException, CommandFailure {
-RegionId id = RegionOption.parse("REGION", List.of(region)).get(0);
-boolean exists = client.get("/v1/regions", Map.of()).path("regions").valueStream().anyMatch(known -> known.path("region").asText().equals(region));
-JsonNode added = client.postRepeatable("/v1/regions", StrictJson.mapper().createObjectNode().put("region", region));
-String done = exists ? "Region %s exists.".formatted(id) : "Added region %s.".formatted(id);
-if (!client.get("/v1/certificates", Map.of()).path("hasAuthority").asBoolean()) {
-printout.result(added);
-printout.line("%s This cluster signs no certificates, so there is no join token. Start an agent with agent.region = %s, as the Kafka user %s (docs/sites.md).".formatted(done, id, added.path("principal").asText()));
-return ExitCode.DONE;
-}
-JsonNode token = client.postRepeatable("/v1/regions/%s/join-tokens".formatted(id), StrictJson.mapper().createObjectNode());
-note(done + " Run this as root on its machine. It works once, within an hour:");
-printout.result(token);
-printout.line(token.path("command").asText());
-return ExitCode.DONE;
-}
+  @Override
+  protected ExitCode run(RestClient client, Printout printout)
+      throws IOException, InterruptedException, CommandFailure {
+    RegionId id = RegionOption.parse("REGION", List.of(region)).get(0);
+    boolean exists =
+        client
+            .get("/v1/regions", Map.of())
+            .path("regions")
+            .valueStream()
+            .anyMatch(known -> known.path("region").asText().equals(region));
+    JsonNode added =
+        client.postRepeatable(
+            "/v1/regions", StrictJson.mapper().createObjectNode().put("region", region));
+    String done = exists ? "Region %s exists.".formatted(id) : "Added region %s.".formatted(id);
+    if (!client.get("/v1/certificates", Map.of()).path("hasAuthority").asBoolean()) {
+      printout.result(added);
+      printout.line(
+          "%s This cluster signs no certificates, so there is no join token. Start an agent with agent.region = %s, as the Kafka user %s (docs/sites.md)."
+              .formatted(done, id, added.path("principal").asText()));
+      return ExitCode.DONE;
+    }
+    JsonNode token =
+        client.postRepeatable(
+            "/v1/regions/%s/join-tokens".formatted(id), StrictJson.mapper().createObjectNode());
+    note(done + " Run this as root on its machine. It works once, within an hour:");
+    printout.result(token);
+    printout.line(token.path("command").asText());
+    return ExitCode.DONE;
+  }
 }

@@ -1,6 +1,9 @@
 package io.sealift.cli.setup;
 
+import io.sealift.cli.role.KafkaCommand;
+import io.sealift.cli.role.RegionAgentCommand;
 import io.sealift.config.ConfigKey;
+import io.sealift.coordinator.CoordinatorSettings;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
@@ -67,10 +70,16 @@ public enum Role {
     return environment.containsKey(ConfigKey.variable(setting));
   }
 
-String command() { return command; }
+  String command() {
+    return command;
+  }
 
-/** All settings of the role. */
-List<ConfigKey<?>> keys() {
-return switch (this) { case KAFKA -> KafkaCommand.KEYS; case COORDINATOR -> CoordinatorSettings.KEYS; case AGENT -> RegionAgentCommand.KEYS; };
-}
+  /** All settings of the role. */
+  List<ConfigKey<?>> keys() {
+    return switch (this) {
+      case KAFKA -> KafkaCommand.KEYS;
+      case COORDINATOR -> CoordinatorSettings.KEYS;
+      case AGENT -> RegionAgentCommand.KEYS;
+    };
+  }
 }

@@ -1,79 +1,134 @@
 package io.sealift.cli.setup;
 
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.config.ConfigKey;
+import io.sealift.standalone.FreePort;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
 /**
  * The settings of one role, while a command changes them. Comments and all other lines stay. A
  * missing file starts as the one that the package installs. Confined to one thread.
  */
 final class SettingsFile {
-private final Role role;
-private final MachineLayout layout;
-private final boolean isNew;
-private String text;
+  private final Role role;
+  private final MachineLayout layout;
+  private final boolean isNew;
+  private String text;
 
-SettingsFile(Role role, MachineLayout layout) throws IOException {
-this.role = role; this.layout = layout;
-this.text = Files.exists(path()) ? Files.readString(path()) : template();
-this.isNew = !role.isSetIn(properties());
-}
+  SettingsFile(Role role, MachineLayout layout) throws IOException {
+    this.role = role;
+    this.layout = layout;
+    this.text = Files.exists(path()) ? Files.readString(path()) : template();
+    this.isNew = !role.isSetIn(properties());
+  }
 
-private String template() throws IOException {
-try (InputStream input = SettingsFile.class.getResourceAsStream(String.valueOf(path().getFileName()))) {
-Map<String, Path> places = Map.of(MachineLayout.PACKAGE.settings().toString(), layout.settings(), MachineLayout.PACKAGE.data().toString(), layout.data());
-return Pattern.compile(String.join("|", places.keySet())).matcher(new String(Objects.requireNonNull(input).readAllBytes(), StandardCharsets.UTF_8))
- .replaceAll(place -> Matcher.quoteReplacement(escaped(String.valueOf(places.get(place.group())))));
-}}
+  private String template() throws IOException {
+    try (InputStream input =
+        SettingsFile.class.getResourceAsStream(String.valueOf(path().getFileName()))) {
+      Map<String, Path> places =
+          Map.of(
+              MachineLayout.PACKAGE.settings().toString(),
+              layout.settings(),
+              MachineLayout.PACKAGE.data().toString(),
+              layout.data());
+      return Pattern.compile(String.join("|", places.keySet()))
+          .matcher(new String(Objects.requireNonNull(input).readAllBytes(), StandardCharsets.UTF_8))
+          .replaceAll(
+              place ->
+                  Matcher.quoteReplacement(escaped(String.valueOf(places.get(place.group())))));
+    }
+  }
 
-Role role() { return role; }
+  Role role() {
+    return role;
+  }
 
-Path path() { return role.fileIn(layout.settings()); }
+  Path path() {
+    return role.fileIn(layout.settings());
+  }
 
-/** Whether the role was not set up when the file was read. */
-boolean isNew() { return isNew; }
+  /** Whether the role was not set up when the file was read. */
+  boolean isNew() {
+    return isNew;
+  }
 
-private Properties properties() throws IOException {
-Properties all = new Properties();
-all.load(new StringReader(text));
-return all;
-}
+  private Properties properties() throws IOException {
+    Properties all = new Properties();
+    all.load(new StringReader(text));
+    return all;
+  }
 
-/** Returns the value of a setting, else its default, else an empty text. */
-String get(String name) throws IOException {
-return properties().getProperty(name, key(name).flatMap(ConfigKey::defaultText).orElse("")).strip();
-}
+  /** Returns the value of a setting, else its default, else an empty text. */
+  String get(String name) throws IOException {
+    return properties()
+        .getProperty(name, key(name).flatMap(ConfigKey::defaultText).orElse(""))
+        .strip();
+  }
 
-/** Empty if the role has no such setting. */
-Optional<ConfigKey<?>> key(String name) { return role.keys().stream().filter(key -> key.name().equals(name)).findFirst(); }
+  /** Empty if the role has no such setting. */
+  Optional<ConfigKey<?>> key(String name) {
+    return role.keys().stream().filter(key -> key.name().equals(name)).findFirst();
+  }
 
-/** Replaces the line of the setting, else its example in a comment. Else adds a line. */
-void set(String name, Object value) {
-String line = name + " = " + escaped(value.toString());
-for (String start : List.of("[ \\t]*", "#")) {
-Matcher old = Pattern.compile("(?m)^" + start + Pattern.quote(name) + "[ \\t=:].*$").matcher(text);
-if (old.find()) { text = old.replaceFirst(Matcher.quoteReplacement(line)); return; }
-}
-text = text.stripTrailing() + "\n" + line + "\n";
-}
+  /** Replaces the line of the setting, else its example in a comment. Else adds a line. */
+  void set(String name, Object value) {
+    String line = name + " = " + escaped(value.toString());
+    for (String start : List.of("[ \\t]*", "#")) {
+      Matcher old =
+          Pattern.compile("(?m)^" + start + Pattern.quote(name) + "[ \\t=:].*$").matcher(text);
+      if (old.find()) {
+        text = old.replaceFirst(Matcher.quoteReplacement(line));
+        return;
+      }
+    }
+    text = text.stripTrailing() + "\n" + line + "\n";
+  }
 
-private static String escaped(String value) { return value.replace("\\", "\\\\").replace("\n", "\\n").replace("\r", "\\r"); }
+  private static String escaped(String value) {
+    return value.replace("\\", "\\\\").replace("\n", "\\n").replace("\r", "\\r");
+  }
 
-/** The directories that the role writes, except those of certificates. */
-List<Path> directories() throws IOException {
-List<Path> directories = new ArrayList<>();
-for (String name : properties().stringPropertyNames()) {
-if (name.matches(".*(data-|store-|key-ring-|exchange\\.)directory")) { directories.add(Path.of(get(name)).toAbsolutePath()); }
-}
-return directories.stream().sorted().toList();
-}
+  /** The directories that the role writes, except those of certificates. */
+  List<Path> directories() throws IOException {
+    List<Path> directories = new ArrayList<>();
+    for (String name : properties().stringPropertyNames()) {
+      if (name.matches(".*(data-|store-|key-ring-|exchange\\.)directory")) {
+        directories.add(Path.of(get(name)).toAbsolutePath());
+      }
+    }
+    return directories.stream().sorted().toList();
+  }
 
-/** Refuses a new role if another program has one of its ports. */
-void requireFreePorts() throws IOException, CommandFailure {
-for (String name : new TreeSet<>(properties().stringPropertyNames())) {
-if (isNew && name.matches("(?!.*advertised).*[.-]port") && !FreePort.isFree(Integer.parseInt(get(name)))) {
-throw new CommandFailure(ExitCode.REFUSED, "port %s is in use: stop its program, or add --set %s=PORT".formatted(get(name), name));
-}}}
+  /** Refuses a new role if another program has one of its ports. */
+  void requireFreePorts() throws IOException, CommandFailure {
+    for (String name : new TreeSet<>(properties().stringPropertyNames())) {
+      if (isNew
+          && name.matches("(?!.*advertised).*[.-]port")
+          && !FreePort.isFree(Integer.parseInt(get(name)))) {
+        throw new CommandFailure(
+            ExitCode.REFUSED,
+            "port %s is in use: stop its program, or add --set %s=PORT".formatted(get(name), name));
+      }
+    }
+  }
 
-void save() throws IOException {
-layout.createDirectories(directories());
-layout.writeSettings(path(), text);
-}
+  void save() throws IOException {
+    layout.createDirectories(directories());
+    layout.writeSettings(path(), text);
+  }
 }

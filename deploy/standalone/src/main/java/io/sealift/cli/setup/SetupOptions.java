@@ -1,58 +1,107 @@
 package io.sealift.cli.setup;
 
-/** The options of {@code server init} and {@code join}: where the files go, and further settings. */
+import io.sealift.cli.backup.series.Owners;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/**
+ * The options of {@code server init} and {@code join}: where the files go, and further settings.
+ */
 final class SetupOptions {
-static final String STORE = "agent.store-directory";
-static final String KEY_RING = "agent.key-ring-directory";
-static final String REGION = "agent.region";
-static final String AGENT_ID = "agent.id";
-static final String HOST = "agent.advertised-host";
-static final String KAFKA = "kafka.bootstrap-servers";
+  static final String STORE = "agent.store-directory";
+  static final String KEY_RING = "agent.key-ring-directory";
+  static final String REGION = "agent.region";
+  static final String AGENT_ID = "agent.id";
+  static final String HOST = "agent.advertised-host";
+  static final String KAFKA = "kafka.bootstrap-servers";
 
-/** The certificates depend on these. */
-private static final Set<String> FIXED = Set.of(REGION, "regions", "broker.host", "broker.certificate-directory", "authority.directory");
+  /** The certificates depend on these. */
+  private static final Set<String> FIXED =
+      Set.of(
+          REGION, "regions", "broker.host", "broker.certificate-directory", "authority.directory");
 
-@Option(names = "--store", paramLabel = "DIR", description = "Directory for the region's images; by default /var/lib/sealift/store.")
-private @Nullable Path store;
+  @Option(
+      names = "--store",
+      paramLabel = "DIR",
+      description = "Directory for the region's images; by default /var/lib/sealift/store.")
+  private @Nullable Path store;
 
-@Option(names = "--key-ring", paramLabel = "DIR", description = "Directory for the region's keys; by default /var/lib/sealift/keys.")
-private @Nullable Path keyRing;
+  @Option(
+      names = "--key-ring",
+      paramLabel = "DIR",
+      description = "Directory for the region's keys; by default /var/lib/sealift/keys.")
+  private @Nullable Path keyRing;
 
-@Option(names = "--set", paramLabel = "KEY=VALUE", description = "A further setting, as agent.block-port=7000. Can be repeated.")
-private Map<String, String> settings = new LinkedHashMap<>();
+  @Option(
+      names = "--set",
+      paramLabel = "KEY=VALUE",
+      description = "A further setting, as agent.block-port=7000. Can be repeated.")
+  private Map<String, String> settings = new LinkedHashMap<>();
 
-@Option(names = "--dir", paramLabel = "DIR", description = "Put all files into this directory, and start no services. Needs no root.")
-private @Nullable Path directory;
+  @Option(
+      names = "--dir",
+      paramLabel = "DIR",
+      description = "Put all files into this directory, and start no services. Needs no root.")
+  private @Nullable Path directory;
 
-/** Shortens a long region name, so that the id stays within 40 characters. */
-static String agentId(String region, String suffix) { return "%.32s-%s".formatted(region, suffix); }
+  /** Shortens a long region name, so that the id stays within 40 characters. */
+  static String agentId(String region, String suffix) {
+    return "%.32s-%s".formatted(region, suffix);
+  }
 
-MachineLayout layout() throws CommandFailure {
-if (directory == null && !Owners.isRoot()) {
-throw new CommandFailure(ExitCode.USAGE, "only root can set up the services: use sudo, or name a directory of your own with --dir");
-}
-return directory == null ? MachineLayout.PACKAGE : MachineLayout.in(directory);
-}
+  MachineLayout layout() throws CommandFailure {
+    if (directory == null && !Owners.isRoot()) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "only root can set up the services: use sudo, or name a directory of your own with"
+              + " --dir");
+    }
+    return directory == null ? MachineLayout.PACKAGE : MachineLayout.in(directory);
+  }
 
-/** The settings that the options give, by name. */
-Map<String, String> given() {
-Map<String, String> all = new LinkedHashMap<>(settings);
-Optional.ofNullable(store).ifPresent(path -> all.put(STORE, path.toAbsolutePath().normalize().toString()));
-Optional.ofNullable(keyRing).ifPresent(path -> all.put(KEY_RING, path.toAbsolutePath().normalize().toString()));
-return all;
-}
+  /** The settings that the options give, by name. */
+  Map<String, String> given() {
+    Map<String, String> all = new LinkedHashMap<>(settings);
+    Optional.ofNullable(store)
+        .ifPresent(path -> all.put(STORE, path.toAbsolutePath().normalize().toString()));
+    Optional.ofNullable(keyRing)
+        .ifPresent(path -> all.put(KEY_RING, path.toAbsolutePath().normalize().toString()));
+    return all;
+  }
 
-/** Checks each setting, and puts it into the files of the roles that have it. Saves nothing. */
-void applyTo(List<SettingsFile> files) throws CommandFailure {
-for (Map.Entry<String, String> setting : given().entrySet()) {
-String name = setting.getKey();
-List<SettingsFile> owners = files.stream().filter(file -> file.key(name).isPresent()).toList();
-if (owners.isEmpty() || FIXED.contains(name)) { throw new CommandFailure(ExitCode.USAGE, "--set: %s is not a setting that this command takes; see docs/configuration.md".formatted(name)); }
-if (setting.getValue().isBlank()) { throw new CommandFailure(ExitCode.USAGE, "--set %s: is empty".formatted(name)); }
-for (SettingsFile file : owners) {
-try {
-Object value = file.key(name).orElseThrow().type().parser().apply(setting.getValue().strip());
-file.set(name, value instanceof Path path ? path.toAbsolutePath() : setting.getValue());
-} catch (IllegalArgumentException e) { throw new CommandFailure(ExitCode.USAGE, "--set %s: %s".formatted(name, e.getMessage()), e); }
-}}}
+  /** Checks each setting, and puts it into the files of the roles that have it. Saves nothing. */
+  void applyTo(List<SettingsFile> files) throws CommandFailure {
+    for (Map.Entry<String, String> setting : given().entrySet()) {
+      String name = setting.getKey();
+      List<SettingsFile> owners =
+          files.stream().filter(file -> file.key(name).isPresent()).toList();
+      if (owners.isEmpty() || FIXED.contains(name)) {
+        throw new CommandFailure(
+            ExitCode.USAGE,
+            "--set: %s is not a setting that this command takes; see docs/configuration.md"
+                .formatted(name));
+      }
+      if (setting.getValue().isBlank()) {
+        throw new CommandFailure(ExitCode.USAGE, "--set %s: is empty".formatted(name));
+      }
+      for (SettingsFile file : owners) {
+        try {
+          Object value =
+              file.key(name).orElseThrow().type().parser().apply(setting.getValue().strip());
+          file.set(name, value instanceof Path path ? path.toAbsolutePath() : setting.getValue());
+        } catch (IllegalArgumentException e) {
+          throw new CommandFailure(
+              ExitCode.USAGE, "--set %s: %s".formatted(name, e.getMessage()), e);
+        }
+      }
+    }
+  }
 }

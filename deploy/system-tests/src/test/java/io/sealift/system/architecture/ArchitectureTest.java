@@ -74,6 +74,7 @@ class ArchitectureTest {
     "io.sealift.coordinator.dispatch..",
     "io.sealift.coordinator.engine..",
     "io.sealift.coordinator.progress..",
+    "io.sealift.coordinator.region..",
     "io.sealift.coordinator.request..",
     "io.sealift.agent.intake..",
     "io.sealift.standalone.."
@@ -111,6 +112,7 @@ class ArchitectureTest {
             "KeyDirectives.all", // Keys, once at a takeover.
             "KeyDirectives.changed", // Regions, at each step of a restore.
             "Numbering.hasReadAll", // Regions, for a new version after a restore.
+            "RegionDecider.matching", // Tasks and others, when a region is removed.
             "StoreDecider.accept"); // Regions, once for each new one.
   }
 

@@ -70,7 +70,12 @@ record AccountAttacks(Scene scene) {
       GET /v1/restore
       POST /v1/restore/confirm
       POST /v1/regions/{region}/rebuild {"accountId":"{bob}","dryRun":true}
-      POST /v1/regions/{region} {"scrubEverySeconds":0}
+      POST /v1/region-settings {"regions":["{region}"],"change":{"scrubEverySeconds":0}}
+      POST /v1/regions {"region":"intruder"}
+      POST /v1/regions/{region}/join-tokens {}
+      GET /v1/regions/{region}/removal
+      DELETE /v1/regions/{region}
+      GET /v1/certificates
       POST /v1/regions/{region}/accept-store
       POST /v1/regions/{region}/accept-key-ring {"dryRun":true}
       """

@@ -1,162 +1,269 @@
 package io.sealift.system.attack;
 
-import com.sun.net.httpserver.HttpsServer;
-import com.sun.net.httpserver.HttpsConfigurator;
-import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.TestMethodOrder;
-import io.sealift.system.process.Terminal;
+import static org.assertj.core.api.Assertions.assertThat;
 
-/** Attacks the joining of sites. Meanwhile, the cluster's certificates last two minutes, and a copy runs. */
+import com.fasterxml.jackson.databind.JsonNode;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+import io.sealift.authority.CertificateAuthority;
+import io.sealift.authority.CertificateDirectory;
+import io.sealift.authority.JoinToken;
+import io.sealift.authority.RoleCertificate;
+import io.sealift.protocol.StrictJson;
+import io.sealift.schedule.Schedule;
+import io.sealift.system.cluster.ClusterClient;
+import io.sealift.system.process.DiskImages;
+import io.sealift.system.process.JoinedSites;
+import io.sealift.system.process.SealiftProcess;
+import io.sealift.system.process.Terminal;
+import io.sealift.tls.CertificateFiles;
+import io.sealift.tls.ShownCertificate;
+import io.sealift.tls.TlsCertificate;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.security.PublicKey;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Attacks the joining of sites. Meanwhile, the cluster's certificates last two minutes, and a copy
+ * runs.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class JoinAttackIT {
-private static final String AGENT = "region-agent";
-private static final Duration LIFETIME = Duration.ofMinutes(2);
+  private static final String AGENT = "region-agent";
+  private static final Duration LIFETIME = Duration.ofMinutes(2);
 
-private final Path work;
-private final JoinedSites sites;
-private final ClusterClient client;
-private final Path disk;
-private final Map<String, Set<Instant>> expiries = new ConcurrentHashMap<>();
-private final Schedule watch = new Schedule("expiries");
-private String used = "";
-private String image = "";
-private String slowJob = "";
+  private final Path work;
+  private final JoinedSites sites;
+  private final ClusterClient client;
+  private final Path disk;
+  private final Map<String, Set<Instant>> expiries = new ConcurrentHashMap<>();
+  private final Schedule watch = new Schedule("expiries");
+  private String used = "";
+  private String image = "";
+  private String slowJob = "";
 
-JoinAttackIT(@TempDir Path work) throws Exception {
-this.work = work;
-disk = DiskImages.write(work.resolve("disk.raw"), 96, 45);
-sites = new JoinedSites(work, LIFETIME.toSeconds() + "s");
-client = new ClusterClient(sites.login());
-}
+  JoinAttackIT(@TempDir Path work) throws Exception {
+    this.work = work;
+    disk = DiskImages.write(work.resolve("disk.raw"), 96, 45);
+    sites = new JoinedSites(work, LIFETIME.toSeconds() + "s");
+    client = new ClusterClient(sites.login());
+  }
 
-@BeforeAll
-void start() throws Exception {
-sites.start(JoinedSites.SERVER, "kafka", "coordinator", AGENT);
-used = sites.add("south");
-sites.terminal().here(sites.on("south", used));
-sites.start("south", AGENT);
-watch.repeat(Duration.ZERO, Duration.ofSeconds(2), () -> client.get("/v1/certificates").path("certificates").forEach(each ->
- expiries.computeIfAbsent(each.path("holder").asText(), holder -> ConcurrentHashMap.newKeySet()).add(Instant.parse(each.path("expiresAt").asText()))));
-image = client.importImage("north", "web", disk);
-slowJob = client.submit(ClusterClient.copy(image, "north", "south").put("maxBytesPerSecond", 65_536));
-}
+  @BeforeAll
+  void start() throws Exception {
+    sites.start(JoinedSites.SERVER, "kafka", "coordinator", AGENT);
+    used = sites.add("south");
+    sites.terminal().here(sites.on("south", used));
+    sites.start("south", AGENT);
+    watch.repeat(
+        Duration.ZERO,
+        Duration.ofSeconds(2),
+        () ->
+            client
+                .get("/v1/certificates")
+                .path("certificates")
+                .forEach(
+                    each ->
+                        expiries
+                            .computeIfAbsent(
+                                each.path("holder").asText(),
+                                holder -> ConcurrentHashMap.newKeySet())
+                            .add(Instant.parse(each.path("expiresAt").asText()))));
+    image = client.importImage("north", "web", disk);
+    slowJob =
+        client.submit(ClusterClient.copy(image, "north", "south").put("maxBytesPerSecond", 65_536));
+  }
 
-@AfterAll
-void stop() { watch.close(); sites.close(); }
+  @AfterAll
+  void stop() {
+    watch.close();
+    sites.close();
+  }
 
-private void assertRefused(String command, String reason) {
-Terminal.Ended run = sites.terminal().runHere(sites.on("stranger", command));
-assertThat(run.err()).contains(reason).doesNotContain("sl1.");
-assertThat(run.exitCode()).isNotZero();
-assertThat(sites.directory("stranger")).doesNotExist();
-}
+  private void assertRefused(String command, String reason) {
+    Terminal.Ended run = sites.terminal().runHere(sites.on("stranger", command));
+    assertThat(run.err()).contains(reason).doesNotContain("sl1.");
+    assertThat(run.exitCode()).isNotZero();
+    assertThat(sites.directory("stranger")).doesNotExist();
+  }
 
-private static JoinToken token(String command) { return JoinToken.parse(command.substring(command.lastIndexOf(' '))).orElseThrow(); }
+  private static JoinToken token(String command) {
+    return JoinToken.parse(command.substring(command.lastIndexOf(' '))).orElseThrow();
+  }
 
-private RoleCertificate southCertificate() { return new RoleCertificate(sites.directory("south").resolve("tls/agent")); }
+  private RoleCertificate southCertificate() {
+    return new RoleCertificate(sites.directory("south").resolve("tls/agent"));
+  }
 
-@Test
-@Order(1)
-void aUsedTokenWorksOnlyForItsMachine() throws IOException {
-PublicKey key = southCertificate().read().getPublicKey();
+  @Test
+  @Order(1)
+  void aUsedTokenWorksOnlyForItsMachine() throws IOException {
+    PublicKey key = southCertificate().read().getPublicKey();
 
-assertRefused(used, "was used by another machine");
-sites.terminal().here(sites.on("south", used));
+    assertRefused(used, "was used by another machine");
+    sites.terminal().here(sites.on("south", used));
 
-assertThat(southCertificate().read().getPublicKey()).isEqualTo(key);
-assertThat(sites.directory("north").resolve("audit/coordinator.jsonl")).content().contains("POST /v1/join").doesNotContain(token(used).secret());
-}
+    assertThat(southCertificate().read().getPublicKey()).isEqualTo(key);
+    assertThat(sites.directory("north").resolve("audit/coordinator.jsonl"))
+        .content()
+        .contains("POST /v1/join")
+        .doesNotContain(token(used).secret());
+  }
 
-@Test
-@Order(1)
-void lateAlteredAndForeignTokensAreRefused() throws Exception {
-String good = sites.add("west");
-JsonNode late = client.post("/v1/regions/west/join-tokens", ClusterClient.object().put("expiresInSeconds", 1));
-Awaitility.await().until(() -> Instant.now().isAfter(Instant.parse(late.path("expiresAt").asText())));
-JoinToken own = token(good);
-JoinToken foreign = JoinToken.create(CertificateAuthority.create("other", Instant.now(), LIFETIME).certificate());
+  @Test
+  @Order(1)
+  void lateAlteredAndForeignTokensAreRefused() throws Exception {
+    String good = sites.add("west");
+    JsonNode late =
+        client.post(
+            "/v1/regions/west/join-tokens", ClusterClient.object().put("expiresInSeconds", 1));
+    Awaitility.await()
+        .until(() -> Instant.now().isAfter(Instant.parse(late.path("expiresAt").asText())));
+    JoinToken own = token(good);
+    JoinToken foreign =
+        JoinToken.create(
+            CertificateAuthority.create("other", Instant.now(), LIFETIME).certificate());
 
-assertRefused(late.path("command").asText(), "expired on");
-assertRefused(good.replace(own.secret(), foreign.secret()), "is unknown to this cluster");
-assertRefused(good.replace(own.authority(), foreign.authority()), "another authority");
-assertRefused(good.replace(own.text(), foreign.text()), "another authority");
-assertRefused(good.substring(0, good.length() - 1), "is not a join token");
-sites.terminal().here(sites.on("west", good));
-}
+    assertRefused(late.path("command").asText(), "expired on");
+    assertRefused(good.replace(own.secret(), foreign.secret()), "is unknown to this cluster");
+    assertRefused(good.replace(own.authority(), foreign.authority()), "another authority");
+    assertRefused(good.replace(own.text(), foreign.text()), "another authority");
+    assertRefused(good.substring(0, good.length() - 1), "is not a join token");
+    sites.terminal().here(sites.on("west", good));
+  }
 
-@Test
-@Order(1)
-void aServerThatOnlyShowsTheAuthorityGetsNoToken() throws Exception {
-String command = sites.add("south");
-TlsCertificate foreign = new CertificateAuthority(CertificateAuthority.create("other", Instant.now(), LIFETIME)).issue("coordinator", List.of("127.0.0.1"), Instant.now(), LIFETIME);
-Path ofSite = southCertificate().directory().resolve(RoleCertificate.BOTH);
+  @Test
+  @Order(1)
+  void aServerThatOnlyShowsTheAuthorityGetsNoToken() throws Exception {
+    String command = sites.add("south");
+    TlsCertificate foreign =
+        new CertificateAuthority(CertificateAuthority.create("other", Instant.now(), LIFETIME))
+            .issue("coordinator", List.of("127.0.0.1"), Instant.now(), LIFETIME);
+    Path ofSite = southCertificate().directory().resolve(RoleCertificate.BOTH);
 
-assertImpostorFails(command, foreign, "another authority");
-assertImpostorFails(command, new CertificateFiles(ofSite, ofSite).load(Instant.now()), "subject alternative names");
-}
+    assertImpostorFails(command, foreign, "another authority");
+    assertImpostorFails(
+        command,
+        new CertificateFiles(ofSite, ofSite).load(Instant.now()),
+        "subject alternative names");
+  }
 
-private void assertImpostorFails(String command, TlsCertificate shown, String reason) throws Exception {
-byte[] authority = StrictJson.mapper().writeValueAsBytes(client.get("/v1/authority"));
-List<String> requests = new CopyOnWriteArrayList<>();
-HttpsServer impostor = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-impostor.setHttpsConfigurator(new HttpsConfigurator(ShownCertificate.trustingAll(Optional.of(shown))));
-impostor.createContext("/", exchange -> { try (exchange) {
-requests.add(exchange.getRequestURI().toString());
-exchange.sendResponseHeaders(200, authority.length);
-exchange.getResponseBody().write(authority);
-}});
-impostor.start();
-try { assertRefused(command.replaceFirst(":\\d+", ":" + impostor.getAddress().getPort()), reason); } finally { impostor.stop(0); }
-assertThat(requests).containsExactly("/v1/authority");
-}
+  private void assertImpostorFails(String command, TlsCertificate shown, String reason)
+      throws Exception {
+    byte[] authority = StrictJson.mapper().writeValueAsBytes(client.get("/v1/authority"));
+    List<String> requests = new CopyOnWriteArrayList<>();
+    HttpsServer impostor =
+        HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    impostor.setHttpsConfigurator(
+        new HttpsConfigurator(ShownCertificate.trustingAll(Optional.of(shown))));
+    impostor.createContext(
+        "/",
+        exchange -> {
+          try (exchange) {
+            requests.add(exchange.getRequestURI().toString());
+            exchange.sendResponseHeaders(200, authority.length);
+            exchange.getResponseBody().write(authority);
+          }
+        });
+    impostor.start();
+    try {
+      assertRefused(command.replaceFirst(":\\d+", ":" + impostor.getAddress().getPort()), reason);
+    } finally {
+      impostor.stop(0);
+    }
+    assertThat(requests).containsExactly("/v1/authority");
+  }
 
-@Test
-@Order(1)
-void aFurtherAgentNeedsTheStoreAndTheKeyRing() {
-String command = sites.add("south");
-String withStore = command + " --store " + sites.directory("south").resolve("store");
+  @Test
+  @Order(1)
+  void aFurtherAgentNeedsTheStoreAndTheKeyRing() {
+    String command = sites.add("south");
+    String withStore = command + " --store " + sites.directory("south").resolve("store");
 
-assertRefused(command + " --force", "is not the store of region south");
-assertRefused(withStore, "is not the key ring of region south");
-sites.terminal().here(sites.on("second", withStore + " --key-ring " + sites.directory("south").resolve("keys")));
-}
+    assertRefused(command + " --force", "is not the store of region south");
+    assertRefused(withStore, "is not the key ring of region south");
+    sites
+        .terminal()
+        .here(
+            sites.on(
+                "second", withStore + " --key-ring " + sites.directory("south").resolve("keys")));
+  }
 
-@Test
-@Order(2)
-void copiesRunThroughThreeRenewalsOfEveryCertificate() throws Exception {
-String small = client.importImage("north", "small", DiskImages.write(work.resolve("small.raw"), 2, 46));
-// The broker, both uses at the coordinator, and two agents.
-Awaitility.await().atMost(LIFETIME.multipliedBy(3)).pollInterval(Duration.ofSeconds(5)).untilAsserted(() -> {
-client.awaitSucceeded(client.submit(ClusterClient.newCopy(small, "north", "south")));
-assertThat(expiries.values()).hasSize(5).allMatch(ends -> ends.size() > 3 && Collections.min(ends).isBefore(Instant.now()));
-});
-watch.close();
-// Every client needs new connections now, and its first certificate has expired.
-sites.stop(JoinedSites.SERVER, "kafka");
-sites.start(JoinedSites.SERVER, "kafka");
-Awaitility.await().atMost(ClusterClient.PATIENCE).until(() -> sites.terminal().runHere("job", "limit", slowJob, "--max-rate", "1G").exitCode() == 0);
+  @Test
+  @Order(2)
+  void copiesRunThroughThreeRenewalsOfEveryCertificate() throws Exception {
+    String small =
+        client.importImage("north", "small", DiskImages.write(work.resolve("small.raw"), 2, 46));
+    // The broker, both uses at the coordinator, and two agents.
+    Awaitility.await()
+        .atMost(LIFETIME.multipliedBy(3))
+        .pollInterval(Duration.ofSeconds(5))
+        .untilAsserted(
+            () -> {
+              client.awaitSucceeded(client.submit(ClusterClient.newCopy(small, "north", "south")));
+              assertThat(expiries.values())
+                  .hasSize(5)
+                  .allMatch(
+                      ends -> ends.size() > 3 && Collections.min(ends).isBefore(Instant.now()));
+            });
+    watch.close();
+    // Every client needs new connections now, and its first certificate has expired.
+    sites.stop(JoinedSites.SERVER, "kafka");
+    sites.start(JoinedSites.SERVER, "kafka");
+    Awaitility.await()
+        .atMost(ClusterClient.PATIENCE)
+        .until(
+            () ->
+                sites.terminal().runHere("job", "limit", slowJob, "--max-rate", "1G").exitCode()
+                    == 0);
 
-client.awaitSucceeded(slowJob);
-assertThat(client.get("/v1/jobs").path("jobs")).extracting(job -> job.path("state").asText()).containsOnly("SUCCEEDED");
-}
+    client.awaitSucceeded(slowJob);
+    assertThat(client.get("/v1/jobs").path("jobs"))
+        .extracting(job -> job.path("state").asText())
+        .containsOnly("SUCCEEDED");
+  }
 
-@Test
-@Order(3)
-void aSiteWithAnExpiredCertificateJoinsAgainAndKeepsItsImages() throws Exception {
-String job = client.submit(ClusterClient.newCopy(image, "north", "south"));
-client.awaitSucceeded(job);
-sites.stop("south", AGENT);
-Instant yesterday = Instant.now().minus(Duration.ofDays(1));
-southCertificate().write(new CertificateDirectory(sites.directory("north").resolve("tls"), yesterday, LIFETIME).authority().issue("agent-south", List.of(), yesterday, LIFETIME));
-SealiftProcess refused = sites.launch("south", AGENT);
-assertThat(refused.awaitExit()).isNotZero();
-assertThat(refused.err()).contains("expired on", "sealift join").hasLineCount(1);
+  @Test
+  @Order(3)
+  void aSiteWithAnExpiredCertificateJoinsAgainAndKeepsItsImages() throws Exception {
+    String job = client.submit(ClusterClient.newCopy(image, "north", "south"));
+    client.awaitSucceeded(job);
+    sites.stop("south", AGENT);
+    Instant yesterday = Instant.now().minus(Duration.ofDays(1));
+    southCertificate()
+        .write(
+            new CertificateDirectory(sites.directory("north").resolve("tls"), yesterday, LIFETIME)
+                .authority()
+                .issue("agent-south", List.of(), yesterday, LIFETIME));
+    SealiftProcess refused = sites.launch("south", AGENT);
+    assertThat(refused.awaitExit()).isNotZero();
+    assertThat(refused.err()).contains("expired on", "sealift join").hasLineCount(1);
 
-sites.terminal().here(sites.on("south", sites.add("south")));
-sites.start("south", AGENT);
+    sites.terminal().here(sites.on("south", sites.add("south")));
+    sites.start("south", AGENT);
 
-DiskImages.assertSame(client.exportImage(client.imageOf(job, "south"), "south", work.resolve("back.raw")), disk);
-}
+    DiskImages.assertSame(
+        client.exportImage(client.imageOf(job, "south"), "south", work.resolve("back.raw")), disk);
+  }
 }

@@ -26,7 +26,8 @@ import org.awaitility.Awaitility;
 record ScopeAttacks(Scene scene) {
   /** These need no access key in their head. */
   private static final Pattern OPEN =
-      Pattern.compile("GET (/health/.*|/v1/openapi.json)|POST /v1/sessions");
+      Pattern.compile(
+          "GET (/health/.*|/v1/openapi.json|/v1/authority)|POST /v1/(sessions|join|join/status)");
 
   /** The promise of docs/access.md, written a second time. */
   private static final Pattern PULL =

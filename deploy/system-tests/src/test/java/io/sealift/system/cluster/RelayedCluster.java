@@ -4,6 +4,7 @@ import io.sealift.agent.RegionAgentSettings;
 import io.sealift.system.process.Terminal;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 
 /** A cluster that uses older versions. Everybody reaches the agent of the north through relays. */
@@ -19,7 +20,8 @@ public final class RelayedCluster implements AutoCloseable {
         TestCluster.NORTH,
         1,
         Relay.HOST,
-        new RegionAgentSettings.Ports(blockPort.port(), controlPort.port(), 0));
+        new RegionAgentSettings.Ports(
+            blockPort.port(), controlPort.port(), 0, Optional.empty(), Optional.empty()));
   }
 
   public TestCluster cluster() {

@@ -99,8 +99,7 @@ public final class TestCluster implements AutoCloseable {
   public static TestCluster startWithOlderVersions(Path directory)
       throws IOException, InterruptedException, TimeoutException {
     return start(
-        new TestCluster(
-            ownKafka(directory), directory, MAX_TARGETS, CatalogPolicy.defaults(REGIONS)));
+        new TestCluster(ownKafka(directory), directory, MAX_TARGETS, CatalogPolicy.DEFAULTS));
   }
 
   /** The same, with another limit on the targets that run at once in a region. */
@@ -123,7 +122,7 @@ public final class TestCluster implements AutoCloseable {
   private static CatalogPolicy policy(long maxImageBytes, int maxImages) {
     TransferRule full = new TransferRule(Optional.empty(), Optional.empty(), Transfer.FULL);
     return new CatalogPolicy(
-        REGIONS, TagInheritance.INHERITED, maxImageBytes, maxImages, 50, Set.of(), List.of(full));
+        TagInheritance.INHERITED, maxImageBytes, maxImages, 50, Set.of(), List.of(full));
   }
 
   private static TestCluster start(TestCluster cluster)
@@ -167,6 +166,7 @@ public final class TestCluster implements AutoCloseable {
                 OldSignature.ACCEPTED,
                 Optional.empty(),
                 kafka.certificateOf(Principals.COORDINATOR),
+                Optional.empty(),
                 AuditSettings.into(audit("coordinator"))),
             telemetry);
     coordinatorPort = started.port();

@@ -70,8 +70,8 @@ final class Chromium implements AutoCloseable {
             new Browser.NewContextOptions()
                 .setViewportSize(width, height)
                 .setLocale(locale)
-// Clusters with TLS have their own authority.
-.setIgnoreHTTPSErrors(true)
+                // Clusters with TLS have their own authority.
+                .setIgnoreHTTPSErrors(true)
                 .setColorScheme(ColorScheme.LIGHT));
     profile.setDefaultTimeout(PATIENCE_MILLIS);
     return profile;

@@ -1,39 +1,58 @@
 package io.sealift.system.console;
 
-/** "Add region" and the warnings about certificates, with a cluster of {@code sealift server init}. */
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.system.process.JoinedSites;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * "Add region" and the warnings about certificates, with a cluster of {@code sealift server init}.
+ */
 @InBrowser
 class JoinConsoleIT {
-private final JoinedSites sites;
-@RegisterExtension final ConsoleUsers users;
+  private final JoinedSites sites;
+  @RegisterExtension final ConsoleUsers users;
 
-JoinConsoleIT(@TempDir Path work) throws Exception {
-sites = new JoinedSites(work, "20d");
-users = new ConsoleUsers(sites.login()::endpoint);
-}
+  JoinConsoleIT(@TempDir Path work) throws Exception {
+    sites = new JoinedSites(work, "20d");
+    users = new ConsoleUsers(sites.login()::endpoint);
+  }
 
-@AfterAll
-void stop() { sites.close(); }
+  @AfterAll
+  void stop() {
+    sites.close();
+  }
 
-@Test
-void theShownCommandJoinsAMachineAndCertificatesWithoutARenewalAreNamed() throws Exception {
-sites.start(JoinedSites.SERVER, "kafka", "coordinator");
-ConsoleUser user = users.come().open("#/regions").signedIn(sites.login().accessKey());
-user.button("Add region").click();
-user.page().fill("#join-region", "south");
-user.examine("add-region");
-user.button("Add and show the command").click();
-user.page().getByText("Waiting for the machine").waitFor();
-user.examine("join-command");
+  @Test
+  void theShownCommandJoinsAMachineAndCertificatesWithoutARenewalAreNamed() throws Exception {
+    sites.start(JoinedSites.SERVER, "kafka", "coordinator");
+    ConsoleUser user = users.come().open("#/regions").signedIn(sites.login().accessKey());
+    user.button("Add region").click();
+    user.page().fill("#join-region", "south");
+    user.examine("add-region");
+    user.button("Add and show the command").click();
+    user.page().getByText("Waiting for the machine").waitFor();
+    user.examine("join-command");
 
-sites.terminal().here(sites.on("south", user.page().locator("dialog .command").last().textContent()));
-sites.start("south", "region-agent");
-user.page().getByText("The machine has joined").waitFor();
-assertThat(sites.terminal().runHere("status").out()).doesNotContain("certificate");
+    sites
+        .terminal()
+        .here(sites.on("south", user.page().locator("dialog .command").last().textContent()));
+    sites.start("south", "region-agent");
+    user.page().getByText("The machine has joined").waitFor();
+    assertThat(sites.terminal().runHere("status").out()).doesNotContain("certificate");
 
-Files.delete(sites.directory(JoinedSites.SERVER).resolve("tls/ca/ca.key"));
-user.page().reload();
-user.page().getByText("of region south expires on").waitFor();
-user.examine("certificate-warnings");
-assertThat(sites.terminal().runHere("status").out()).contains("of region south expires on", "the certificate of Kafka at 127.0.0.1:%d expires on".formatted(sites.kafkaPort()));
-}
+    Files.delete(sites.directory(JoinedSites.SERVER).resolve("tls/ca/ca.key"));
+    user.page().reload();
+    user.page().getByText("of region south expires on").waitFor();
+    user.examine("certificate-warnings");
+    assertThat(sites.terminal().runHere("status").out())
+        .contains(
+            "of region south expires on",
+            "the certificate of Kafka at 127.0.0.1:%d expires on".formatted(sites.kafkaPort()));
+  }
 }

@@ -12,7 +12,6 @@ import io.sealift.coordinator.view.ClusterView;
 import io.sealift.coordinator.view.OperationWatch;
 import io.sealift.copy.RandomIdSource;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** The actions as a coordinator registers them, with nothing behind them. */
@@ -32,7 +31,7 @@ public final class RegisteredActions {
             commands,
             new ProgressAggregator(),
             new LiveAgents(),
-            CatalogPolicy.defaults(Set.of()),
+            CatalogPolicy.DEFAULTS,
             new RandomIdSource(),
             (region, files, trace) -> CompletableFuture.failedFuture(new IllegalStateException()));
     KmsServices kms =
@@ -41,7 +40,6 @@ public final class RegisteredActions {
             commands,
             new OperationWatch(view),
             (region, use, trace) -> CompletableFuture.failedFuture(new IllegalStateException()),
-            Set.of(),
             Optional.empty());
     return ApiActions.of(ecs, kms);
   }

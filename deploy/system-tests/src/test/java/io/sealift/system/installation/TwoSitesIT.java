@@ -20,16 +20,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs every command of docs/deploy/two-sites.md on three machines, of which one accepts no connection. Then
- * backs them up, and restores them.
+ * Runs every command of docs/deploy/two-sites.md on three machines, of which one accepts no
+ * connection. Then backs them up, and restores them.
  */
 class TwoSitesIT {
   private static final Path PAGE = Path.of("../../docs/deploy/two-sites.md");
   private static final Path BACKUP_PAGE = Path.of("../../docs/operations/backup.md");
   private static final Path PACKAGES = Path.of("../dist/target");
   private static final List<String> BOTH = List.of("north.example", "south.example");
-private static final String CLOSED = "shop.example";
-private static final List<String> NAMES = List.of(BOTH.get(0), BOTH.get(1), CLOSED);
+  private static final String CLOSED = "shop.example";
+  private static final List<String> NAMES = List.of(BOTH.get(0), BOTH.get(1), CLOSED);
 
   /** Runs a unit's program as its user. There is no systemd on these machines. */
   private static final String SYSTEMCTL =
@@ -88,7 +88,6 @@ private static final List<String> NAMES = List.of(BOTH.get(0), BOTH.get(1), CLOS
 
   private static final Pattern COPY_TO_OTHER =
       Pattern.compile("scp -[rp] (\\S+) root@([^:]+):(\\S+)");
-  
 
   private final Map<String, Machine> machines = new TreeMap<>();
 
@@ -112,7 +111,7 @@ private static final List<String> NAMES = List.of(BOTH.get(0), BOTH.get(1), CLOS
       runBlocks(setUp);
       run("south.example", List.of("cmp web.raw /mnt/web.raw"));
       useClosedSite();
-backUpAndRestore();
+      backUpAndRestore();
     } finally {
       machines.values().forEach(Machine::close);
       NAMES.forEach(name -> Shell.exitCode("ip", "netns", "delete", prefix + name));
@@ -125,7 +124,7 @@ backUpAndRestore();
    */
   private void backUpAndRestore() throws IOException {
     run("north.example", List.of("sealift region add south >/mnt/saved-join"));
-runBlocks(section("Back up two sites"));
+    runBlocks(section("Back up two sites"));
     run(
         "north.example",
         List.of(
@@ -143,9 +142,13 @@ runBlocks(section("Back up two sites"));
             "timeout 180 sealift image copy later --to south --wait",
             "for name in web later; do sealift image export $name --region south --output"
                 + " $name.back; cmp $name.back /mnt/web.raw; done",
-            "systemctl start sealift-backup", "sealift region add south >/mnt/join"));
-// A token of the backup is refused. The restored authority signs again.
-run("south.example", List.of("$(cat /mnt/saved-join) 2>&1 | grep 'is unknown to this cluster'", "$(cat /mnt/join)"));
+            "systemctl start sealift-backup",
+            "sealift region add south >/mnt/join"));
+    // A token of the backup is refused. The restored authority signs again.
+    run(
+        "south.example",
+        List.of(
+            "$(cat /mnt/saved-join) 2>&1 | grep 'is unknown to this cluster'", "$(cat /mnt/join)"));
   }
 
   private static List<PageCommands.Block> section(String name) throws IOException {
@@ -158,32 +161,46 @@ run("south.example", List.of("$(cat /mnt/saved-join) 2>&1 | grep 'is unknown to 
   }
 
   /** The copy has arrived, and can be read there. The way back is reported as closed. */
-private void useClosedSite() throws IOException {
-run("north.example", List.of("sealift account key-create administrator --allow pull --region shop", "sealift status | grep '10.0.0.3:910'"));
-run(CLOSED, List.of("sealift login https://north.example:8080 --ca /etc/sealift/tls/agent/ca.pem", "sealift image export web --region shop --output web.raw", "cmp web.raw /mnt/web.raw"));
-run("north.example", List.of("sealift region remove shop"));
-run(CLOSED, List.of("systemctl stop sealift-region-agent"));
-}
+  private void useClosedSite() throws IOException {
+    run(
+        "north.example",
+        List.of(
+            "sealift account key-create administrator --allow pull --region shop",
+            "sealift status | grep '10.0.0.3:910'"));
+    run(
+        CLOSED,
+        List.of(
+            "sealift login https://north.example:8080 --ca /etc/sealift/tls/agent/ca.pem",
+            "sealift image export web --region shop --output web.raw",
+            "cmp web.raw /mnt/web.raw"));
+    run("north.example", List.of("sealift region remove shop"));
+    run(CLOSED, List.of("systemctl stop sealift-region-agent"));
+  }
 
-/** All machines are on one bridge. The closed one drops what its servers answer to others. */
-private static void connect(String prefix) {
-String first = prefix + NAMES.get(0);
-ip(first, "link add hub up type bridge");
-for (int number = 1; number <= NAMES.size(); number++) {
-String network = prefix + NAMES.get(number - 1);
-if (number > 1) {
-ip(first, "link add port%d up master hub type veth peer eth0 netns %s".formatted(number, network));
-ip(network, "link set eth0 up");
-}
-ip(network, "address add 10.0.0.%d/24 dev %s".formatted(number, number > 1 ? "eth0" : "hub"));
-ip(network, "link set lo up");
-}
-ip(prefix + CLOSED, "rule add ipproto tcp sport 1-32767 blackhole");
-}
+  /** All machines are on one bridge. The closed one drops what its servers answer to others. */
+  private static void connect(String prefix) {
+    String first = prefix + NAMES.get(0);
+    ip(first, "link add hub up type bridge");
+    for (int number = 1; number <= NAMES.size(); number++) {
+      String network = prefix + NAMES.get(number - 1);
+      if (number > 1) {
+        ip(
+            first,
+            "link add port%d up master hub type veth peer eth0 netns %s"
+                .formatted(number, network));
+        ip(network, "link set eth0 up");
+      }
+      ip(network, "address add 10.0.0.%d/24 dev %s".formatted(number, number > 1 ? "eth0" : "hub"));
+      ip(network, "link set lo up");
+    }
+    ip(prefix + CLOSED, "rule add ipproto tcp sport 1-32767 blackhole");
+  }
 
-private static void ip(String network, String arguments) { Shell.run("sh", "-c", "ip -n %s %s".formatted(network, arguments)); }
+  private static void ip(String network, String arguments) {
+    Shell.run("sh", "-c", "ip -n %s %s".formatted(network, arguments));
+  }
 
-private void start(String prefix) throws IOException {
+  private void start(String prefix) throws IOException {
     Path shared = Files.createDirectory(directory.resolve("shared"));
     try (DirectoryStream<Path> found = Files.newDirectoryStream(PACKAGES, "sealift_*.deb")) {
       for (Path file : found) {
@@ -197,8 +214,7 @@ private void start(String prefix) throws IOException {
       machine.run(
           List.of(
               SYSTEMCTL,
-              "printf '127.0.0.1 localhost\\n10.0.0.1 north.example\\n'"
-                  + " >/etc/hosts",
+              "printf '127.0.0.1 localhost\\n10.0.0.1 north.example\\n'" + " >/etc/hosts",
               "echo 'APT::Get::Assume-Yes \"true\";' >/etc/apt/apt.conf.d/yes",
               "cp /mnt/*.deb ."));
     }
@@ -214,16 +230,17 @@ private void start(String prefix) throws IOException {
     List<String> waiting = new ArrayList<>();
     for (String command : commands) {
       Matcher copied = COPY_TO_OTHER.matcher(command);
-      
+
       if (copied.matches()) {
         waiting.add("cp -rp %s /mnt/copied".formatted(copied.group(1)));
         here.run(waiting);
         waiting.clear();
         run(copied.group(2), List.of("mv /mnt/copied " + copied.group(3)));
-      } else if (command.startsWith("sealift region add")) { waiting.add(command + " >/mnt/join");
-} else if (command.startsWith("sealift join")) {
-waiting.add("grep -x '%s' /mnt/join".formatted(command.replace("TOKEN", "[^ ]*")));
-waiting.add("$(cat /mnt/join)");
+      } else if (command.startsWith("sealift region add")) {
+        waiting.add(command + " >/mnt/join");
+      } else if (command.startsWith("sealift join")) {
+        waiting.add("grep -x '%s' /mnt/join".formatted(command.replace("TOKEN", "[^ ]*")));
+        waiting.add("$(cat /mnt/join)");
       } else if (command.startsWith("sealift login") && !command.endsWith("\\")) {
         // Without a terminal, the command reads the access key from its input.
         waiting.add(command + " </mnt/host.env");

@@ -95,7 +95,7 @@ class TopicProvisionerIT {
   @Test
   void accessRulesNeedAnAuthorizer() {
     assertThatExceptionOfType(IOException.class)
-        .isThrownBy(() -> new ClusterProvisioner(settings).remove(List.of(), REGIONS))
+        .isThrownBy(() -> new ClusterProvisioner(settings).remove(List.of()))
         .withMessageContaining("no authorizer; set authorizer.class.name");
   }
 

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -128,8 +129,12 @@ class TopicReaderIT {
       producer.send(new ProducerRecord<>(topic, 1, noon - 60_000, "k", bytes("old"))).get();
     }
     try (TopicReader reader =
-        TopicReader.since(
-            Instant.ofEpochMilli(noon - 1_000), settings, List.of(topic), health, this::note)) {
+        TopicReader.following(
+            Optional.of(Instant.ofEpochMilli(noon - 1_000)),
+            settings,
+            () -> List.of(topic),
+            health,
+            this::note)) {
       reader.awaitCaughtUp(PATIENCE);
       assertThat(read).containsExactly("two-partitions k=new");
 

@@ -1,59 +1,102 @@
 package io.sealift.system.process;
 
-/** A cluster of {@code sealift server init} and {@code sealift join}, with a directory for each machine. */
+import io.sealift.cli.client.ClientSettings;
+import io.sealift.cli.client.ClusterFinder;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.standalone.FreePort;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * A cluster of {@code sealift server init} and {@code sealift join}, with a directory for each
+ * machine.
+ */
 public final class JoinedSites implements AutoCloseable {
-public static final String SERVER = "north";
+  public static final String SERVER = "north";
 
-private final Path work;
-private final int apiPort = FreePort.any();
-private final int kafkaPort = FreePort.any();
-private final Map<String, String> environment;
-private final Terminal terminal;
-private final Map<String, SealiftProcess> running = new HashMap<>();
+  private final Path work;
+  private final int apiPort = FreePort.any();
+  private final int kafkaPort = FreePort.any();
+  private final Map<String, String> environment;
+  private final Terminal terminal;
+  private final Map<String, SealiftProcess> running = new HashMap<>();
 
-/** Writes the server's settings, and starts nothing. */
-public JoinedSites(Path work, String certificateLifetime) throws IOException {
-this.work = work;
-this.environment = Map.of("XDG_CONFIG_HOME", work.resolve("config").toString());
-this.terminal = new Terminal(work, environment);
-terminal.here(on(SERVER, "server init --host 127.0.0.1 --region north --set coordinator.metrics-port=0 --set coordinator.port=%d --set broker.port=%d --set authority.certificate-lifetime=%s".formatted(apiPort, kafkaPort, certificateLifetime)));
-}
+  /** Writes the server's settings, and starts nothing. */
+  public JoinedSites(Path work, String certificateLifetime) throws IOException {
+    this.work = work;
+    this.environment = Map.of("XDG_CONFIG_HOME", work.resolve("config").toString());
+    this.terminal = new Terminal(work, environment);
+    terminal.here(
+        on(
+            SERVER,
+            "server init --host 127.0.0.1 --region north --set coordinator.metrics-port=0 --set coordinator.port=%d --set broker.port=%d --set authority.certificate-lifetime=%s"
+                .formatted(apiPort, kafkaPort, certificateLifetime)));
+  }
 
-/** Returns the words of a set-up command for a machine, with free ports for its agent. */
-public String[] on(String machine, String command) {
-return "%s --dir %s --set agent.block-port=0 --set agent.control-port=0 --set agent.management-port=0".formatted(command.replaceFirst("^sealift ", ""), directory(machine)).split(" ", -1);
-}
+  /** Returns the words of a set-up command for a machine, with free ports for its agent. */
+  public String[] on(String machine, String command) {
+    return "%s --dir %s --set agent.block-port=0 --set agent.control-port=0 --set agent.management-port=0"
+        .formatted(command.replaceFirst("^sealift ", ""), directory(machine))
+        .split(" ", -1);
+  }
 
-public Path directory(String machine) { return work.resolve(machine); }
+  public Path directory(String machine) {
+    return work.resolve(machine);
+  }
 
-/** Is logged in as the administrator. */
-public Terminal terminal() { return terminal; }
+  /** Is logged in as the administrator. */
+  public Terminal terminal() {
+    return terminal;
+  }
 
-public ClientSettings login() throws IOException, CommandFailure { return new ClusterFinder(environment).find(Optional.empty(), Optional.empty()).settings(); }
+  public ClientSettings login() throws IOException, CommandFailure {
+    return new ClusterFinder(environment).find(Optional.empty(), Optional.empty()).settings();
+  }
 
-public int kafkaPort() { return kafkaPort; }
+  public int kafkaPort() {
+    return kafkaPort;
+  }
 
-/** Returns the command that {@code region add} prints. */
-public String add(String region) { return terminal.here("region", "add", region).path("command").asText(); }
+  /** Returns the command that {@code region add} prints. */
+  public String add(String region) {
+    return terminal.here("region", "add", region).path("command").asText();
+  }
 
-/** Starts a role, and returns at once. */
-public SealiftProcess launch(String machine, String role) throws IOException {
-SealiftProcess process = SealiftProcess.start(work, Map.of(), List.of(role, "--json", "--config", directory(machine).resolve(role + ".properties").toString()));
-running.put(machine + role, process);
-return process;
-}
+  /** Starts a role, and returns at once. */
+  public SealiftProcess launch(String machine, String role) throws IOException {
+    SealiftProcess process =
+        SealiftProcess.start(
+            work,
+            Map.of(),
+            List.of(
+                role,
+                "--json",
+                "--config",
+                directory(machine).resolve(role + ".properties").toString()));
+    running.put(machine + role, process);
+    return process;
+  }
 
-/** Starts roles one after the other, and returns when they are ready. */
-public void start(String machine, String... roles) throws IOException {
-for (String role : roles) { launch(machine, role).awaitLine(SealiftProcess.READY); }
-}
+  /** Starts roles one after the other, and returns when they are ready. */
+  public void start(String machine, String... roles) throws IOException {
+    for (String role : roles) {
+      launch(machine, role).awaitLine(SealiftProcess.READY);
+    }
+  }
 
-public void stop(String machine, String role) {
-SealiftProcess process = Objects.requireNonNull(running.remove(machine + role));
-process.signal("TERM");
-process.awaitExit();
-}
+  public void stop(String machine, String role) {
+    SealiftProcess process = Objects.requireNonNull(running.remove(machine + role));
+    process.signal("TERM");
+    process.awaitExit();
+  }
 
-@Override
-public void close() { running.values().forEach(SealiftProcess::close); }
+  @Override
+  public void close() {
+    running.values().forEach(SealiftProcess::close);
+  }
 }

@@ -7,9 +7,7 @@ import io.sealift.protocol.DirectiveMessage.KeyRingAccepted;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -23,9 +21,7 @@ public final class KnownKeys {
   /** Starts without a directive: no key ring is the region's yet. */
   public KnownKeys(RegionId region) {
     this.region = region;
-    this.ring =
-        new KeyRingAccepted(
-            region, Optional.empty(), Optional.empty(), false, false, false, List.of());
+    this.ring = KeyRingAccepted.none(region);
   }
 
   /** Takes a directive. Ignores those about other regions. */

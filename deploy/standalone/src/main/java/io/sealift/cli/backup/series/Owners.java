@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserPrincipalLookupService;
+import java.nio.file.attribute.UserPrincipalNotFoundException;
 
 /**
  * Gives the files that root creates to the owner of their directory, so that the services can use
@@ -18,8 +20,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 public final class Owners {
   private static final String ROOT = "root";
 
-/** The user of the package's services. */
-public static final String SERVICE_USER = "sealift";
+  /** The user of the package's services. */
+  public static final String SERVICE_USER = "sealift";
 
   private Owners() {}
 
@@ -93,5 +95,4 @@ public static final String SERVICE_USER = "sealift";
       inherit(file);
     }
   }
-
 }

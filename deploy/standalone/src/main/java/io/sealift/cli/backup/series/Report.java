@@ -9,6 +9,7 @@ import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.List;
 
 /** Prints what a backup or a restore did to each part. Confined to one thread. */
@@ -55,11 +56,16 @@ public final class Report {
   }
 
   /** Tells how many missing files of a directory came back. */
-public void restoredFiles(String part, int count, Path directory, Backup backup) {
-if (count == 0) { unchanged(part, "nothing is missing"); } else { changed(part, "restored %d files in %s (backup of %s)".formatted(count, directory, backup.at())); }
-}
+  public void restoredFiles(String part, int count, Path directory, Backup backup) {
+    if (count == 0) {
+      unchanged(part, "nothing is missing");
+    } else {
+      changed(
+          part, "restored %d files in %s (backup of %s)".formatted(count, directory, backup.at()));
+    }
+  }
 
-public void failed(String part, ExitCode code, String text) {
+  public void failed(String part, ExitCode code, String text) {
     exitCode = code;
     result.withArray("problems").addObject().put("part", part).put("text", text);
     CommandFailures.print(err, part + ": " + text);

@@ -1,0 +1,108 @@
+package io.sealift.coordinator.api.rest;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.coordinator.api.http.Call;
+import io.sealift.coordinator.api.http.Commands;
+import io.sealift.coordinator.api.http.Response;
+import io.sealift.coordinator.api.http.Routes;
+import io.sealift.coordinator.command.RegionChange;
+import io.sealift.coordinator.command.RegionCommand;
+import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.region.RegionTopics;
+import io.sealift.coordinator.rules.RegionRemoval;
+import io.sealift.coordinator.rules.RegionRules;
+import io.sealift.coordinator.state.Region;
+import io.sealift.coordinator.view.ClusterView;
+import io.sealift.copy.RegionId;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Adds, changes and removes regions. Only for administrators. */
+public record RegionChangesResource(ClusterView view, RegionTopics topics, Commands commands) {
+  private record NewRegion(RegionId region) {}
+
+  /**
+   * @param principal the Kafka user of the region's agents
+   */
+  private record AddedRegion(RegionId region, String principal) {}
+
+  /**
+   * @param force also if data would be lost
+   */
+  private record RemovalQuery(Optional<Boolean> force) {}
+
+  /**
+   * @param remaining a command that must still end the region's access to Kafka
+   */
+  @JsonInclude(JsonInclude.Include.NON_ABSENT)
+  private record RemovedRegion(RegionId region, Optional<String> remaining) {}
+
+  private record RegionsChange(List<String> regions, RegionChange change) {}
+
+  public void addTo(Routes routes) {
+    routes
+        .post("/v1/regions", this::addRegion)
+        .post("/v1/region-settings", this::changeRegions)
+        .get("/v1/regions/:region/removal", this::getRegionRemoval)
+        .delete("/v1/regions/:region", this::removeRegion, RemovalQuery.class);
+  }
+
+  /** Adds a region with its topics and access rules. An existing region is no error. */
+  private CompletionStage<Response> addRegion(Call call) {
+    call.requireAdministrator();
+    RegionId id = call.body(NewRegion.class).region();
+    RegionRules.requireFreeName(id);
+    Region region = view.read(state -> Region.added(state, id));
+    return topics
+        .create(region)
+        .thenCompose(
+            created ->
+                commands.send(
+                    call,
+                    new RegionCommand.AddRegion(id),
+                    name -> Response.ok(new AddedRegion(id, region.principal()))));
+  }
+
+  /** Changes the hub, the bandwidth calendar and the scrub of all named regions, or of none. */
+  private CompletionStage<Response> changeRegions(Call call) {
+    call.requireAdministrator();
+    RegionsChange body = call.body(RegionsChange.class);
+    body.regions().forEach(region -> call.audit().names("region", region));
+    return commands.send(
+        call,
+        new RegionCommand.SetRegions(body.regions(), body.change()),
+        names -> Response.empty());
+  }
+
+  /** Lists what the removal of the region would cost. */
+  private Response getRegionRemoval(Call call) {
+    RegionId region = known(call).region();
+    call.requireSightOf(view, Optional.empty());
+    return Response.ok(view.read(state -> RegionRemoval.of(state, region)));
+  }
+
+  /** Removes a region, and ends its access to Kafka and to other agents. Can be repeated. */
+  private CompletionStage<Response> removeRegion(Call call) {
+    Region region = known(call);
+    boolean force = call.query(RemovalQuery.class).force().orElse(false);
+    CompletionStage<Region> removed =
+        region.isRemoved()
+            ? CompletableFuture.completedFuture(region)
+            : commands.send(
+                call,
+                new RegionCommand.RemoveRegion(region.region().value(), force),
+                name -> region.removed());
+    return removed
+        .thenCompose(topics::delete)
+        .thenApply(remaining -> Response.ok(new RemovedRegion(region.region(), remaining)));
+  }
+
+  private Region known(Call call) {
+    call.requireAdministrator();
+    RegionId id = call.id("region", RegionId::new);
+    return view.read(state -> Region.of(state, id))
+        .orElseThrow(() -> RefusedException.notFound("region", "there is no region " + id));
+  }
+}

@@ -1,0 +1,20 @@
+package io.sealift.coordinator.command;
+
+import io.sealift.copy.RegionId;
+import java.util.List;
+
+/** The commands about regions. Only for administrators. Outcome: the regions. */
+public sealed interface RegionCommand extends Command {
+  /** Adds a region, unless it exists. Its topics must exist. */
+  record AddRegion(RegionId region) implements RegionCommand {}
+
+  /**
+   * Removes a region with its images and keys.
+   *
+   * @param force also if data would be lost
+   */
+  record RemoveRegion(String region, boolean force) implements RegionCommand {}
+
+  /** Changes all of the regions, or none. */
+  record SetRegions(List<String> regions, RegionChange change) implements RegionCommand {}
+}

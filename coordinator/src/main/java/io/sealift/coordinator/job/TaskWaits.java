@@ -1,0 +1,44 @@
+package io.sealift.coordinator.job;
+
+import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.RegionRate;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.copy.FailureCode;
+import io.sealift.schedule.Backoff;
+import java.time.Instant;
+
+/** Parks a task after a failed attempt, until it is published again. */
+record TaskWaits(Changes changes, TargetLifecycle lifecycle) {
+  private static final int SILENT_TRIES = 3;
+
+  void tryLater(CopyTask failed) {
+    changes.put(failed.parked(changes.time().plus(Backoff.TASK.after(failed.failures()))));
+  }
+
+  /**
+   * Handles a task that an agent could not start. The agent may have registered after the task was
+   * published, or may have an older release than the task needs. The next try usually succeeds.
+   * After several failed tries, users see the reason for the wait.
+   */
+  void handedBack(CopyTask task, FailureCode code, String reason) {
+    Instant next = changes.time().plus(Backoff.TASK.after(task.dispatch()));
+    Instant since = task.outage().map(CopyTask.Outage::since).orElse(changes.time());
+    changes.put(
+        task.dispatch() <= SILENT_TRIES
+            ? task.parked(next)
+            : task.heldUp(new CopyTask.Outage(code, reason, since), next));
+  }
+
+  void heldUp(CopyTask task, TargetCopy target, FailureCode code, String reason) {
+    // While the calendar is off, the link may be down on purpose.
+    boolean isOff = RegionRate.of(changes.state(), task.region()).segmentsAtOnce() == 0;
+    Instant since =
+        task.outage().filter(outage -> !isOff).map(CopyTask.Outage::since).orElse(changes.time());
+    if (since.plus(Policy.OUTAGE_PATIENCE).isAfter(changes.time())) {
+      CopyTask.Outage outage = new CopyTask.Outage(code, reason, since);
+      changes.put(task.heldUp(outage, changes.time().plus(Backoff.TASK.after(task.dispatch()))));
+    } else {
+      lifecycle.fail(target, code, reason);
+    }
+  }
+}

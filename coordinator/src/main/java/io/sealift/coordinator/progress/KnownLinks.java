@@ -1,0 +1,67 @@
+package io.sealift.coordinator.progress;
+
+import io.sealift.copy.RegionId;
+import io.sealift.protocol.AgentMessage;
+import io.sealift.protocol.LinkProbe;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+
+/**
+ * The last probes of each region. A probe counts only while it is recent, and both of its agents
+ * run. Thread-safe.
+ */
+public final class KnownLinks {
+  private static final Duration VALID = LinkProbe.INTERVAL.multipliedBy(3);
+
+  private record Report(Map<RegionId, LinkProbe> bySource, Instant at) {}
+
+  private final LiveAgents agents;
+  private final Map<RegionId, Report> reports = new ConcurrentHashMap<>();
+
+  KnownLinks(LiveAgents agents) {
+    this.agents = agents;
+  }
+
+  /** Takes every message of an agent, and ignores all but probes. */
+  public void heard(AgentMessage message, Instant at) {
+    if (message instanceof AgentMessage.LinksProbed probed) {
+      reports.put(
+          probed.region(),
+          new Report(
+              probed.links().stream()
+                  .collect(
+                      Collectors.toMap(
+                          LinkProbe::source, probe -> probe, (first, second) -> first)),
+              at));
+    }
+  }
+
+  /** Whether the target reaches the source; empty if that is unknown. */
+  public Optional<LinkProbe> between(RegionId source, RegionId target, Instant now) {
+    return Optional.ofNullable(reports.get(target))
+        .filter(report -> report.at().plus(VALID).isAfter(now) && agents.isAlive(target, now))
+        .map(report -> report.bySource().get(source))
+        .filter(
+            probe ->
+                agents.aliveIn(source, now).stream()
+                    .anyMatch(
+                        agent -> agent.certificateSha256().equals(probe.certificateSha256())));
+  }
+
+  /** Returns one line with the closed address, if the target cannot fetch from the source. */
+  public Optional<String> whyClosed(RegionId source, RegionId target, Instant now) {
+    return between(source, target, now)
+        .flatMap(
+            probe ->
+                probe
+                    .problem()
+                    .map(
+                        problem ->
+                            "%s cannot reach %s at %s (%s)"
+                                .formatted(target, source, probe.address(), problem)));
+  }
+}

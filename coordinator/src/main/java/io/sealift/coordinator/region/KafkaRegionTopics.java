@@ -1,0 +1,212 @@
+package io.sealift.coordinator.region;
+
+import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Region;
+import io.sealift.coordinator.state.Suspended;
+import io.sealift.coordinator.view.ClusterView;
+import io.sealift.copy.RegionId;
+import io.sealift.kafka.ClusterProvisioner;
+import io.sealift.kafka.KafkaSettings;
+import io.sealift.kafka.TopicMismatchException;
+import io.sealift.kafka.TopicProvisioner;
+import io.sealift.schedule.Schedule;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Changes Kafka for requests, and also follows the journal. So a removal ends the region's access
+ * even if the coordinator of the request has died. All changes run on one thread.
+ */
+public final class KafkaRegionTopics implements RegionTopics, AutoCloseable {
+  private static final Logger LOGGER = LoggerFactory.getLogger(KafkaRegionTopics.class);
+  private static final Duration CHECK = Duration.ofSeconds(2);
+
+  /** After this time, all coordinators have stopped reading a removed region's topics. */
+  private static final Duration UNREAD = Duration.ofSeconds(4);
+
+  private final KafkaSettings own;
+  private final Optional<ClusterProvisioner> admin;
+  private final short replicas;
+  private final ClusterView view;
+  private final RemovedRegions removals;
+  private final Schedule thread = new Schedule("region-topics");
+  private Wanted applied = new Wanted(List.of(), Map.of());
+
+  /**
+   * @param users of the regions that are neither removed nor suspended
+   */
+  private record Wanted(List<Region> regions, Map<RegionId, String> users) {}
+
+  /** A change of Kafka. */
+  private interface Change<T> {
+    T run() throws IOException, InterruptedException;
+  }
+
+  /**
+   * Starts nothing yet.
+   *
+   * @param admin the rights of a super user. Without them, an operator creates the access rules
+   */
+  public KafkaRegionTopics(
+      KafkaSettings own,
+      Optional<KafkaSettings> admin,
+      short replicas,
+      ClusterView view,
+      RemovedRegions removals) {
+    this.own = own;
+    this.admin = admin.map(ClusterProvisioner::new);
+    this.replicas = replicas;
+    this.view = view;
+    this.removals = removals;
+  }
+
+  /**
+   * Creates or checks the shared topics and those of these regions, with the coordinator's own
+   * rules.
+   */
+  public void prepare(Collection<RegionId> regions) throws IOException, InterruptedException {
+    provision(regions, Map.of());
+  }
+
+  private void provision(Collection<RegionId> regions, Map<RegionId, String> users)
+      throws IOException, InterruptedException {
+    if (admin.isPresent()) {
+      admin.get().provision(regions, users, replicas);
+    } else {
+      new TopicProvisioner(own.admin()).provision(regions, replicas);
+    }
+  }
+
+  /** Gives the regions their access now, and follows the journal from then on. */
+  public void start() throws InterruptedException {
+    follow();
+    thread.repeat(CHECK, CHECK, this::follow);
+  }
+
+  private void follow() throws InterruptedException {
+    try {
+      apply();
+    } catch (IOException e) {
+      LOGGER.atWarn().addKeyValue("reason", e.getMessage()).log("access of regions not updated");
+    }
+  }
+
+  private void apply() throws IOException, InterruptedException {
+    Wanted wanted = view.read(KafkaRegionTopics::wanted);
+    if (wanted.equals(applied)) {
+      return;
+    }
+    for (Region region : wanted.regions()) {
+      if (region.isRemoved()) {
+        removals.add(region);
+      }
+    }
+    if (admin.isPresent()) {
+      Set<String> revoked =
+          removals.read().stream().map(Region::principal).collect(Collectors.toSet());
+      admin.get().revoke(revoked::contains);
+      Map<RegionId, String> users = new TreeMap<>(wanted.users());
+      users.values().removeAll(revoked);
+      provision(users.keySet(), users);
+    }
+    applied = wanted;
+  }
+
+  private static Wanted wanted(ClusterState state) {
+    List<Region> regions = List.copyOf(state.all(Region.class, Region.KIND));
+    return new Wanted(
+        regions,
+        regions.stream()
+            .filter(
+                region -> !region.isRemoved() && !Suspended.OfRegion.isSet(state, region.region()))
+            .collect(Collectors.toMap(Region::region, Region::principal)));
+  }
+
+  @Override
+  public CompletionStage<Void> create(Region region) {
+    return later(
+            () -> {
+              if (!view.regions().contains(region.region())) {
+                createNow(region);
+              }
+              return region;
+            })
+        .thenAccept(created -> {});
+  }
+
+  private void createNow(Region region) throws IOException, InterruptedException {
+    List<RegionId> one = List.of(region.region());
+    if (admin.isPresent() && region.generation() > 1) {
+      // A removal may have been interrupted.
+      admin.get().deleteTopics(one);
+    }
+    try {
+      provision(one, Map.of(region.region(), region.principal()));
+    } catch (AuthorizationException e) {
+      throw RefusedException.conflict(
+          "region",
+          "the coordinator may not create topics; first run: %s --regions %s --replication-factor %d%s"
+              .formatted(
+                  initKafka(),
+                  region.region(),
+                  replicas,
+                  region.generation() > 1 ? " --user " + region.principal() : ""));
+    }
+  }
+
+  private String initKafka() {
+    return "sealift init kafka --bootstrap-servers %s --admin-config FILE"
+        .formatted(own.bootstrapServers());
+  }
+
+  @Override
+  public CompletionStage<Optional<String>> delete(Region region) {
+    return later(
+        () -> {
+          apply();
+          if (admin.isEmpty()) {
+            return Optional.of("%s --remove %s".formatted(initKafka(), region.region()))
+                .filter(command -> own.hasTls());
+          }
+          Thread.sleep(UNREAD.toMillis());
+          if (!view.regions().contains(region.region())) {
+            admin.get().deleteTopics(List.of(region.region()));
+          }
+          return Optional.empty();
+        });
+  }
+
+  private <T> CompletionStage<T> later(Change<T> change) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          try {
+            return change.run();
+          } catch (IOException | KafkaException | TopicMismatchException e) {
+            throw RefusedException.unavailable("kafka", String.valueOf(e.getMessage()));
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw RefusedException.unavailable("coordinator", "is stopping");
+          }
+        },
+        work -> thread.once(work::run));
+  }
+
+  @Override
+  public void close() {
+    thread.close();
+  }
+}

@@ -1,0 +1,45 @@
+package io.sealift.coordinator.region;
+
+import io.sealift.coordinator.state.Region;
+import io.sealift.copy.RegionId;
+import io.sealift.file.AtomicFile;
+import io.sealift.file.Directories;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The removals that this coordinator has seen, as one empty file each. They outlast the journal, so
+ * the restore of an older backup does not undo them. Coordinators may share the directory.
+ */
+public record RemovedRegions(Path directory) {
+  private static final Pattern NAME = Pattern.compile("([a-z0-9-]+)\\.(\\d{1,9})");
+
+  public List<Region> read() throws IOException {
+    if (!Files.isDirectory(directory)) {
+      return List.of();
+    }
+    try (Stream<Path> files = Files.list(directory)) {
+      return files
+          .sorted()
+          .map(file -> NAME.matcher(String.valueOf(file.getFileName())))
+          .filter(Matcher::matches)
+          .map(
+              name ->
+                  new Region(
+                      new RegionId(name.group(1)),
+                      Integer.parseInt(name.group(2)),
+                      Region.Standing.REMOVED))
+          .toList();
+    }
+  }
+
+  void add(Region region) throws IOException {
+    Directories.create(directory);
+    AtomicFile.createPrivate(directory.resolve(region.region() + "." + region.generation()), "");
+  }
+}

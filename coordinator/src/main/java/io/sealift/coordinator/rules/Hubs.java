@@ -1,0 +1,148 @@
+package io.sealift.coordinator.rules;
+
+import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.Hop;
+import io.sealift.coordinator.state.RegionSettings;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.SnapshotId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The routes of copies. A region with a hub fetches only from it. */
+public final class Hubs {
+  /** A copy takes at most three hops. */
+  private static final int MAX_HUBS = 2;
+
+  private Hubs() {}
+
+  /** Returns the hub between a source and a target. Empty if the target reads the source. */
+  public static Optional<RegionId> between(ClusterState state, RegionId source, RegionId target) {
+    return RegionSettings.of(state, target)
+        .via()
+        .filter(hub -> !hub.equals(source) && !source.equals(target));
+  }
+
+  /** Returns the way of a job's new target. A repair has chosen its source already. */
+  public static Optional<Hop> hop(ClusterState state, CopyJob job, RegionId target) {
+    return job.sourceRegion()
+        .filter(source -> job.kind() != CopyJob.Kind.REPAIR)
+        .flatMap(source -> between(state, source, target))
+        .map(Hop::waitingFor);
+  }
+
+  /** Returns the regions that the bytes pass, up to the target. The first one has them already. */
+  public static List<RegionId> route(ClusterState state, List<Snapshot> disks, RegionId target) {
+    RegionId source = disks.get(0).region();
+    List<RegionId> route =
+        new ArrayList<>(
+            between(state, source, target)
+                .map(
+                    hub ->
+                        copyIn(state, hub, disks).isPresent()
+                            ? List.of(hub)
+                            : route(state, disks, hub))
+                .orElse(List.of(source)));
+    route.add(target);
+    return route;
+  }
+
+  /** Whether the target may read from the source. */
+  public static boolean isDirect(ClusterState state, RegionId source, RegionId target) {
+    return between(state, source, target).isEmpty();
+  }
+
+  /** Returns the hub's healthy disks with the same plain bytes and owner, if it has all. */
+  public static Optional<List<Snapshot>> copyIn(
+      ClusterState state, RegionId hub, List<Snapshot> disks) {
+    return Optional.of(
+            disks.stream()
+                .flatMap(
+                    disk ->
+                        state
+                            .health()
+                            .equalTo(disk, Snapshot.Status.AVAILABLE)
+                            .filter(
+                                copy ->
+                                    copy.region().equals(hub)
+                                        && copy.prepared().isPresent()
+                                        && state.unusable(copy.keyReference()).isEmpty())
+                            .min(Comparator.comparing(Snapshot::snapshotId))
+                            .stream())
+                .toList())
+        .filter(found -> found.size() == disks.size());
+  }
+
+  /** Whether a job, also a repair, brings one of these disks to the hub. */
+  public static boolean isComing(ClusterState state, RegionId hub, List<Snapshot> disks) {
+    Set<SnapshotId> origins = disks.stream().map(Snapshot::origin).collect(Collectors.toSet());
+    return state
+        .references()
+        .targetsIn(hub)
+        .filter(target -> target.account().equals(disks.get(0).account()))
+        .flatMap(target -> target.snapshots().stream())
+        .flatMap(id -> state.snapshot(id).stream())
+        .anyMatch(disk -> origins.contains(disk.origin()));
+  }
+
+  /**
+   * Refuses a target whose hub neither has the disks nor will get them. No image goes to a region
+   * that nobody has named.
+   */
+  static void requireAtHub(
+      ClusterState state,
+      String field,
+      List<Snapshot> disks,
+      RegionId target,
+      List<RegionId> named) {
+    Optional<RegionId> lacking =
+        between(state, disks.get(0).region(), target)
+            .filter(
+                hub ->
+                    !named.contains(hub)
+                        && copyIn(state, hub, disks).isEmpty()
+                        && !isComing(state, hub, disks));
+    if (lacking.isPresent()) {
+      throw RefusedException.conflict(
+          field,
+          "%1$s fetches from its hub %2$s, which has no usable copy; add %2$s to the targets"
+              .formatted(target, lacking.get()));
+    }
+  }
+
+  /** The regions that have this hub. */
+  public static List<RegionId> behind(ClusterState state, RegionId hub) {
+    return state.regions().stream()
+        .filter(region -> RegionSettings.of(state, region).via().equals(Optional.of(hub)))
+        .toList();
+  }
+
+  /** Refuses cycles, and routes of more than three hops. */
+  public static void requireShortRoutes(ClusterState state) {
+    for (RegionId region : state.regions()) {
+      List<RegionId> chain =
+          Stream.iterate(
+                  Optional.of(region),
+                  Optional::isPresent,
+                  next -> next.flatMap(one -> RegionSettings.of(state, one).via()))
+              .limit(MAX_HUBS + 2)
+              .map(Optional::orElseThrow)
+              .toList();
+      if (chain.size() > MAX_HUBS + 1) {
+        throw RefusedException.invalid(
+            "via",
+            "would give %s, but a route has at most %d hubs and no cycle"
+                .formatted(
+                    chain.stream().map(RegionId::value).collect(Collectors.joining(" via ")),
+                    MAX_HUBS));
+      }
+    }
+  }
+}

@@ -1,0 +1,141 @@
+package io.sealift.coordinator.rules;
+
+import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Family;
+import io.sealift.coordinator.state.FamilyVersions;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.UnknownStore;
+import io.sealift.coordinator.state.Unusable;
+import io.sealift.copy.RegionId;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What the removal of a region costs.
+ *
+ * @param images the number of its finished images
+ * @param onlyCopies the images and single snapshots that no other region has, in words; at most
+ *     1000
+ * @param keys the number of users' keys
+ * @param holds the number of linked disks that read its images
+ * @param jobs the number of running copies and imports that would fail
+ * @param rules the names with a replication rule that names the region, as {@code account/name}
+ * @param hubOf the regions that fetch through it
+ */
+public record RegionRemoval(
+    RegionId region,
+    long images,
+    List<String> onlyCopies,
+    long keys,
+    long holds,
+    long jobs,
+    List<String> rules,
+    List<RegionId> hubOf) {
+  private static final int MAX_LINES = 1000;
+
+  /** Visits all images of the region. */
+  public static RegionRemoval of(ClusterState state, RegionId region) {
+    List<Image> images =
+        state.images().in(region).stream()
+            .filter(image -> image.isFinished() && image.status() != Image.Status.LOST)
+            .toList();
+    Stream<String> onlyImages =
+        images.stream()
+            .filter(
+                image ->
+                    new FamilyVersions(state, image.version().family())
+                        .images(image.version())
+                        .noneMatch(
+                            other ->
+                                !other.region().equals(region)
+                                    && other.isFinished()
+                                    && Unusable.of(state, other).isEmpty()))
+            .map(
+                image ->
+                    "%s (%s) of account %s"
+                        .formatted(image.version(), image.imageId(), image.account()));
+    Stream<String> onlySnapshots =
+        state.snapshots().in(region).stream()
+            .filter(
+                disk ->
+                    disk.committed().isPresent()
+                        && !disk.isLost()
+                        && state.images().madeOf(disk.snapshotId()).isEmpty())
+            .filter(
+                disk ->
+                    state
+                        .health()
+                        .equalTo(disk, Snapshot.Status.AVAILABLE)
+                        .allMatch(other -> other.region().equals(region)))
+            .map(disk -> "snapshot %s of account %s".formatted(disk.snapshotId(), disk.account()));
+    return new RegionRemoval(
+        region,
+        images.size(),
+        Stream.concat(onlyImages, onlySnapshots).limit(MAX_LINES).toList(),
+        state.references().keysIn(region).stream()
+            .filter(key -> !key.isOfRegion() && !key.isDestroyed())
+            .count(),
+        state.counts().holds(region),
+        openTargets(state, region).size(),
+        rulesNaming(state, region).stream()
+            .map(family -> family.id().account() + "/" + family.id().name())
+            .toList(),
+        Hubs.behind(state, region));
+  }
+
+  /** The unfinished targets that write to the region, or read from it. */
+  public static List<TargetCopy> openTargets(ClusterState state, RegionId region) {
+    return Stream.concat(state.references().targetsIn(region), state.references().copiesOf(region))
+        .distinct()
+        .toList();
+  }
+
+  public static List<Family> rulesNaming(ClusterState state, RegionId region) {
+    return state.families().withRules().stream()
+        .map(id -> Family.of(state, id))
+        .filter(family -> !family.rule().map(rule -> rule.without(region)).equals(family.rule()))
+        .toList();
+  }
+
+  /** Refuses a removal that breaks the cluster, or that loses data without {@code force}. */
+  public void requireAllowed(ClusterState state, boolean force) {
+    if (state.regions().equals(Set.of(region))) {
+      throw RefusedException.conflict(
+          "region", region + " is the last region; add another one first");
+    }
+    if (!hubOf.isEmpty()) {
+      throw RefusedException.conflict(
+          "region",
+          "%s is a hub; first run: sealift region set %s --via none"
+              .formatted(
+                  region, hubOf.stream().map(RegionId::value).collect(Collectors.joining(","))));
+    }
+    if (force) {
+      return;
+    }
+    if (!onlyCopies.isEmpty()) {
+      throw RefusedException.conflict(
+          "region",
+          "%s has the only copy of %s%s; copy it to another region, or add --force"
+              .formatted(
+                  region, onlyCopies.get(0), onlyCopies.size() > 1 ? ", and of others" : ""));
+    }
+    if (holds > 0) {
+      throw RefusedException.conflict(
+          "region",
+          "linked disks read images of %s; detach them, or add --force".formatted(region));
+    }
+    if (Restore.holds(state, region) || UnknownStore.isIn(state, region)) {
+      throw RefusedException.conflict(
+          "region",
+          "the store of %s may have images that the catalogue does not know; wait for its comparison, or add --force"
+              .formatted(region));
+    }
+  }
+}

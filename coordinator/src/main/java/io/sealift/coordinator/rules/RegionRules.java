@@ -1,0 +1,68 @@
+package io.sealift.coordinator.rules;
+
+import io.sealift.coordinator.command.RegionChange;
+import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.state.BandwidthCalendar;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.RateLimit;
+import io.sealift.coordinator.state.RegionSettings;
+import io.sealift.copy.RegionId;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Checks the names and the settings of regions. Refuses with {@link RefusedException}. */
+public final class RegionRules {
+  private static final String NONE = "none";
+  private static final int MAX_WINDOWS = 50;
+
+  private RegionRules() {}
+
+  /** Refuses the words of {@code --to all} and {@code --via none}. */
+  public static void requireFreeName(RegionId region) {
+    if (Set.of("all", NONE).contains(region.value())) {
+      throw RefusedException.invalid(
+          "region", "'%s' has a meaning in commands; choose another name".formatted(region));
+    }
+  }
+
+  /** Returns the region's settings after the change. */
+  public static RegionSettings changed(ClusterState state, RegionId region, RegionChange change) {
+    RegionSettings old = RegionSettings.of(state, region);
+    Optional<RegionId> via =
+        change.via().isEmpty()
+            ? old.via()
+            : change
+                .via()
+                .filter(name -> !name.equals(NONE))
+                .map(name -> FieldRules.region("via", name, state.regions()));
+    return new RegionSettings(region, via, calendar(old.calendar(), change));
+  }
+
+  private static BandwidthCalendar calendar(BandwidthCalendar old, RegionChange change) {
+    boolean unlimited = change.unlimited().orElse(false);
+    if (unlimited && change.maxBytesPerSecond().isPresent()) {
+      throw RefusedException.invalid("maxBytesPerSecond", "must not be given with unlimited");
+    }
+    change.maxBytesPerSecond().ifPresent(rate -> requireRate("maxBytesPerSecond", rate));
+    List<BandwidthCalendar.RateWindow> windows = change.windows().orElse(old.windows());
+    if (windows.size() > MAX_WINDOWS) {
+      throw RefusedException.invalid("windows", "must be at most " + MAX_WINDOWS);
+    }
+    windows.forEach(window -> requireRate("windows", window.bytesPerSecond()));
+    if (change.zone().filter(zone -> !ZoneId.getAvailableZoneIds().contains(zone)).isPresent()) {
+      throw RefusedException.invalid("zone", "must be a time zone, as Europe/Berlin or UTC");
+    }
+    return new BandwidthCalendar(
+        unlimited ? Optional.empty() : change.maxBytesPerSecond().or(old::maxBytesPerSecond),
+        windows,
+        change.zone().orElse(old.zone()));
+  }
+
+  private static void requireRate(String field, long rate) {
+    if (rate != 0 && rate < RateLimit.LOWEST.bytesPerSecond()) {
+      throw RefusedException.invalid(field, "a rate must be off, or at least 64 KiB per second");
+    }
+  }
+}

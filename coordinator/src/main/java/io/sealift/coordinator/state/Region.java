@@ -1,0 +1,68 @@
+package io.sealift.coordinator.state;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import io.sealift.copy.RegionId;
+import io.sealift.kafka.Principals;
+import java.util.Optional;
+
+/**
+ * A region of the cluster. The record stays after the region's removal, so that neither a setting
+ * nor an old certificate brings it back.
+ *
+ * @param generation 1, and one more each time that the name is added again
+ */
+public record Region(RegionId region, int generation, Standing standing) implements Entity {
+  public static final String KIND = "region/";
+
+  /** How the region came, or that it has gone. */
+  public enum Standing {
+    /** By the setting {@code regions}. */
+    CONFIGURED,
+    /** By an administrator. */
+    ADDED,
+    REMOVED
+  }
+
+  public static Region configured(RegionId region) {
+    return new Region(region, 1, Standing.CONFIGURED);
+  }
+
+  /** Also returns a removed region. */
+  public static Optional<Region> of(ClusterState state, RegionId region) {
+    return state.find(Region.class, KIND + region);
+  }
+
+  public static Optional<Region> active(ClusterState state, RegionId region) {
+    return of(state, region).filter(found -> !found.isRemoved());
+  }
+
+  /** Returns the region as it is after {@code region add}. */
+  public static Region added(ClusterState state, RegionId region) {
+    return active(state, region)
+        .orElseGet(
+            () ->
+                new Region(
+                    region,
+                    of(state, region).map(Region::generation).orElse(0) + 1,
+                    Standing.ADDED));
+  }
+
+  @Override
+  public String key() {
+    return KIND + region;
+  }
+
+  @JsonIgnore
+  public boolean isRemoved() {
+    return standing == Standing.REMOVED;
+  }
+
+  public Region removed() {
+    return new Region(region, generation, Standing.REMOVED);
+  }
+
+  /** The Kafka user of its agents, which is the common name of their certificates. */
+  public String principal() {
+    return Principals.agent(region, generation);
+  }
+}

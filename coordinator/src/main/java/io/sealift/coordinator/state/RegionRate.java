@@ -1,0 +1,61 @@
+package io.sealift.coordinator.state;
+
+import io.sealift.copy.RegionId;
+import io.sealift.protocol.DirectiveMessage;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * The rate of a region's calendar that its agents were told last.
+ *
+ * @param bytesPerSecond 0 for off, absent for no limit
+ * @param agents how many agents share it
+ */
+public record RegionRate(RegionId region, Optional<Long> bytesPerSecond, int agents)
+    implements Entity {
+  public static final String KIND = "region-rate/";
+
+  /** So many segments may run even at a low rate, so that a slow copy leaves the rate to others. */
+  private static final int SEVERAL = 4;
+
+  public static RegionRate of(ClusterState state, RegionId region) {
+    return state
+        .find(RegionRate.class, KIND + region)
+        .orElseGet(() -> new RegionRate(region, Optional.empty(), 1));
+  }
+
+  /** Returns the rate at this time of day. Only agents that can have a segment get a share. */
+  public static RegionRate at(ClusterState state, RegionId region, int agents, Instant now) {
+    RegionRate whole =
+        new RegionRate(region, RegionSettings.of(state, region).calendar().rateAt(now), 1);
+    int segments = Math.max(whole.segmentsAtOnce(), state.work().dispatchedSegments(region));
+    return whole.bytesPerSecond.isEmpty()
+        ? whole
+        : new RegionRate(region, whole.bytesPerSecond, Math.max(1, Math.min(agents, segments)));
+  }
+
+  public static DirectiveMessage directive(ClusterState state, RegionId region) {
+    RegionRate rate = of(state, region);
+    return new DirectiveMessage.RegionDirective(
+        region,
+        rate.bytesPerSecond.map(whole -> whole / rate.agents),
+        RegionSettings.of(state, region).via());
+  }
+
+  @Override
+  public String key() {
+    return KIND + region;
+  }
+
+  /** Each segment gets at least the lowest rate, so that it ends before its ticket expires. */
+  public int segmentsAtOnce() {
+    return bytesPerSecond
+        .map(
+            rate ->
+                (int)
+                    Math.min(
+                        rate / RateLimit.LOWEST.bytesPerSecond(),
+                        Math.max(SEVERAL, new RateLimit(rate).segmentsAtOnce())))
+        .orElse(Integer.MAX_VALUE);
+  }
+}

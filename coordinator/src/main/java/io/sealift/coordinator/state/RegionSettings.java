@@ -1,0 +1,30 @@
+package io.sealift.coordinator.state;
+
+import io.sealift.copy.RegionId;
+import java.util.Optional;
+
+/**
+ * How a region receives from others.
+ *
+ * @param via the hub from which it fetches all images
+ */
+public record RegionSettings(RegionId region, Optional<RegionId> via, BandwidthCalendar calendar)
+    implements Entity {
+  public static final String KIND = "region-settings/";
+
+  /** Returns the region's record, or one without a hub and a limit. */
+  public static RegionSettings of(ClusterState state, RegionId region) {
+    return state
+        .find(RegionSettings.class, KIND + region)
+        .orElseGet(() -> new RegionSettings(region, Optional.empty(), BandwidthCalendar.UNLIMITED));
+  }
+
+  @Override
+  public String key() {
+    return KIND + region;
+  }
+
+  public RegionSettings direct() {
+    return new RegionSettings(region, Optional.empty(), calendar);
+  }
+}

@@ -1,0 +1,87 @@
+package io.sealift.coordinator.view;
+
+import io.sealift.coordinator.progress.LiveAgents;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.RegionSettings;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TargetId;
+import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.view.TargetJson.FailureJson;
+import io.sealift.copy.FailureCode;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Optional;
+
+/** Says why a target does not move. It continues by itself in each case. */
+record WaitingReasons(ClusterState state, LiveAgents agents, Instant now) {
+  Optional<FailureJson> of(TargetCopy target) {
+    return held(target)
+        .or(
+            () ->
+                target
+                    .awaitedHub()
+                    .map(hub -> reason(FailureCode.NOT_AT_HUB, "waits for hub " + hub)))
+        .or(() -> off(target))
+        .or(() -> closedLink(target))
+        .or(() -> outage(target.id()))
+        .or(() -> withoutAgent(target));
+  }
+
+  private static FailureJson reason(FailureCode code, String message) {
+    return new FailureJson(code, message, FailureAdvice.meanwhile(code));
+  }
+
+  private static boolean needsLink(TargetCopy target) {
+    return target.takesPlace() && !(target.state() instanceof TargetState.Committing);
+  }
+
+  private Optional<FailureJson> off(TargetCopy target) {
+    return needsLink(target)
+        ? RegionSettings.of(state, target.region())
+            .calendar()
+            .whyOff(target.region(), now)
+            .map(why -> reason(FailureCode.BANDWIDTH_OFF, why))
+        : Optional.empty();
+  }
+
+  private Optional<FailureJson> closedLink(TargetCopy target) {
+    return target.snapshots().stream()
+        .filter(disk -> needsLink(target))
+        .findFirst()
+        .flatMap(state::snapshot)
+        .flatMap(Snapshot::source)
+        .flatMap(source -> agents.links().whyClosed(source.region(), target.region(), now))
+        .map(why -> reason(FailureCode.SOURCE_UNREACHABLE, why));
+  }
+
+  private Optional<FailureJson> held(TargetCopy target) {
+    return target.state().isEnd() || !Restore.holds(state, target.region())
+        ? Optional.empty()
+        : Optional.of(
+            new FailureJson(
+                FailureCode.REGION_RESTORED,
+                "region %s is not compared with its store yet, after a restore"
+                    .formatted(target.region()),
+                FailureAdvice.of(FailureCode.REGION_RESTORED)));
+  }
+
+  private Optional<FailureJson> withoutAgent(TargetCopy target) {
+    return target.state().isRunning() && !agents.isAlive(target.region(), now)
+        ? Optional.of(
+            new FailureJson(
+                FailureCode.NO_AGENT,
+                "region %s has no running agent".formatted(target.region()),
+                "The job continues by itself when an agent of the region starts."))
+        : Optional.empty();
+  }
+
+  private Optional<FailureJson> outage(TargetId id) {
+    return state.work().tasksOf(id).stream()
+        .flatMap(task -> task.outage().stream())
+        .min(Comparator.comparing(CopyTask.Outage::since))
+        .map(outage -> reason(outage.code(), outage.reason()));
+  }
+}

@@ -1,0 +1,39 @@
+package io.sealift.coordinator.state;
+
+import io.sealift.coordinator.command.RegionChange;
+import io.sealift.coordinator.command.RegionCommand;
+import io.sealift.coordinator.view.ClusterView;
+import io.sealift.copy.RegionId;
+import io.sealift.protocol.StrictJson;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** States that have only regions. */
+public final class TestRegions {
+  private TestRegions() {}
+
+  public static ClusterState state(RegionId... regions) {
+    ClusterState state = new ClusterState();
+    Stream.of(regions).map(Region::configured).forEach(region -> state.apply(region.key(), region));
+    return state;
+  }
+
+  public static ClusterView view(RegionId... regions) {
+    ClusterView view = new ClusterView();
+    state(regions).entities().forEach(view::apply);
+    return view;
+  }
+
+  /** Returns the command that changes these fields, which are JSON with single quotes. */
+  public static RegionCommand set(RegionId region, String fields) {
+    try {
+      return new RegionCommand.SetRegions(
+          List.of(region.value()),
+          StrictJson.mapper().readValue("{" + fields.replace('\'', '"') + "}", RegionChange.class));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

@@ -1,0 +1,64 @@
+package io.sealift.cli.command;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.cli.terminal.Amounts;
+import io.sealift.cli.terminal.Printout;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Prints the links between regions. */
+public final class LinkTable {
+  private LinkTable() {}
+
+  /**
+   * One row for each link. The links of a source that are closed for the same reason share a row.
+   */
+  public static void print(JsonNode links, Printout printout) {
+    Map<List<String>, List<JsonNode>> groups = new LinkedHashMap<>();
+    for (JsonNode link : links) {
+      groups
+          .computeIfAbsent(
+              List.of(
+                  link.path("source").asText(),
+                  link.has("problem") ? state(link) : link.path("target").asText()),
+              key -> new ArrayList<>())
+          .add(link);
+    }
+    if (!groups.isEmpty()) {
+      printout.line("");
+      printout.table(
+          List.of("COPIES FROM", "TO", "ROUND TRIP", "LAST RATE", "LINK"),
+          groups.values().stream().map(LinkTable::row).toList());
+    }
+  }
+
+  private static List<String> row(List<JsonNode> group) {
+    JsonNode link = group.get(0);
+    return List.of(
+        link.path("source").asText(),
+        group.size() > 3
+            ? group.size() + " regions"
+            : group.stream()
+                .map(each -> each.path("target").asText())
+                .collect(Collectors.joining(",")),
+        link.has("roundTripMicros")
+            ? String.format(Locale.ROOT, "%.1f ms", link.get("roundTripMicros").asLong() / 1000.0)
+            : "-",
+        link.has("bytesPerSecond")
+            ? Amounts.bytes(link.get("bytesPerSecond").asLong()) + "/s"
+            : "-",
+        state(link));
+  }
+
+  private static String state(JsonNode link) {
+    if (link.has("problem")) {
+      return "closed: %s (%s)"
+          .formatted(link.path("address").asText(), link.get("problem").asText());
+    }
+    return link.has("roundTripMicros") ? "open" : "not probed yet";
+  }
+}

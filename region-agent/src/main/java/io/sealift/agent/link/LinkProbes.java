@@ -1,0 +1,146 @@
+package io.sealift.agent.link;
+
+import io.sealift.agent.transfer.SourceAgents;
+import io.sealift.copy.AgentName;
+import io.sealift.copy.RegionId;
+import io.sealift.protocol.AgentMessage;
+import io.sealift.protocol.AgentMessage.AgentRegistered;
+import io.sealift.protocol.LinkProbe;
+import io.sealift.schedule.Schedule;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Probes the regions that this one fetches from: a new agent at once, and otherwise every 30
+ * seconds. Only the first agent of a region does this, and tries at most three agents of each other
+ * region. So more agents cause no more probes. Has threads, because a closed port takes seconds.
+ */
+public final class LinkProbes implements AutoCloseable {
+  private static final Duration CHECK = Duration.ofSeconds(2);
+  private static final Duration AFTER_PROBLEM = Duration.ofSeconds(10);
+  private static final int AGENTS_TRIED = 3;
+  private static final int THREADS = 16;
+
+  private record Result(LinkProbe probe, Instant at) {}
+
+  private final AgentName own;
+  private final SourceAgents sources;
+  private final Predicate<RegionId> isNeeded;
+  private final Function<RegionId, Optional<Long>> rates;
+  private final Map<RegionId, Result> results = new ConcurrentSkipListMap<>();
+  private final Set<RegionId> running = ConcurrentHashMap.newKeySet();
+  private final Schedule timer = new Schedule("link-probes");
+  private final ThreadPoolExecutor threads =
+      new ThreadPoolExecutor(
+          THREADS,
+          THREADS,
+          1,
+          TimeUnit.SECONDS,
+          new LinkedBlockingQueue<>(),
+          work -> {
+            Thread thread = new Thread(work, "link-probe");
+            thread.setDaemon(true);
+            return thread;
+          },
+          new ThreadPoolExecutor.DiscardPolicy());
+  private List<Object> reported = List.of();
+
+  /**
+   * Starts nothing yet.
+   *
+   * @param rates how fast this agent last received from a region
+   */
+  public LinkProbes(
+      AgentName own,
+      SourceAgents sources,
+      Predicate<RegionId> isNeeded,
+      Function<RegionId, Optional<Long>> rates) {
+    this.own = own;
+    this.sources = sources;
+    this.isNeeded = isNeeded;
+    this.rates = rates;
+    threads.allowCoreThreadTimeOut(true);
+  }
+
+  /** Reports the links after each change. */
+  public void start(Consumer<AgentMessage.LinksProbed> reporter) {
+    timer.repeat(CHECK, CHECK, () -> check(PortProbe::of, threads).ifPresent(reporter));
+  }
+
+  /** Starts the probes that are due. Returns a report if there is something new. */
+  Optional<AgentMessage.LinksProbed> check(
+      Function<AgentRegistered, LinkProbe> probe, Executor executor) {
+    if (!sources.isFirst(own)) {
+      results.clear();
+      return Optional.empty();
+    }
+    Map<RegionId, List<AgentRegistered>> needed = new TreeMap<>();
+    sources.agents().regions().stream()
+        .filter(isNeeded)
+        .forEach(region -> needed.put(region, sources.candidates(region)));
+    needed.values().removeIf(List::isEmpty);
+    results.keySet().retainAll(needed.keySet());
+    needed.forEach(
+        (region, agents) -> {
+          if (isDue(results.get(region), agents) && running.add(region)) {
+            executor.execute(() -> probe(region, agents, probe));
+          }
+        });
+    List<Result> known = List.copyOf(results.values());
+    List<LinkProbe> links =
+        known.stream()
+            .map(result -> result.probe().with(rates.apply(result.probe().source())))
+            .toList();
+    List<Object> before = reported;
+    reported = List.of(known, links);
+    return Optional.of(new AgentMessage.LinksProbed(own.agentId(), own.region(), links))
+        .filter(report -> !reported.equals(before));
+  }
+
+  private boolean isDue(@Nullable Result last, List<AgentRegistered> agents) {
+    return last == null
+        || agents.stream()
+            .noneMatch(agent -> agent.certificateSha256().equals(last.probe().certificateSha256()))
+        || !last.at()
+            .plus(last.probe().problem().isPresent() ? AFTER_PROBLEM : LinkProbe.INTERVAL)
+            .isAfter(sources.clock().instant());
+  }
+
+  private void probe(
+      RegionId region, List<AgentRegistered> agents, Function<AgentRegistered, LinkProbe> probe) {
+    try {
+      LinkProbe first = probe.apply(agents.get(0));
+      Stream<LinkProbe> others =
+          agents.stream().limit(first.problem().isEmpty() ? 0 : AGENTS_TRIED).skip(1).map(probe);
+      results.put(
+          region,
+          new Result(
+              others.filter(other -> other.problem().isEmpty()).findFirst().orElse(first),
+              sources.clock().instant()));
+    } finally {
+      running.remove(region);
+    }
+  }
+
+  @Override
+  public void close() {
+    timer.close();
+    threads.shutdownNow();
+  }
+}

@@ -1,0 +1,5 @@
+/** Probes the links to other regions. */
+@NullMarked
+package io.sealift.agent.link;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,69 @@
+package io.sealift.agent.pull;
+
+import io.sealift.agent.attempt.AttemptContext;
+import io.sealift.agent.attempt.StageTimer;
+import io.sealift.agent.attempt.TransferMemory;
+import io.sealift.agent.transfer.RegionLimit;
+import io.sealift.copy.FailureException;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.StopSignal;
+
+/** Keeps one pull within the rates of its job and of its region. Confined to one thread. */
+final class PullRate {
+  private final AttemptContext context;
+  private final RegionLimit region;
+  private final StageTimer timer;
+  private final StopSignal stop;
+
+  /** What the region's limit has counted already of the bytes that will arrive. */
+  private long paid;
+
+  PullRate(AttemptContext context, RegionId source, StageTimer timer, StopSignal stop) {
+    this.context = context;
+    this.region = context.regionLimit(source);
+    this.timer = timer;
+    this.stop = stop;
+  }
+
+  RegionLimit region() {
+    return region;
+  }
+
+  /** The lower of both limits. */
+  long bytesPerSecond() {
+    return Math.min(context.rateLimiter().bytesPerSecond(), region.bytesPerSecond());
+  }
+
+  /** Waits before a request for about so many bytes. */
+  void request(long bytes) throws FailureException {
+    paid =
+        region.isLimited()
+            ? Math.min(bytes, Math.max(region.requestBytes(), TransferMemory.BLOCK_BYTES))
+            : 0;
+    book(context.rateLimiter().acquire(0, stop));
+    book(region.acquire(paid, stop));
+  }
+
+  /** Waits before so many bytes of an answer are read. */
+  void read(long bytes) throws FailureException {
+    book(context.rateLimiter().acquire(bytes, stop));
+    if (bytes > paid) {
+      book(region.acquire(bytes - paid, stop));
+    }
+    paid = Math.max(0, paid - bytes);
+  }
+
+  /** Like {@link #read}, for a whole answer whose length was only estimated. */
+  void readAll(long bytes) throws FailureException {
+    region.settle(paid, bytes);
+    paid = bytes;
+    read(bytes);
+  }
+
+  /** A lap without a wait would book the work of other threads as the rate limit. */
+  private void book(boolean hasWaited) {
+    if (hasWaited) {
+      timer.lap(StageTimer.Stage.LIMIT);
+    }
+  }
+}

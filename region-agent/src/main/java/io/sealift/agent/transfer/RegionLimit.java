@@ -1,0 +1,73 @@
+package io.sealift.agent.transfer;
+
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.FailureException;
+import io.sealift.copy.StopSignal;
+import java.util.Optional;
+
+/**
+ * This agent's share of its region's bandwidth calendar. Pulls pay before they send a request, and
+ * request little at once. Otherwise each connection would fill its socket's buffer at full speed.
+ * Thread-safe.
+ */
+public final class RegionLimit {
+  /** Ethernet, IP and TCP add about one byte for so many, in packets of 1500 bytes. */
+  private static final int BYTES_PER_HEADER_BYTE = 22;
+
+  private static final int REQUESTS_PER_SECOND = 8;
+
+  private final RateLimiter limiter = new RateLimiter(Optional.empty());
+  private volatile boolean isOff;
+
+  /** Takes bytes per second: 0 for off, empty for no limit. */
+  public void set(Optional<Long> rate) {
+    isOff = rate.equals(Optional.of(0L));
+    if (!isOff) {
+      limiter.limit(rate);
+    }
+  }
+
+  /** {@link Long#MAX_VALUE} without a limit. */
+  public long bytesPerSecond() {
+    return limiter.bytesPerSecond();
+  }
+
+  public boolean isLimited() {
+    return bytesPerSecond() != Long.MAX_VALUE;
+  }
+
+  /** The most bytes in one request, unless one block is larger. */
+  public long requestBytes() {
+    return bytesPerSecond() / REQUESTS_PER_SECOND;
+  }
+
+  /**
+   * Waits until so many bytes may be requested. Returns whether it waited.
+   *
+   * @throws FailureException {@code PAUSED} while the region is off
+   */
+  public boolean acquire(long bytes, StopSignal stop) throws FailureException {
+    requireOn();
+    return limiter.acquire(
+        onWire(bytes),
+        () -> {
+          requireOn();
+          stop.check();
+        });
+  }
+
+  /** Replaces an acquired number of bytes by the number that has arrived. */
+  public void settle(long acquired, long arrived) {
+    limiter.correct(onWire(arrived - acquired));
+  }
+
+  private static long onWire(long bytes) {
+    return bytes + bytes / BYTES_PER_HEADER_BYTE;
+  }
+
+  private void requireOn() throws FailureException {
+    if (isOff) {
+      throw new FailureException(FailureCode.PAUSED, "the region's bandwidth calendar is off");
+    }
+  }
+}
