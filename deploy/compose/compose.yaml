@@ -237,8 +237,6 @@ services:
       - --bootstrap-servers=kafka-1:9092,kafka-2:9092,kafka-3:9092
       - --admin-config=/etc/sealift/admin.properties
       - --regions=north,south,west
-      # Use --remove=REGION for a removed region.
-      - ${SEALIFT_TOPICS:---replication-factor=3}
     volumes:
       - ./admin.properties:/etc/sealift/admin.properties:ro
       - tls-admin:/var/lib/sealift/tls:ro

@@ -189,6 +189,19 @@ public final class MetricNames {
 
   @Metric(
       kind = GAUGE,
+      tags = "region",
+      meaning = "Regions that this region may fetch from, but cannot reach.")
+  public static final String LINKS_CLOSED = "sealift.links.closed";
+
+  @Metric(
+      kind = GAUGE,
+      unit = "bytes per second",
+      tags = "region",
+      meaning = "The rate of the bandwidth calendar now: 0 for off, +Inf for no limit.")
+  public static final String REGION_LIMIT = "sealift.region.limit";
+
+  @Metric(
+      kind = GAUGE,
       tags = "region, problem",
       meaning = "1 while the key ring of the region is `outdated` or `missing`, otherwise 0.")
   public static final String KEY_RING_PROBLEM = "sealift.key.ring.problem";

@@ -138,7 +138,13 @@ public final class Coordinator implements AutoCloseable {
         AuditTrail.open(settings.audit(), coordinatorId, telemetry.registry(), ids, clock);
     this.audits = opened(new CoordinatorAudit(trail, KeyNames.of(view, CiphertextBlob::keyOf)));
     RemovedRegions removals = new RemovedRegions(files.removedRegions());
-    this.policy = settings.policy(removals.read());
+    this.policy =
+        new Policy(
+            settings.maxTargets(),
+            settings.runningPerRegion(),
+            settings.archiveAfter(),
+            settings.catalog(),
+            removals.before(settings.regions()));
     String servers = settings.kafka().bootstrapServers();
     this.regionTopics =
         opened(
@@ -293,11 +299,7 @@ public final class Coordinator implements AutoCloseable {
       mark.saw(claim.generation());
     }
     if (entity instanceof Region region) {
-      if (region.isRemoved()) {
-        agents.removed(region.region());
-      } else {
-        agents.added(region.region(), clock.instant());
-      }
+      agents.follow(region, clock.instant());
     }
     sender.seen(entity);
     operations.seen(entity);

@@ -12,11 +12,9 @@ import io.sealift.config.ExposedPort;
 import io.sealift.coordinator.account.OldSignature;
 import io.sealift.coordinator.api.ApiSettings;
 import io.sealift.coordinator.certificate.AuthoritySettings;
-import io.sealift.coordinator.job.Policy;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.CatalogPolicy.TagInheritance;
 import io.sealift.coordinator.rules.TransferRule;
-import io.sealift.coordinator.state.Region;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.telemetry.LogFormat;
@@ -292,16 +290,6 @@ public record CoordinatorSettings(
         Optional.empty(),
         Optional.empty(),
         AuditSettings.IN_LOG);
-  }
-
-  Policy policy(List<Region> removed) {
-    return new Policy(
-        maxTargets,
-        runningPerRegion,
-        archiveAfter,
-        catalog,
-        Stream.concat(removed.stream(), regions.stream().sorted().map(Region::configured))
-            .toList());
   }
 
   ApiSettings api() {

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.progress;
 
+import io.sealift.coordinator.state.Region;
 import io.sealift.copy.AgentName;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.AgentMessage;
@@ -41,6 +42,15 @@ public final class LiveAgents extends AgentRegistry {
   public synchronized boolean isAway(RegionId region, Instant now) {
     @Nullable Instant last = lastHeard.getOrDefault(region, firstHeard);
     return last != null && last.plus(ABSENCE).isBefore(now);
+  }
+
+  /** Takes each region in the journal. A removed one has no agents. */
+  public void follow(Region region, Instant now) {
+    if (region.isRemoved()) {
+      removed(region.region());
+    } else {
+      added(region.region(), now);
+    }
   }
 
   public boolean isAlive(AgentName agent, Instant now) {

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -36,6 +37,12 @@ public record RemovedRegions(Path directory) {
                       Region.Standing.REMOVED))
           .toList();
     }
+  }
+
+  /** Returns the removed regions, and then the configured ones. */
+  public List<Region> before(Set<RegionId> configured) throws IOException {
+    return Stream.concat(read().stream(), configured.stream().sorted().map(Region::configured))
+        .toList();
   }
 
   void add(Region region) throws IOException {

@@ -30,6 +30,7 @@ public final class ClusterGauges {
   private final RegionGauges regionGauges;
   private final HealthGauges healthGauges;
   private final RuleGauges ruleGauges;
+  private final LinkGauges linkGauges;
   private final UsageGauges usageGauges;
   private final AccessKeyGauges accessKeyGauges;
   private final TargetGauges targetGauges;
@@ -46,6 +47,7 @@ public final class ClusterGauges {
     this.regionGauges = new RegionGauges(agents, registry);
     this.healthGauges = new HealthGauges(registry);
     this.ruleGauges = new RuleGauges(registry);
+    this.linkGauges = new LinkGauges(agents, registry);
     this.usageGauges = new UsageGauges(registry);
     this.accessKeyGauges = new AccessKeyGauges(registry);
     this.targetGauges = new TargetGauges(progress, registry);
@@ -83,6 +85,7 @@ public final class ClusterGauges {
     regionGauges.refresh(view.regions(), view.read(RegionGauges::keys), now);
     healthGauges.refresh(view, now);
     ruleGauges.refresh(view, now);
+    linkGauges.refresh(view, now);
     usageGauges.refresh(view);
     accessKeyGauges.refresh(view, now);
     regionGauges.refreshKeyRings(view);

@@ -98,8 +98,9 @@ final class OpenApiTest {
       int status =
           api.sendRaw(o.method().toUpperCase(Locale.ROOT), target, NO_BODY, Map.of()).status();
       boolean isOpen = o.operation().path("security").isArray();
-      // What signs a browser in is open to its own pages.
-      int opened = o.path().equals("/v1/sessions") ? 403 : 200;
+      // What signs a browser in is open to its own pages. Joining needs a token in the body.
+      int opened =
+          o.path().equals("/v1/sessions") ? 403 : o.path().startsWith("/v1/join") ? 400 : 200;
       assertThat(status).as("%s %s", o.method(), o.path()).isEqualTo(isOpen ? opened : 401);
     }
   }

@@ -3,8 +3,6 @@ package io.sealift.coordinator.job;
 import static io.sealift.coordinator.job.TestCluster.ACME;
 import static io.sealift.coordinator.job.TestCluster.BOLD;
 import static io.sealift.coordinator.job.TestCluster.NORTH;
-import static io.sealift.coordinator.job.TestCluster.SOUTH;
-import static io.sealift.coordinator.job.TestCluster.WEST;
 import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,8 +12,12 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.FamilyCommand;
 import io.sealift.coordinator.command.FamilyCommand.VersionAction;
 import io.sealift.coordinator.command.ImportRequest;
+import io.sealift.coordinator.progress.LiveAgents;
+import io.sealift.coordinator.progress.ProgressAggregator;
+import io.sealift.coordinator.refusal.Refusal;
 import io.sealift.coordinator.rules.RuleCopies;
 import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.FamilyVersions;
@@ -23,6 +25,8 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.view.JobReader;
+import io.sealift.coordinator.view.TargetJson;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.KeyId;
@@ -37,7 +41,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** The family {@code acme/web} in a cluster whose regions have stores, and can be down or slow. */
 final class TestFamily {
@@ -65,7 +68,7 @@ final class TestFamily {
   void work() {
     do {
       for (int turn = 0; turn < 2; turn++) {
-        Stream.of(NORTH, SOUTH, WEST)
+        cluster.state.regions().stream()
             .filter(region -> !down.contains(region))
             .forEach(
                 region ->
@@ -298,5 +301,35 @@ final class TestFamily {
             any -> !down.contains(any),
             cluster.now);
     return ((RuleCopies.Blocked) copies.step(WEB.version(number), region)).reason();
+  }
+
+  /**
+   * Makes a request as an administrator, and lets the cluster work. Returns the refusal, or an
+   * empty text.
+   */
+  String administer(Command command) {
+    if (cluster.state.account(Account.FIRST_ADMINISTRATOR).isEmpty()) {
+      Account root =
+          new Account(
+              Account.FIRST_ADMINISTRATOR,
+              Account.Role.ADMINISTRATOR,
+              List.of(new Account.StoredAccessKey("ak-root", "sealed", true)),
+              cluster.now);
+      cluster.state.apply(root.key(), root);
+    }
+    CommandOutcome outcome = cluster.command(Account.FIRST_ADMINISTRATOR, command);
+    work();
+    return outcome.refusal().map(Refusal::text).orElse("");
+  }
+
+  /** Returns why a target waits, or an empty text. */
+  String waitingReason(TargetCopy target) {
+    return new JobReader(new ProgressAggregator(), new LiveAgents(), Duration.ZERO)
+        .job(cluster.state, ACME, target.jobId(), cluster.now).orElseThrow().targets().stream()
+            .filter(shown -> shown.region().equals(target.region()))
+            .flatMap(shown -> shown.waitingReason().stream())
+            .map(TargetJson.FailureJson::message)
+            .findFirst()
+            .orElse("");
   }
 }

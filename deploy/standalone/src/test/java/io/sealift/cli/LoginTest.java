@@ -33,6 +33,7 @@ class LoginTest {
             200, "{\"regions\":[{\"region\":\"north\",\"agents\":2,\"running\":1}]}"));
     coordinator.replies.put(
         "GET /v1/jobs", new FakeCoordinator.Reply(200, "{\"jobs\":[],\"total\":3}"));
+    coordinator.replies.put("GET /v1/links", new FakeCoordinator.Reply(200, "{}"));
   }
 
   @AfterEach

@@ -109,6 +109,7 @@ class VersionCommandsTest {
   @Test
   void statusWarnsOfAVersionThatNeedsItsUser() {
     reply("GET /v1/sessions/current", "{'accountId':'ci','role':'OPERATOR'}");
+    reply("GET /v1/links", "{}");
     reply("GET /v1/jobs", "{'jobs':[],'total':0}");
     reply(
         "GET /v1/families",

@@ -11,6 +11,7 @@ const AGAIN = 5000;
 /** The text for a problem that must be fixed before the copy. */
 function problemText(problem) {
   if (problem.code.startsWith('KEY_') && ['imageId', 'snapshotId'].includes(problem.field)) return t('problem.sourceKey');
+  if (problem.code === 'SOURCE_UNREACHABLE' || problem.message.includes('its hub')) return problem.message;
   if (problem.message.includes('needs another name')) return t('problem.otherKey');
   if (problem.code === 'CONFLICT' && problem.field.endsWith('keyId')) return t('problem.KEY_DISABLED');
   return knows('problem.' + problem.code) ? t('problem.' + problem.code) : failureText(problem);
@@ -33,6 +34,7 @@ function lineOf(parts) {
     tone: 'good',
     text: [
       data,
+      parts.find(({ route }) => route.length > 2)?.route.join(' → ') ?? parts.find(({ waitingReason }) => waitingReason)?.waitingReason,
       sum('estimatedSeconds') > 0 && t('plan.time.about', { time: duration(sum('estimatedSeconds')) }),
       place > 0 && t('plan.place', { n: place }),
     ].filter(Boolean).join(' · '),

@@ -49,7 +49,7 @@ function Below({ target, onControl }) {
 /** @param onControl runs an action for a region; absent if the account cannot change the job */
 export function Targets({ job, onControl }) {
   const columns = [
-    { id: 'name', label: t('region'), cell: ({ region }) => html`<span class="swatch" data-series=${job.targets.findIndex((each) => each.region === region) % 5}></span><span class="name">${region}</span>` },
+    { id: 'name', label: t('region'), cell: ({ region, via }) => html`<span class="swatch" data-series=${job.targets.findIndex((each) => each.region === region) % 5}></span><span class="name">${region}</span>${via && html` <span class="soft">${t('links.route', { region: via })}</span>`}` },
     { id: 'status', label: t('images.state'), isWide: true, cell: (target) => html`<${Doing} ...${target} name=${target.region} />${target.disks.length > 1 && target.state === 'CREATING' && html`<${Disks} target=${target} />`}` },
     ...(job.state === 'RUNNING' ? [
       { id: 'rate', label: t('job.rate'), align: 'end', cell: (target) => rateText(target.bytesPerSecond) },

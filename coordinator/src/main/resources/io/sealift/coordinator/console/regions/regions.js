@@ -11,6 +11,7 @@ import { usePolled } from '../parts/polled.js';
 import { Table } from '../parts/table.js';
 import { AddRegion } from './add.js';
 import { CertificateWarnings } from './certificates.js';
+import { Links } from './links.js';
 import { Scrubs } from './scrub.js';
 import { Usage } from './usage.js';
 
@@ -19,8 +20,8 @@ const PAUSE = 3000;
 const SCARCE = 0.1;
 
 async function load() {
-  const [{ regions }, { agents }] = await Promise.all([api.get('/v1/regions'), api.get('/v1/agents')]);
-  return { regions: regions.sort((one, other) => (one.region < other.region ? -1 : 1)), agents };
+  const [{ regions }, { agents }, { links }] = await Promise.all([api.get('/v1/regions'), api.get('/v1/agents'), api.get('/v1/links')]);
+  return { regions: regions.sort((one, other) => (one.region < other.region ? -1 : 1)), agents, links };
 }
 
 export function Regions({ view, narrow, session }) {
@@ -36,6 +37,7 @@ export function Regions({ view, narrow, session }) {
     ${!found.value && !found.failure && html`<${Loading} />`}
     ${shown && shown.length === 0 && html`<${Empty} title=${t('regions.none', { region: chosen || t('region.all') })}><p>${t('regions.none.next')}</p><//>`}
     ${shown && shown.length > 0 && html`<div class="section"><${RegionTable} regions=${shown} /></div>`}
+    ${shown && shown.length > 0 && html`<${Links} regions=${shown} all=${found.value.regions} links=${found.value.links} mayChange=${session.role === 'ADMINISTRATOR'} onChanged=${found.again} />`}
     ${shown && shown.length > 0 && html`<${Usage} regions=${shown.map(({ region }) => region)} mayChange=${session.role === 'ADMINISTRATOR'} />`}
     ${agents && agents.length > 0 && html`<section class="section"><h2>${t('regions.agents')}</h2>
       <${Table} caption=${t('regions.agents')} columns=${AGENTS()} rows=${agents} rowKey=${(agent) => agent.agentId} /></section>`}

@@ -1,12 +1,12 @@
 // The regions' checks for damage, and their settings.
 import { html, useState } from '../html.js';
-import { api } from '../api.js';
 import { days, duration, rate } from '../format.js';
 import { t } from '../i18n.js';
 import { Field, When } from '../parts/basics.js';
 import { Asking } from '../parts/dialog.js';
 import { Menu } from '../parts/menu.js';
 import { Table } from '../parts/table.js';
+import { changeRegion } from './settings.js';
 
 const MIB = 1048576;
 const DAY = 86400;
@@ -16,7 +16,7 @@ export function Scrubs({ regions, mayChange, onChanged }) {
   const menu = (region) => html`<${Menu} label=${t('actions.of', { name: region.region })} items=${[{ text: t('scrub.change'), onPress: () => setChosen(region) }]} />`;
   const columns = [...COLUMNS(), ...(mayChange ? [{ id: 'actions', label: t('actions'), cell: menu }] : [])];
   const change = async (settings) => {
-    await api.post('/v1/regions/' + encodeURIComponent(chosen.region), settings);
+    await changeRegion(chosen.region, settings);
     setChosen(null);
     onChanged();
   };

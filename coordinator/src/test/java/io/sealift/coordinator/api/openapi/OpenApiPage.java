@@ -178,7 +178,7 @@ public final class OpenApiPage {
           .put("type", "string")
           .put("format", "binary");
     }
-    if (route.equals("open") || route.equals("signIn")) {
+    if (route.startsWith("open") || route.equals("signIn")) {
       operation.putArray("security");
     }
     ObjectNode answers = operation.withObjectProperty("responses");

@@ -134,7 +134,7 @@ class ArchitectureTest {
             .resideInAPackage("io.sealift.coordinator.."));
   }
 
-  /** Only the commands that act as an agent, or create its certificates, may know it. */
+  /** Only the commands that act as an agent may know it. */
   @Test
   void theCommandLineDoesNotReachIntoTheAgent() {
     holds(
@@ -142,7 +142,7 @@ class ArchitectureTest {
             .that()
             .resideInAPackage("io.sealift.cli..")
             .and()
-            .resideOutsideOfPackages("io.sealift.cli.role", "io.sealift.cli.init")
+            .resideOutsideOfPackages("io.sealift.cli.role")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.sealift.agent.."));

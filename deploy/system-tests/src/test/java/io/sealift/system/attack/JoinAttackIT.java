@@ -1,6 +1,7 @@
 package io.sealift.system.attack;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpsConfigurator;
@@ -9,6 +10,8 @@ import io.sealift.authority.CertificateAuthority;
 import io.sealift.authority.CertificateDirectory;
 import io.sealift.authority.JoinToken;
 import io.sealift.authority.RoleCertificate;
+import io.sealift.copy.RegionId;
+import io.sealift.kafka.KafkaSettings;
 import io.sealift.protocol.StrictJson;
 import io.sealift.schedule.Schedule;
 import io.sealift.system.cluster.ClusterClient;
@@ -33,6 +36,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -66,7 +70,7 @@ class JoinAttackIT {
   JoinAttackIT(@TempDir Path work) throws Exception {
     this.work = work;
     disk = DiskImages.write(work.resolve("disk.raw"), 96, 45);
-    sites = new JoinedSites(work, LIFETIME.toSeconds() + "s");
+    sites = new JoinedSites(work, "127.0.0.1", LIFETIME.toSeconds() + "s");
     client = new ClusterClient(sites.login());
   }
 
@@ -265,5 +269,51 @@ class JoinAttackIT {
 
     DiskImages.assertSame(
         client.exportImage(client.imageOf(job, "south"), "south", work.resolve("back.raw")), disk);
+  }
+
+  @Test
+  @Order(4)
+  void aRemovedRegionGetsNoTaskKeyOrBlockAlsoWhenItsNameReturns() throws Exception {
+    sites
+        .terminal()
+        .here(
+            "image",
+            "copy",
+            "web",
+            "--region",
+            "north",
+            "--to",
+            "south",
+            "--name",
+            "resealed",
+            "--encrypt",
+            "--wait");
+    KafkaSettings stolen =
+        new KafkaSettings(
+            "127.0.0.1:" + sites.kafkaPort(),
+            RoleCertificate.clientProperties(southCertificate().directory()));
+    try (HostileSite thief = new HostileSite(stolen, new RegionId("south"))) {
+      Awaitility.await()
+          .atMost(ClusterClient.PATIENCE)
+          .ignoreExceptions()
+          .untilAsserted(thief::fetchBlock);
+      thief.fetchKey();
+      thief.readTask();
+      assertThat(sites.terminal().runHere("region", "remove", "south").err()).contains("only copy");
+
+      sites.terminal().here("region", "remove", "south", "--force");
+      assertLockedOut(thief);
+      sites.terminal().here(sites.on("new-south", sites.add("south")));
+      sites.start("new-south", AGENT);
+
+      client.awaitSucceeded(client.submit(ClusterClient.copy(image, "north", "south")));
+      assertLockedOut(thief);
+    }
+  }
+
+  private static void assertLockedOut(HostileSite thief) {
+    assertThatThrownBy(thief::readTask).isInstanceOf(AuthorizationException.class);
+    assertThatThrownBy(thief::fetchKey).hasMessageContaining("not registered");
+    assertThatThrownBy(thief::fetchBlock).hasMessageContaining("not registered");
   }
 }

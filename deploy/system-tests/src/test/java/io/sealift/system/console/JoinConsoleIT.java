@@ -2,6 +2,7 @@ package io.sealift.system.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.system.process.JoinedSites;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +12,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * "Add region" and the warnings about certificates, with a cluster of {@code sealift server init}.
+ * "Add region", links, hubs, calendars and the warnings about certificates, with a cluster of
+ * {@code sealift server init}.
  */
 @InBrowser
 class JoinConsoleIT {
@@ -19,7 +21,7 @@ class JoinConsoleIT {
   @RegisterExtension final ConsoleUsers users;
 
   JoinConsoleIT(@TempDir Path work) throws Exception {
-    sites = new JoinedSites(work, "20d");
+    sites = new JoinedSites(work, "127.0.0.1", "20d");
     users = new ConsoleUsers(sites.login()::endpoint);
   }
 
@@ -30,7 +32,7 @@ class JoinConsoleIT {
 
   @Test
   void theShownCommandJoinsAMachineAndCertificatesWithoutARenewalAreNamed() throws Exception {
-    sites.start(JoinedSites.SERVER, "kafka", "coordinator");
+    sites.start(JoinedSites.SERVER, "kafka", "coordinator", "region-agent");
     ConsoleUser user = users.come().open("#/regions").signedIn(sites.login().accessKey());
     user.button("Add region").click();
     user.page().fill("#join-region", "south");
@@ -41,10 +43,17 @@ class JoinConsoleIT {
 
     sites
         .terminal()
-        .here(sites.on("south", user.page().locator("dialog .command").last().textContent()));
+        .here(
+            sites.on(
+                "south",
+                user.page().locator("dialog .command").last().textContent()
+                    + " --set agent.advertised-block-port=1"));
     sites.start("south", "region-agent");
     user.page().getByText("The machine has joined").waitFor();
     assertThat(sites.terminal().runHere("status").out()).doesNotContain("certificate");
+
+    user.page().keyboard().press("Escape");
+    linksHubAndCalendar(user);
 
     Files.delete(sites.directory(JoinedSites.SERVER).resolve("tls/ca/ca.key"));
     user.page().reload();
@@ -54,5 +63,25 @@ class JoinConsoleIT {
         .contains(
             "of region south expires on",
             "the certificate of Kafka at 127.0.0.1:%d expires on".formatted(sites.kafkaPort()));
+  }
+
+  private void linksHubAndCalendar(ConsoleUser user) {
+    user.page().getByText("Closed: 127.0.0.1:1 (connection refused)").waitFor();
+    user.act(user.row("links-south"), "Change hub and bandwidth");
+    user.page().selectOption("#links-via", "north");
+    user.page().fill("#links-rate", "20");
+    user.button("Add a window").click();
+    user.page().fill("#links-zone", "Europe/Berlin");
+    user.examine("region-settings");
+    user.button("Save").click();
+    user.page().getByText("north (hub)").waitFor();
+    user.examine("region-links");
+
+    JsonNode south =
+        sites.terminal().here("region", "set", "south", "--during", "sun=off").at("/regions/0");
+    assertThat(south.path("via").asText()).isEqualTo("north");
+    assertThat(south.at("/calendar/maxBytesPerSecond").asLong()).isEqualTo(20 << 20);
+    assertThat(south.at("/calendar/zone").asText()).isEqualTo("Europe/Berlin");
+    user.page().getByText("sun: Off").waitFor();
   }
 }

@@ -166,7 +166,11 @@ class TwoSitesIT {
         "north.example",
         List.of(
             "sealift account key-create administrator --allow pull --region shop",
-            "sealift status | grep '10.0.0.3:910'"));
+            "sealift status | grep 'closed: 10.0.0.3:9102'",
+            "sealift image copy web --region shop --to north --name back --dry-run | grep 'north"
+                + " cannot reach shop at 10.0.0.3:9102'",
+            "sealift image copy web --region shop --to north --name back --wait --timeout 8s 2>&1 |"
+                + " grep 10.0.0.3:9102"));
     run(
         CLOSED,
         List.of(

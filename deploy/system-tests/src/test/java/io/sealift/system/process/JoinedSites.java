@@ -27,15 +27,15 @@ public final class JoinedSites implements AutoCloseable {
   private final Map<String, SealiftProcess> running = new HashMap<>();
 
   /** Writes the server's settings, and starts nothing. */
-  public JoinedSites(Path work, String certificateLifetime) throws IOException {
+  public JoinedSites(Path work, String host, String certificateLifetime) throws IOException {
     this.work = work;
     this.environment = Map.of("XDG_CONFIG_HOME", work.resolve("config").toString());
     this.terminal = new Terminal(work, environment);
     terminal.here(
         on(
             SERVER,
-            "server init --host 127.0.0.1 --region north --set coordinator.metrics-port=0 --set coordinator.port=%d --set broker.port=%d --set authority.certificate-lifetime=%s"
-                .formatted(apiPort, kafkaPort, certificateLifetime)));
+            "server init --host %s --region north --set coordinator.metrics-port=0 --set coordinator.port=%d --set broker.port=%d --set authority.certificate-lifetime=%s"
+                .formatted(host, apiPort, kafkaPort, certificateLifetime)));
   }
 
   /** Returns the words of a set-up command for a machine, with free ports for its agent. */
@@ -68,9 +68,10 @@ public final class JoinedSites implements AutoCloseable {
   }
 
   /** Starts a role, and returns at once. */
-  public SealiftProcess launch(String machine, String role) throws IOException {
+  public SealiftProcess launch(String machine, String role, String... wrapper) throws IOException {
     SealiftProcess process =
-        SealiftProcess.start(
+        SealiftProcess.startUnder(
+            List.of(wrapper),
             work,
             Map.of(),
             List.of(

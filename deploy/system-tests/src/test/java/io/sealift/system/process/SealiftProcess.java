@@ -43,17 +43,24 @@ public final class SealiftProcess implements AutoCloseable {
   /** Starts {@code sealift} with these arguments; its output goes to new files in the directory. */
   public static SealiftProcess start(
       Path outputs, Map<String, String> environment, List<String> arguments) {
-    return start(outputs, environment, "", MAIN, arguments);
+    return startUnder(List.of(), outputs, environment, arguments);
+  }
+
+  /** Starts the program through another one, for example {@code ip netns exec NAME}. */
+  static SealiftProcess startUnder(
+      List<String> wrapper, Path outputs, Map<String, String> environment, List<String> arguments) {
+    return start(wrapper, outputs, environment, "", MAIN, arguments);
   }
 
   /** Starts a main class of the tests, which may use the program's classes. */
   public static SealiftProcess startTestMain(
       Path outputs, Map<String, String> environment, Class<?> main, List<String> arguments) {
     String classes = main.getProtectionDomain().getCodeSource().getLocation().getPath();
-    return start(outputs, environment, ":" + classes, main.getName(), arguments);
+    return start(List.of(), outputs, environment, ":" + classes, main.getName(), arguments);
   }
 
   private static SealiftProcess start(
+      List<String> wrapper,
       Path outputs,
       Map<String, String> environment,
       String classes,
@@ -61,6 +68,7 @@ public final class SealiftProcess implements AutoCloseable {
       List<String> arguments) {
     // A build that runs in the background may have been told to ignore SIGINT, and hands that down.
     List<String> line = new ArrayList<>(List.of("env", "--default-signal=INT"));
+    line.addAll(wrapper);
     line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     line.addAll(List.of("-Xmx512m", "-XX:-UsePerfData", "-XX:+UseSerialGC"));
     line.addAll(QuickStart.options());

@@ -1,0 +1,106 @@
+package io.sealift.coordinator.certificate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.authority.CertificateAuthority;
+import io.sealift.coordinator.state.Region;
+import io.sealift.coordinator.state.TestRegions;
+import io.sealift.coordinator.view.ClusterView;
+import io.sealift.copy.AgentId;
+import io.sealift.copy.RegionId;
+import io.sealift.protocol.AgentMessage;
+import io.sealift.protocol.DirectiveMessage;
+import io.sealift.tls.Expiry;
+import io.sealift.tls.Pem;
+import io.sealift.tls.TlsCertificate;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ClusterCertificatesTest {
+  private static final RegionId SOUTH = new RegionId("south");
+  private static final Duration YEAR = Duration.ofDays(365);
+
+  private final ClusterView view = TestRegions.view(SOUTH);
+  private final AuthoritySettings own;
+  private final ClusterCertificates certificates;
+  private final CertificateAuthority foreign;
+  private Instant now = Instant.parse("2026-01-01T00:00:00Z");
+
+  ClusterCertificatesTest(@TempDir Path directory) throws IOException {
+    own = new AuthoritySettings(directory, YEAR, Optional.empty());
+    own.at(now).createAuthority();
+    foreign = new CertificateAuthority(CertificateAuthority.create("other", now, YEAR));
+    certificates = new ClusterCertificates(Optional.of(own), "kafka:9092", view, () -> now);
+  }
+
+  private X509Certificate issue(CertificateAuthority authority, String name) {
+    return authority.issue(name, List.of("a-host"), now, YEAR).certificate();
+  }
+
+  private List<X509Certificate> renewals(X509Certificate shown) throws InterruptedException {
+    List<X509Certificate> sent = new ArrayList<>();
+    certificates.heard(
+        new AgentMessage.CertificateHeld(new AgentId("south-1"), SOUTH, Pem.of(List.of(shown))));
+    certificates.renewAgents(
+        own,
+        message ->
+            sent.addAll(
+                Pem.certificates(
+                    "", ((DirectiveMessage.CertificateRenewed) message).certificate())));
+    return sent;
+  }
+
+  @Test
+  void afterAThirdTheSameKeyAndNamesAreSignedAgain() throws Exception {
+    X509Certificate old = issue(own.at(now).authority(), "agent-south");
+    now = now.plus(Duration.ofDays(121));
+    assertThat(renewals(old)).isEmpty();
+    now = now.plus(Duration.ofDays(1));
+
+    X509Certificate renewed = renewals(old).get(0);
+
+    assertThat(Expiry.of(renewed)).isEqualTo(now.plus(YEAR));
+    assertThat(renewed.getPublicKey()).isEqualTo(old.getPublicKey());
+    assertThat(TlsCertificate.hostsOf(renewed)).containsExactly("a-host");
+  }
+
+  @Test
+  void otherRolesAuthoritiesAndRemovedRegionsGetNothing() throws Exception {
+    CertificateAuthority authority = own.at(now).authority();
+    List<X509Certificate> wrong =
+        List.of(
+            issue(authority, "admin"),
+            issue(authority, "agent-north"),
+            issue(foreign, "agent-south"));
+    X509Certificate right = issue(authority, "agent-south");
+    now = now.plus(Duration.ofDays(200));
+
+    for (X509Certificate shown : wrong) {
+      assertThat(renewals(shown)).isEmpty();
+    }
+    for (Region region :
+        List.of(Region.configured(SOUTH).removed(), new Region(SOUTH, 2, Region.Standing.ADDED))) {
+      view.apply(region.key(), region);
+      assertThat(renewals(right)).isEmpty();
+    }
+  }
+
+  @Test
+  void theWarningBeginsThirtyDaysBeforeTheEnd() throws Exception {
+    assertThat(renewals(issue(foreign, "agent-south"))).isEmpty();
+    now = now.plus(Duration.ofDays(334));
+    assertThat(certificates.list())
+        .singleElement()
+        .matches(found -> !found.needsUser() && !found.renews());
+    now = now.plus(Duration.ofDays(2));
+    assertThat(certificates.list()).singleElement().matches(CertificateJson::needsUser);
+  }
+}

@@ -1,0 +1,124 @@
+package io.sealift.coordinator.job;
+
+import static io.sealift.coordinator.job.TestCluster.ACME;
+import static io.sealift.coordinator.job.TestCluster.NORTH;
+import static io.sealift.coordinator.job.TestCluster.SOUTH;
+import static io.sealift.coordinator.job.TestCluster.WEST;
+import static io.sealift.coordinator.job.TestCluster.to;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.command.RegionCommand;
+import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Region;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TestRegions;
+import io.sealift.coordinator.view.RestoreJson;
+import io.sealift.copy.RegionId;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Adding and removing regions. */
+class RegionsTest {
+  private static final RegionId EAST = new RegionId("east");
+
+  private final TestFamily web = new TestFamily();
+  private final TestCluster cluster = web.cluster;
+  private final Image image = web.imported();
+
+  private String remove(RegionId region, boolean force) {
+    return web.administer(new RegionCommand.RemoveRegion(region.value(), force));
+  }
+
+  @Test
+  void aRuleForAllRegionsFillsANewOne() {
+    web.set(TestRule.to().all());
+    assertThat(web.refusal(new RegionCommand.AddRegion(EAST))).contains("administrator");
+
+    web.administer(new RegionCommand.AddRegion(EAST));
+    web.pass(Replicator.PAUSE);
+
+    assertThat(web.availableIn(EAST)).containsExactly(1);
+  }
+
+  @Test
+  void theOnlyCopyNeedsForceAndTheLastRegionStays() {
+    web.slow.add(SOUTH);
+    TargetCopy running = web.copied("web", to(SOUTH));
+    assertThat(remove(NORTH, false)).contains("only copy of web:1");
+
+    assertThat(remove(NORTH, true)).isEmpty();
+
+    assertThat(cluster.state.image(image.imageId())).isEmpty();
+    assertThat(cluster.again(running).state()).asString().contains("region north-1 was removed");
+    assertThat(remove(SOUTH, false)).isEmpty();
+    assertThat(remove(WEST, true)).contains("last region");
+  }
+
+  @Test
+  void onlyHistoryNamesARemovedRegionAndItsStoreGetsNoTask() {
+    cluster.key(ACME, SOUTH);
+    web.set(TestRule.to(SOUTH, WEST));
+    web.administer(TestRegions.set(SOUTH, "'maxBytesPerSecond':100000,'scrubEverySeconds':0"));
+    web.slow.add(SOUTH);
+    web.imported();
+    cluster.tasks.clear();
+
+    assertThat(remove(SOUTH, false)).isEmpty();
+    web.pass(Duration.ofHours(1));
+
+    assertThat(cluster.tasks).isEmpty();
+    assertThat(web.latest()).isEqualTo(2);
+    assertThat(cluster.state.entities().values())
+        .filteredOn(entity -> entity.toString().contains(SOUTH.value()))
+        .extracting(entity -> entity.key().replaceFirst("/.*", ""))
+        .isSubsetOf("region", "job", "target", "target-history", "operation", "version");
+  }
+
+  @Test
+  void noSettingBringsARegionBackAndItsNameGetsAnotherUser() {
+    remove(SOUTH, false);
+    cluster.takeOver(cluster.policy);
+    assertThat(cluster.state.regions()).doesNotContain(SOUTH);
+
+    web.administer(new RegionCommand.AddRegion(SOUTH));
+
+    assertThat(Region.active(cluster.state, SOUTH).map(Region::principal))
+        .contains("agent-south-1.2");
+  }
+
+  @Test
+  void aRemovalAfterTheBackupIsRepeated() {
+    web.copied("web", to(SOUTH));
+    web.stores.backUp();
+    web.stores.restore();
+
+    cluster.takeOver(
+        new Policy(
+            5,
+            5,
+            Duration.ofDays(30),
+            CatalogPolicy.DEFAULTS,
+            List.of(Region.configured(SOUTH).removed(), Region.configured(SOUTH))));
+
+    assertThat(cluster.state.regions()).containsExactly(NORTH, WEST);
+    assertThat(web.availableIn(SOUTH)).isEmpty();
+  }
+
+  @Test
+  void anAddedRegionOfABackupWaitsForTheConfirmation() {
+    web.administer(new RegionCommand.AddRegion(EAST));
+    web.down.add(EAST);
+    web.stores.backUp();
+    web.stores.restore();
+    assertThat(RestoreJson.of(cluster.state).suspendedRegions()).containsExactly(EAST);
+
+    assertThat(web.administer(new Command.ConfirmRestore(List.of("region:east")))).isEmpty();
+
+    assertThat(cluster.state.regions()).doesNotContain(EAST);
+    assertThat(Restore.of(cluster.state)).isEmpty();
+  }
+}

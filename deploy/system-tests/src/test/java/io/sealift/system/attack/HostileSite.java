@@ -1,0 +1,143 @@
+package io.sealift.system.attack;
+
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.sealift.agent.certificate.ServerCertificate;
+import io.sealift.agent.grant.GrantKeyPair;
+import io.sealift.agent.grant.SourceClient;
+import io.sealift.agent.intake.KafkaReporter;
+import io.sealift.agent.transfer.AgentSigner;
+import io.sealift.agent.transfer.BlockClient;
+import io.sealift.agent.transfer.SegmentBody;
+import io.sealift.copy.AgentId;
+import io.sealift.copy.FailureException;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.StopSignal;
+import io.sealift.http.BlockConnection;
+import io.sealift.http.ByteRange;
+import io.sealift.kafka.KafkaSettings;
+import io.sealift.kafka.Topics;
+import io.sealift.protocol.AgentMessage;
+import io.sealift.protocol.AgentMessage.AgentRegistered;
+import io.sealift.protocol.JsonMessageCodec;
+import io.sealift.protocol.MessageFormatException;
+import io.sealift.protocol.SourceSnapshot;
+import io.sealift.protocol.TaskMessage;
+import io.sealift.telemetry.Traces;
+import io.sealift.ticket.TicketVerifier;
+import java.nio.ByteBuffer;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * An attacker with a site's certificate. It poses as an agent, keeps a task's tickets, and obeys no
+ * directive.
+ */
+final class HostileSite implements AutoCloseable {
+  private static final AgentId ID = new AgentId("thief");
+
+  private final RegionId region;
+  private final KafkaConsumer<String, byte[]> consumer;
+  private final AgentSigner signer = new AgentSigner(ID, new TicketVerifier(Clock.systemUTC()));
+  private final GrantKeyPair keys = GrantKeyPair.generate();
+  private final ServerCertificate certificate = ServerCertificate.create(ID, Clock.systemUTC());
+  private final BlockClient blocks =
+      new BlockClient(signer, BlockConnection.Timeouts.DEFAULT, new SimpleMeterRegistry());
+  private final TaskMessage.CopySegment task;
+  private final AgentRegistered source;
+
+  /** The region's last segment task must be of a resealed copy. */
+  HostileSite(KafkaSettings kafka, RegionId region) throws MessageFormatException {
+    this.region = region;
+    consumer = new KafkaConsumer<>(kafka.consumer());
+    task = last(Topics.copyTasks(region), TaskMessage.class, TaskMessage.CopySegment.class);
+    source = last(Topics.addresses(disk().region()), AgentMessage.class, AgentRegistered.class);
+    try (KafkaReporter reporter = new KafkaReporter(kafka, region)) {
+      reporter.announce(
+          new AgentRegistered(
+              ID,
+              region,
+              source.store(),
+              "1",
+              source.blockEndpoint(),
+              source.controlEndpoint(),
+              certificate.sha256(),
+              Base64.getEncoder().encodeToString(keys.publicKey()),
+              signer.publicKey(),
+              0,
+              0,
+              0,
+              0,
+              "none",
+              0,
+              Instant.now()));
+    }
+  }
+
+  private SourceSnapshot disk() {
+    return task.snapshot().source().orElseThrow();
+  }
+
+  private <M, T extends M> T last(String topic, Class<M> family, Class<T> type)
+      throws MessageFormatException {
+    TopicPartition partition = new TopicPartition(topic, 0);
+    consumer.assign(List.of(partition));
+    consumer.seekToBeginning(List.of(partition));
+    long end = consumer.endOffsets(List.of(partition)).getOrDefault(partition, 0L);
+    List<M> all = new ArrayList<>();
+    while (consumer.position(partition) < end) {
+      for (ConsumerRecord<String, byte[]> record : consumer.poll(Duration.ofMillis(200))) {
+        if (record.value() != null) {
+          all.add(JsonMessageCodec.of(family).decode(record.value()));
+        }
+      }
+    }
+    return all.stream()
+        .filter(type::isInstance)
+        .map(type::cast)
+        .reduce((earlier, later) -> later)
+        .orElseThrow();
+  }
+
+  void readTask() throws MessageFormatException {
+    TaskMessage unused = last(Topics.copyTasks(region), TaskMessage.class, TaskMessage.class);
+  }
+
+  void fetchKey() throws FailureException {
+    new SourceClient(signer, keys, certificate.keyManagers())
+        .request(
+            source,
+            task.grantTicket().orElseThrow(),
+            disk().sealId(),
+            new Traces().begin(),
+            StopSignal.NONE)
+        .close();
+  }
+
+  /** Keeps its connection for the next call. */
+  void fetchBlock() throws FailureException {
+    try (SegmentBody body =
+        blocks.pull(
+            source,
+            new BlockClient.Pull(
+                disk().snapshotId(),
+                task.segment(),
+                List.of(new ByteRange(0, 16)),
+                task.pullTicket()),
+            StopSignal.NONE)) {
+      body.readFully(ByteBuffer.allocate(16));
+    }
+  }
+
+  @Override
+  public void close() {
+    blocks.close();
+    consumer.close();
+  }
+}

@@ -1,0 +1,218 @@
+package io.sealift.system.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.sealift.cli.client.ClientSettings;
+import io.sealift.protocol.StrictJson;
+import io.sealift.system.cluster.ClusterClient;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Counts the bytes of hubs and calendars on the wire. Each agent has its own network, with packets
+ * of 1500 bytes.
+ */
+@EnabledIfSystemProperty(
+    named = "sealift.long",
+    matches = "true",
+    disabledReason = "runs with -Dsealift.long=true")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class SiteTrafficIT {
+  private static final long OWN = ProcessHandle.current().pid();
+  private static final String BRIDGE = "sl" + OWN;
+  private static final String NET = "198.19.%d.".formatted(OWN % 256);
+  private static final List<String> REGIONS =
+      List.of("source", "hub", "shop-1", "shop-2", "shop-3", "shop-4");
+  private static final int MIB = 1 << 20;
+
+  private Path work;
+  private JoinedSites sites;
+
+  private record Sample(long nanos, long bytes) {
+    double rateSince(Sample earlier) {
+      return (bytes - earlier.bytes) * 1e9 / (nanos - earlier.nanos);
+    }
+  }
+
+  private static String port(String region) {
+    return BRIDGE + "-" + REGIONS.indexOf(region);
+  }
+
+  @BeforeAll
+  void start(@TempDir Path directory) throws IOException {
+    assumeTrue(Shell.exitCode("ip", "netns", "add", BRIDGE) == 0, "only root can create networks");
+    work = directory;
+    // The bridge has its own network, because Docker lets this machine forward nothing.
+    Shell.run(
+        "sh",
+        "-ec",
+"""
+ip -n $0 link add switch up type bridge
+ip link add $0 up type veth peer server netns $0
+ip -n $0 link set server up master switch
+ip address add $1/24 dev $0
+""",
+        BRIDGE,
+        NET + 1);
+    sites = new JoinedSites(work, NET + 1, "365d");
+    sites.start(JoinedSites.SERVER, "kafka", "coordinator");
+    for (String region : REGIONS) {
+      String address = NET + (REGIONS.indexOf(region) + 2);
+      Shell.run(
+          "sh",
+          "-ec",
+"""
+ip netns add $0
+ip -n $1 link add $0 up master switch type veth peer eth0 netns $0
+ip -n $0 address add $2/24 dev eth0
+ip -n $0 link set eth0 up gso_max_segs 1
+ip -n $0 link set lo up
+""",
+          port(region),
+          BRIDGE,
+          address);
+      sites.terminal().here(sites.on(region, sites.add(region) + " --host " + address));
+      sites
+          .launch(region, "region-agent", "ip", "netns", "exec", port(region))
+          .awaitLine(SealiftProcess.READY);
+    }
+  }
+
+  @AfterAll
+  void stop() {
+    Optional.ofNullable(sites).ifPresent(JoinedSites::close);
+    REGIONS.forEach(region -> Shell.exitCode("ip", "netns", "delete", port(region)));
+    Shell.exitCode("ip", "netns", "delete", BRIDGE);
+  }
+
+  /** The bridge's side of the cable: its "rx" is what the region has sent. */
+  private static Sample count(String region, String direction) throws IOException {
+    Process reader =
+        new ProcessBuilder("ip", "-n", BRIDGE, "-json", "-stats", "link", "show", port(region))
+            .start();
+    long bytes =
+        StrictJson.mapper()
+            .readTree(reader.getInputStream())
+            .requiredAt("/0/stats64/%s/bytes".formatted(direction))
+            .asLong();
+    return new Sample(System.nanoTime(), bytes);
+  }
+
+  private void sealift(String line) {
+    sites.terminal().here(line.split(" ", -1));
+  }
+
+  private long sentFor(String name, String targets) throws IOException {
+    sealift(
+        "image import %s --region source --name %s"
+            .formatted(DiskImages.write(work.resolve("disk.raw"), 192, name.hashCode()), name));
+    long before = count("source", "rx").bytes();
+    sealift("image copy %s --to %s --wait --timeout 2m".formatted(name, targets));
+    return count("source", "rx").bytes() - before;
+  }
+
+  @Test
+  void theSourceSendsOneCopyForFiveRegions() throws IOException {
+    sealift("region set hub --max-rate none --during none");
+    sealift("region set shop-1,shop-2,shop-3,shop-4 --via hub");
+
+    double ratio =
+        (double) sentFor("five", "hub,shop-1,shop-2,shop-3,shop-4") / sentFor("one", "hub");
+
+    System.out.printf("figure: five regions cost the source %.3f copies%n", ratio);
+    assertThat(ratio).isBetween(0.95, 1.05);
+  }
+
+  @Test
+  void tenJobsOfThreeAccountsKeepTheRegionsRate() throws Exception {
+    sealift("region set hub --max-rate off");
+    Map<String, ClusterClient> jobs = tenJobs();
+    ZonedDateTime edge =
+        ZonedDateTime.now(ZoneOffset.UTC).plusSeconds(95).truncatedTo(ChronoUnit.MINUTES);
+    sealift(
+        "region set hub --max-rate 6MiB --during %s-%s=2MiB"
+            .formatted(edge.toLocalTime(), edge.toLocalTime().plusHours(1)));
+
+    assertRate("before the window", samplesUntil(edge), 6 * MIB);
+    List<Sample> window = samplesUntil(edge.plusSeconds(35));
+    assertRate(
+        "from 5 s after its start",
+        window.stream().filter(sample -> sample.nanos() - window.get(0).nanos() >= 5e9).toList(),
+        2 * MIB);
+    sealift("region set hub --max-rate none --during none");
+    jobs.forEach((job, client) -> client.awaitSucceeded(job));
+  }
+
+  /** Half of them are compressed. */
+  private Map<String, ClusterClient> tenJobs() throws Exception {
+    ClientSettings login = sites.login();
+    List<ClusterClient> accounts = new ArrayList<>();
+    for (String name : List.of("ann", "ben", "cat")) {
+      accounts.add(
+          new ClusterClient(
+              new ClientSettings(
+                  login.endpoint(),
+                  new ClusterClient(login).createAccount(name, "OPERATOR"),
+                  login.authorities())));
+    }
+    Map<String, ClusterClient> jobs = new HashMap<>();
+    for (int number = 0; number < 10; number++) {
+      ClusterClient client = accounts.get(number % accounts.size());
+      String image =
+          client.importImage(
+              "source", "image-" + number, DiskImages.write(work.resolve("disk.raw"), 120, number));
+      jobs.put(
+          client.submit(
+              ClusterClient.copy(image, "source", "hub")
+                  .put("transfer", number % 2 == 0 ? "auto" : "plain")),
+          client);
+    }
+    return jobs;
+  }
+
+  private static List<Sample> samplesUntil(ZonedDateTime end) {
+    List<Sample> samples = new CopyOnWriteArrayList<>();
+    Awaitility.await()
+        .forever()
+        .until(() -> samples.add(count("hub", "tx")) && Instant.now().isAfter(end.toInstant()));
+    return samples;
+  }
+
+  private static void assertRate(String when, List<Sample> samples, long limit) {
+    double average = samples.get(samples.size() - 1).rateSince(samples.get(0)) / limit;
+    double highest =
+        samples.stream()
+            .flatMap(
+                first ->
+                    samples.stream()
+                        .filter(last -> last.nanos() - first.nanos() >= 10e9)
+                        .limit(1)
+                        .map(last -> last.rateSince(first) / limit))
+            .max(Comparator.naturalOrder())
+            .orElseThrow();
+    System.out.printf(
+        "figure: %s: %.1f %% on average, at most %.1f %% in 10 s%n",
+        when, 100 * average, 100 * highest);
+    assertThat(average).as(when).isGreaterThanOrEqualTo(0.9);
+    assertThat(highest).as(when).isLessThanOrEqualTo(1.05);
+  }
+}

@@ -1,0 +1,119 @@
+package io.sealift.agent.link;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.agent.transfer.SourceAgents;
+import io.sealift.copy.AgentId;
+import io.sealift.copy.AgentName;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.StoreId;
+import io.sealift.protocol.AgentMessage.AgentRegistered;
+import io.sealift.protocol.AgentRegistry;
+import io.sealift.protocol.Endpoint;
+import io.sealift.protocol.LinkProbe;
+import io.sealift.protocol.StoreIdentity;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class LinkProbesTest {
+  private static final RegionId NORTH = new RegionId("north");
+  private static final RegionId SOUTH = new RegionId("south");
+
+  private final AgentRegistry agents = new AgentRegistry();
+  private final List<AgentRegistered> probed = new ArrayList<>();
+  private Instant now = Instant.EPOCH;
+
+  private AgentRegistered heard(RegionId region, int number, int port) {
+    Endpoint endpoint = new Endpoint("127.0.0.1", port);
+    AgentRegistered agent =
+        new AgentRegistered(
+            new AgentId("agent-" + number),
+            region,
+            new StoreIdentity(new StoreId("st-1"), Optional.empty()),
+            "1",
+            endpoint,
+            endpoint,
+            "of-" + number,
+            "",
+            "",
+            1,
+            1,
+            1,
+            1,
+            "none",
+            0,
+            now);
+    agents.heard(agent, now);
+    return agent;
+  }
+
+  /** Returns how many probes all agents of the south make in a minute. */
+  private int probesOf(int agentsPerRegion, Optional<String> problem) {
+    List<LinkProbes> all = new ArrayList<>();
+    for (int number = 0; number < agentsPerRegion; number++) {
+      heard(NORTH, number, 1);
+      heard(new RegionId("not-needed"), number, 1);
+      all.add(
+          new LinkProbes(
+              heard(SOUTH, number, 1).name(),
+              new SourceAgents(agents, () -> now),
+              NORTH::equals,
+              region -> Optional.empty()));
+    }
+    for (int second = 0; second < 60; second += 2) {
+      all.forEach(
+          probes ->
+              probes.check(
+                  agent -> {
+                    probed.add(agent);
+                    return new LinkProbe(
+                        agent.region(),
+                        agent.certificateSha256(),
+                        agent.blockEndpoint(),
+                        problem,
+                        0,
+                        Optional.empty());
+                  },
+                  Runnable::run));
+      now = now.plusSeconds(2);
+    }
+    return probed.size();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3, 100})
+  void anOpenLinkCostsTheSameWithAnyNumberOfAgents(int count) {
+    assertThat(probesOf(count, Optional.empty())).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 100})
+  void aClosedLinkIsTriedAtThreeAgents(int count) {
+    assertThat(probesOf(count, Optional.of("no answer"))).isEqualTo(18);
+  }
+
+  @Test
+  void aRemovedRegionHasNoAgentsAndItsOldOnesNeverReturn() {
+    AgentName old = heard(NORTH, 1, 1).name();
+    agents.removed(NORTH);
+    assertThat(probesOf(1, Optional.empty())).isZero();
+
+    agents.added(NORTH, now);
+
+    assertThat(agents.find(old)).isEmpty();
+    assertThat(agents.find(heard(NORTH, 2, 1).name())).isPresent();
+  }
+
+  @Test
+  void aClosedPortIsNamed() {
+    LinkProbe probe = PortProbe.of(heard(NORTH, 1, 1));
+
+    assertThat(probe.address()).hasToString("127.0.0.1:1");
+    assertThat(probe.problem()).contains("connection refused");
+  }
+}
