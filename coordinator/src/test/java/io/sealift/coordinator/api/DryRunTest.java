@@ -58,7 +58,7 @@ final class DryRunTest extends WithApi {
             {"dryRun":true,"targets":[{"region":"east","present":false,"bytes":17,"queuePlace":3,\
             "mode":"RESEALED","keyId":"alias/acs/ecs","baseId":"m-old","estimatedTransferBytes":5,\
             "estimatedSeconds":4,"estimatedFullSeconds":14,"storeFreeBytes":50,\
-            "keyCheck":"UNANSWERED"}]}\
+            "keyCheck":"UNANSWERED","route":[]}]}\
             """);
     assertThat(api.engine.sent()).isEmpty();
   }

@@ -17,5 +17,5 @@ function Warning({ holder, region, expiresAt, renews }) {
 export function CertificateWarnings() {
   const { value } = usePolled(() => api.get('/v1/certificates'), 'certificates', () => PAUSE);
   const ending = (value?.certificates || []).filter(({ needsUser }) => needsUser);
-  return ending.length > 0 && html`<${Alert} kind="warn">${ending.map((certificate) => html`<${Warning} key=${certificate.holder} ...${certificate} />`)}<//>`;
+  return ending.length > 0 && html`<${Alert} kind="warn"><div>${ending.map((certificate) => html`<${Warning} key=${certificate.holder} ...${certificate} />`)}</div><//>`;
 }

@@ -39,7 +39,7 @@ export function ReceiveSettings({ region, via, calendar, hubs, onClose, onChange
       <${Field} id=${'hours-' + id} label=${t('links.hours')}><input id=${'hours-' + id} name="hours" required defaultValue=${hours} /><//>
       <${Field} id=${'rate-' + id} label="MiB/s"><input id=${'rate-' + id} name="windowRate" type="number" min="0" step="any" required defaultValue=${bytesPerSecond / MIB} /><//>
       <button type="button" class="quiet" onClick=${() => setWindows(windows.filter((each) => each.id !== id))}>${t('links.remove')}</button></div>`)}
-    <p><button type="button" onClick=${add}>${t('links.add')}</button></p>
+    <p class="field"><button type="button" onClick=${add}>${t('links.add')}</button></p>
     ${windows.length > 0 && html`<${Field} id="links-zone" label=${t('links.zone')}><input id="links-zone" name="zone" list="zones" required defaultValue=${calendar.zone} />
       <datalist id="zones">${Intl.supportedValuesOf('timeZone').map((zone) => html`<option key=${zone} value=${zone} />`)}</datalist><//>`}<//>`;
 }
