@@ -36,7 +36,7 @@ final class AccessRules {
   /**
    * Returns the rules of all roles.
    *
-   * @param users of the regions whose agents get access
+   * @param users of the regions that get access
    */
   static Set<AclBinding> of(Collection<RegionId> regions, Map<RegionId, String> users) {
     AccessRules access = new AccessRules();

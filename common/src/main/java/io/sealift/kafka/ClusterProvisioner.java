@@ -118,6 +118,19 @@ public record ClusterProvisioner(KafkaSettings kafka) {
     }
   }
 
+  /** Returns the users that have the access of a region's agents. */
+  public List<String> agents() throws IOException, InterruptedException {
+    try (Admin admin = Admin.create(kafka.admin())) {
+      return present(admin).stream()
+          .filter(rule -> rule.pattern().name().equals(Topics.DIRECTIVES))
+          .map(ClusterProvisioner::userOf)
+          .filter(user -> user.startsWith(Principals.AGENTS))
+          .toList();
+    } catch (KafkaException e) {
+      throw new IOException("cannot read access rules: " + e.getMessage(), e);
+    }
+  }
+
   private static String userOf(AclBinding rule) {
     return rule.entry().principal().replaceFirst("^" + AccessRules.user(""), "");
   }

@@ -20,16 +20,16 @@ public final class Principals {
   /** The operator, one of the brokers' {@code super.users}. */
   public static final String ADMIN = "admin";
 
+  /** How the names of all agents start. */
+  static final String AGENTS = "agent-";
+
   private Principals() {}
 
   public static String agent(RegionId region) {
-    return "agent-" + region;
+    return AGENTS + region;
   }
 
-  /**
-   * The agents of a region that was added for the n-th time. So certificates of a removed region
-   * open nothing.
-   */
+  /** The agents of one generation of a region. So certificates of a removed region open nothing. */
   public static String agent(RegionId region, int generation) {
     return agent(region) + (generation == 1 ? "" : "." + generation);
   }

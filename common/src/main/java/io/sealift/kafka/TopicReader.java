@@ -118,7 +118,7 @@ public final class TopicReader implements AutoCloseable {
   }
 
   /**
-   * Starts to read topics whose names may change. A change is noticed within two seconds.
+   * Starts to read a changing list of topics. A change is noticed within two seconds.
    *
    * @param since the time of the first record; empty for the beginning
    */

@@ -76,7 +76,7 @@ public class AgentRegistry {
         });
   }
 
-  /** From now on, the region has no agents, whatever they send. */
+  /** From now on, the region has no agents. */
   public synchronized void removed(RegionId region) {
     admitted.put(region, Instant.MAX);
   }

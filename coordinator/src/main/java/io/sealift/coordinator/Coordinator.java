@@ -153,7 +153,8 @@ public final class Coordinator implements AutoCloseable {
                 settings.authority().flatMap(own -> own.kafkaAdmin(servers)),
                 (short) settings.replicationFactor(),
                 view,
-                removals));
+                removals,
+                clock));
     this.certificates = opened(new ClusterCertificates(settings.authority(), servers, view, clock));
   }
 
@@ -283,7 +284,7 @@ public final class Coordinator implements AutoCloseable {
         return;
       }
     }
-    // The next owner adds a new region of the settings. A standby would wait for ever.
+    // The next owner adds a new region of the settings. A standby must not wait for that.
     Retries retries = new Retries(Backoff.NEARBY, settings.sessionTimeout().multipliedBy(2));
     while (!view.regions().containsAll(regions) && !retries.isOver()) {
       retries.pause();

@@ -11,7 +11,7 @@ import io.sealift.copy.Generation;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Refuses to start a coordinator whose files or settings do not fit the journal. */
+/** Refuses to start a coordinator if its files or settings do not fit the journal. */
 record StartChecks(
     CoordinatorSettings settings, ClusterView view, JournalMark mark, SecretSealer sealer) {
   void run() throws IOException {

@@ -162,7 +162,7 @@ public final class RegionAgent implements AutoCloseable {
   }
 
   /**
-   * Starts an agent and returns when it takes tasks. Waits up to a minute for Kafka and its topics.
+   * Starts an agent and returns when it takes tasks. Waits some minutes for Kafka and its topics.
    *
    * @throws StoreException if the directory does not hold the region's store, or another agent with
    *     this id is running
@@ -206,6 +206,7 @@ public final class RegionAgent implements AutoCloseable {
   }
 
   private void join(RegionAgentSettings settings) throws StoreException, KmsException {
+    new ShareGroup(settings.region()).configure(settings.kafka());
     TopicReader control =
         reading(
             TopicReader.fromBeginning(
@@ -225,7 +226,7 @@ public final class RegionAgent implements AutoCloseable {
         reading(
             TopicReader.fromBeginningOfAll(
                 settings.kafka(), Topics.ALL_ADDRESSES, health, services.agentListener()));
-    new ShareGroup(settings.region()).configure(settings.kafka());
+
     // Read the directives topic first: a task of a cancelled target must not start, and a ticket is
     // valid only if its signer's key is known.
     awaitCaughtUp(control, Topics.DIRECTIVES);

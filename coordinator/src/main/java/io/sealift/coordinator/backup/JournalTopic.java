@@ -153,7 +153,7 @@ public record JournalTopic(KafkaSettings settings) {
    * Deletes the journal and creates an empty one. Also creates all missing topics and access rules,
    * as a new Kafka needs them. This needs the rights of a super user.
    *
-   * @param allowed the configured regions among them, whose agents get access at once
+   * @param allowed the configured regions among them, which get access at once
    */
   public void recreate(Collection<RegionId> regions, Collection<RegionId> allowed, short replicas)
       throws IOException, InterruptedException {

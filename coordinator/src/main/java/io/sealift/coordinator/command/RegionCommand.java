@@ -5,8 +5,12 @@ import java.util.List;
 
 /** The commands about regions. Only for administrators. Outcome: the regions. */
 public sealed interface RegionCommand extends Command {
-  /** Adds a region, unless it exists. Its topics must exist. */
-  record AddRegion(RegionId region) implements RegionCommand {}
+  /**
+   * Adds a region, unless it exists. Its topics must exist.
+   *
+   * @param generation the lowest one that it may get
+   */
+  record AddRegion(RegionId region, int generation) implements RegionCommand {}
 
   /**
    * Removes a region with its images and keys.

@@ -183,6 +183,8 @@ final class EngineInputs {
     AgentMessage message = agents.decode(record);
     if (message instanceof AgentMessage.StoreOffered offer) {
       decider.storeOffered(changes, offer, now);
+    } else if (message instanceof AgentMessage.LinksProbed links) {
+      decider.roster().probed(links);
     } else if (message instanceof AgentMessage.AgentRegistered registered
         // After a pause, the topic contains registrations of agents that stopped long ago.
         && recordAge.toSeconds() <= AgentMessage.SILENCE_SECONDS

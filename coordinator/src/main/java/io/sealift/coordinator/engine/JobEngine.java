@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -270,11 +269,9 @@ public final class JobEngine implements AutoCloseable {
     }
 
     void run() throws JournalLostException {
-
       try {
-        while (!isClosing()) {
+        while (!isClosing() && followsRegions()) {
           turnedAtNanos = System.nanoTime();
-          followRegions();
           beginAnew();
           behind |= System.nanoTime() - polledAtNanos > PAUSE_NANOS;
           ConsumerRecords<String, byte[]> records = waits.poll(() -> fetches.poll(consumer, POLL));
@@ -331,14 +328,20 @@ public final class JobEngine implements AutoCloseable {
           .log("engine claimed");
     }
 
-    private void followRegions() {
+    // A removal ends the session. Its producer would keep the ids of the deleted topics, and could
+    // commit no offsets if the name returns.
+    private boolean followsRegions() {
       if (regionChanges != followed.regionChanges()) {
         regionChanges = followed.regionChanges();
         List<String> names = topics().names();
-        if (!consumer.subscription().equals(Set.copyOf(names))) {
+        if (!names.containsAll(consumer.subscription())) {
+          return false;
+        }
+        if (names.size() > consumer.subscription().size()) {
           consumer.subscribe(names, this);
         }
       }
+      return true;
     }
 
     private void beginAnew() throws JournalLostException {

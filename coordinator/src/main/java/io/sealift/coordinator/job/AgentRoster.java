@@ -7,13 +7,16 @@ import io.sealift.copy.RegionId;
 import io.sealift.protocol.AgentMessage;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.AgentRegistry;
+import io.sealift.protocol.LinkProbe;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,6 +72,7 @@ public final class AgentRoster {
 
   private final Map<RegionId, Region> regions = new HashMap<>();
   private final Map<RegionId, Contact> contacts = new HashMap<>();
+  private final Map<RegionId, Set<RegionId>> closed = new HashMap<>();
 
   public void heard(AgentRegistered agent, Instant time) {
     Region region = at(agent.region(), time);
@@ -105,6 +109,21 @@ public final class AgentRoster {
     return Optional.ofNullable(contacts.get(region))
         .filter(contact -> !contact.last().plus(SILENCE).isBefore(time))
         .map(Contact::since);
+  }
+
+  /** Replaces what is known about a region's links. */
+  public void probed(AgentMessage.LinksProbed report) {
+    closed.put(
+        report.region(),
+        report.links().stream()
+            .filter(link -> link.problem().isPresent())
+            .map(LinkProbe::source)
+            .collect(Collectors.toSet()));
+  }
+
+  /** Whether the target's last probe of the source has failed. */
+  boolean isClosed(RegionId source, RegionId target) {
+    return closed.getOrDefault(target, Set.of()).contains(source);
   }
 
   public void left(AgentName agent) {

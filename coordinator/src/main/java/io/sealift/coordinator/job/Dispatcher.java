@@ -145,10 +145,10 @@ final class Dispatcher {
     }
     int slots = roster.slots(region, changes.time());
     int beside = roster.agents(region, changes.time()) * AgentMessage.LIMITED_BESIDE_SLOTS;
-    int allowed = RegionRate.of(state(), region).segmentsAtOnce();
+    RegionRate rate = RegionRate.of(state(), region);
     for (;
         room > 0
-            && state().work().dispatchedSegments(region) < allowed
+            && rate.hasRoom(state())
             && inWindow(region, beside) < slots * Policy.WINDOW_PER_SLOT;
         room--) {
       Optional<TargetId> next = state().segmentQueue().next(region, Math.max(1, slots / 2), beside);

@@ -22,7 +22,9 @@ record HubCopies(Changes changes, TargetLifecycle lifecycle) {
     return changes.state();
   }
 
-  /** Queues the targets whose image the hub has now, and fails those whose image will not come. */
+  /**
+   * Queues a waiting target if its image is at the hub now. Fails it if the image will not come.
+   */
   void advance(RegionId hub) {
     state().references().waitingFor(hub).toList().forEach(target -> advance(hub, target));
   }
@@ -45,7 +47,10 @@ record HubCopies(Changes changes, TargetLifecycle lifecycle) {
           FailureCode.NOT_AT_HUB,
           ofHub.orElse(null) instanceof TargetState.CreateFailed failed
               ? "the copy to hub %s has failed: %s".formatted(hub, failed.reason())
-              : "hub %s has no usable copy".formatted(hub));
+              : (ofHub.orElse(null) instanceof TargetState.Cancelled
+                      ? "the copy to hub %s was cancelled"
+                      : "hub %s has no usable copy")
+                  .formatted(hub));
     }
   }
 

@@ -49,6 +49,13 @@ record JobControl(
     for (TargetCopy target : willing) {
       carryOut(job, target, control.action());
     }
+    if (control.action() == Command.Action.RETRY && job.kind() != CopyJob.Kind.REPAIR) {
+      // After the retries, because one of them may be the hub's.
+      willing.forEach(
+          target ->
+              Hubs.requireAtHub(
+                  changes.state(), "region", sources(job), target.region(), List.of()));
+    }
     return job.jobId().value();
   }
 
@@ -166,10 +173,7 @@ record JobControl(
         .imageId()
         .flatMap(changes.state()::image)
         .ifPresent(image -> HoldRules.requireNotReplaced(changes.state(), image));
-    List<Snapshot> sources =
-        job.sourceSnapshots().stream()
-            .map(id -> changes.state().snapshot(id).orElseThrow())
-            .toList();
+    List<Snapshot> sources = sources(job);
     if (job.kind() != CopyJob.Kind.REPAIR) {
       QuotaRules.requireCopyFits(
           changes.state(), job.account(), "region", target.region(), sources);
@@ -211,5 +215,11 @@ record JobControl(
                     "jobId",
                     "job %s is outdated: a later repair has started, or none is needed"
                         .formatted(job.jobId())));
+  }
+
+  private List<Snapshot> sources(CopyJob job) {
+    return job.sourceSnapshots().stream()
+        .map(id -> changes.state().snapshot(id).orElseThrow())
+        .toList();
   }
 }

@@ -82,7 +82,7 @@ record RegionDecider(
     new AccountResources(state(), caller).requireAdministrator();
     if (command instanceof RegionCommand.AddRegion add) {
       if (!state().regions().contains(add.region())) {
-        changes.put(Region.added(state(), add.region()));
+        changes.put(Region.added(state(), add.region(), add.generation()));
         tell("added", add.region());
       }
       return add.region().value();

@@ -9,6 +9,7 @@ import io.sealift.coordinator.rules.Hubs;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
@@ -125,18 +126,24 @@ record Repairs(
     if (loss.isPresent()) {
       throw refusal(image, loss.get().reason());
     }
-    String where = from.map(region -> "region " + region + " has no").orElse("no region has a");
     Snapshot source =
-        sources(broken, from)
-            .findFirst()
-            .orElseThrow(
-                () ->
-                    refusal(
-                        image,
-                        "%s healthy copy of snapshot %s with a usable key"
-                            .formatted(where, broken.snapshotId())));
+        sources(broken, from).findFirst().orElseThrow(() -> refusal(image, noSource(broken, from)));
     running.ifPresent(lifecycle::cancel);
     return start(broken, source);
+  }
+
+  private String noSource(Snapshot broken, Optional<RegionId> from) {
+    String copy = "healthy copy of snapshot %s with a usable key".formatted(broken.snapshotId());
+    return from.map(region -> "region %s has no %s".formatted(region, copy))
+        .or(
+            () ->
+                RegionSettings.of(state(), broken.region())
+                    .via()
+                    .map(
+                        hub ->
+                            "its hub %s has no %s; copy the image there, or name another region with --from"
+                                .formatted(hub, copy)))
+        .orElse("no region has a " + copy);
   }
 
   private static RefusedException refusal(Image image, String reason) {
@@ -172,7 +179,9 @@ record Repairs(
         : healthy.stream();
   }
 
-  /** The best copy is first: with agents, not tried for longest, in the same region. */
+  /**
+   * The best copy is first: with agents, an open link, not tried for longest, in the same region.
+   */
   private Stream<Snapshot> sources(
       Snapshot broken, Optional<RegionId> from, Snapshot.Status status) {
     return state()
@@ -191,6 +200,7 @@ record Repairs(
         .limit(MAX_CANDIDATES)
         .sorted(
             Comparator.<Snapshot, Boolean>comparing(source -> !hasAgents(source))
+                .thenComparing(source -> roster.isClosed(source.region(), broken.region()))
                 .thenComparing(source -> tried(broken).indexOf(source.snapshotId()))
                 .thenComparing(source -> !source.region().equals(broken.region())));
   }

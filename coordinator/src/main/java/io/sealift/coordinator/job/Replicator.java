@@ -74,7 +74,7 @@ record Replicator(
       return Optional.empty();
     }
     ReplicationRule rule = family.rule().get();
-    RuleCopies copies = new RuleCopies(family, rule, policy, this::hasAgent, now);
+    RuleCopies copies = new RuleCopies(family, rule, policy, this::hasAgent, roster::isClosed, now);
     Releases releases = new Releases(changes, lifecycle.versions(), family);
     boolean moves = true;
     while (moves) {
@@ -153,9 +153,12 @@ record Replicator(
    */
   private boolean isStuck(
       RuleCopies copies, Image image, TargetCopy target, Optional<VersionId> next) {
+    List<Image> sources = copies.sources(image.version(), image.region());
     boolean hasOtherSource =
-        !hasAgent(image.source().orElseThrow().region())
-            && !copies.sources(image.version(), image.region()).isEmpty()
+        !sources.isEmpty()
+            && sources.stream()
+                .map(Image::region)
+                .noneMatch(image.source().orElseThrow().region()::equals)
             && state().work().tasksOf(target.id()).stream().anyMatch(CopyTask::isBlocked);
     return state().segments().plainBytes(target.snapshots()) == 0
         && !(target.state() instanceof TargetState.Paused)

@@ -139,12 +139,11 @@ final class TaskClock {
    * Whether the region is off, or its rate has fallen so far that the task's ticket has expired.
    */
   private boolean exceedsRate(CopyTask task) {
-    int allowed = RegionRate.of(state(), task.region()).segmentsAtOnce();
+    RegionRate rate = RegionRate.of(state(), task.region());
     boolean wasTooSlow =
         task.outage().filter(outage -> outage.code() == FailureCode.TICKET_REFUSED).isPresent();
     return task.work() instanceof CopyTask.Segment
-        && (allowed == 0
-            || (wasTooSlow && state().work().dispatchedSegments(task.region()) >= allowed));
+        && (rate.isOff() || (wasTooSlow && !rate.hasRoom(state())));
   }
 
   /**

@@ -31,7 +31,7 @@ record TaskWaits(Changes changes, TargetLifecycle lifecycle) {
 
   void heldUp(CopyTask task, TargetCopy target, FailureCode code, String reason) {
     // While the calendar is off, the link may be down on purpose.
-    boolean isOff = RegionRate.of(changes.state(), task.region()).segmentsAtOnce() == 0;
+    boolean isOff = RegionRate.of(changes.state(), task.region()).isOff();
     Instant since =
         task.outage().filter(outage -> !isOff).map(CopyTask.Outage::since).orElse(changes.time());
     if (since.plus(Policy.OUTAGE_PATIENCE).isAfter(changes.time())) {

@@ -5,6 +5,7 @@ import io.sealift.protocol.AgentMessage;
 import io.sealift.protocol.LinkProbe;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -63,5 +64,13 @@ public final class KnownLinks {
                         problem ->
                             "%s cannot reach %s at %s (%s)"
                                 .formatted(target, source, probe.address(), problem)));
+  }
+
+  /** Whether the region has an agent, and not every probe of it has failed. */
+  public boolean isOpen(RegionId source, Instant now) {
+    List<LinkProbe> probes =
+        reports.keySet().stream().flatMap(target -> between(source, target, now).stream()).toList();
+    return agents.isAlive(source, now)
+        && (probes.isEmpty() || probes.stream().anyMatch(probe -> probe.problem().isEmpty()));
   }
 }

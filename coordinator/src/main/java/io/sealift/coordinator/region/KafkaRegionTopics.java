@@ -12,8 +12,11 @@ import io.sealift.kafka.TopicMismatchException;
 import io.sealift.kafka.TopicProvisioner;
 import io.sealift.schedule.Schedule;
 import java.io.IOException;
+import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,6 +41,9 @@ public final class KafkaRegionTopics implements RegionTopics, AutoCloseable {
   /** After this time, all coordinators have stopped reading a removed region's topics. */
   private static final Duration UNREAD = Duration.ofSeconds(4);
 
+  private static final Instant EPOCH = Instant.parse("2026-01-01T00:00:00Z");
+
+  private final Clock clock;
   private final KafkaSettings own;
   private final Optional<ClusterProvisioner> admin;
   private final short replicas;
@@ -66,7 +72,9 @@ public final class KafkaRegionTopics implements RegionTopics, AutoCloseable {
       Optional<KafkaSettings> admin,
       short replicas,
       ClusterView view,
-      RemovedRegions removals) {
+      RemovedRegions removals,
+      Clock clock) {
+    this.clock = clock;
     this.own = own;
     this.admin = admin.map(ClusterProvisioner::new);
     this.replicas = replicas;
@@ -116,8 +124,10 @@ public final class KafkaRegionTopics implements RegionTopics, AutoCloseable {
       }
     }
     if (admin.isPresent()) {
-      Set<String> revoked =
-          removals.read().stream().map(Region::principal).collect(Collectors.toSet());
+      // After a restore, Kafka may have users that the journal has never seen.
+      Set<String> revoked = new HashSet<>(admin.get().agents());
+      wanted.regions().forEach(region -> revoked.remove(region.principal()));
+      removals.read().forEach(region -> revoked.add(region.principal()));
       admin.get().revoke(revoked::contains);
       Map<RegionId, String> users = new TreeMap<>(wanted.users());
       users.values().removeAll(revoked);
@@ -134,6 +144,17 @@ public final class KafkaRegionTopics implements RegionTopics, AutoCloseable {
             .filter(
                 region -> !region.isRemoved() && !Suspended.OfRegion.isSet(state, region.region()))
             .collect(Collectors.toMap(Region::region, Region::principal)));
+  }
+
+  /**
+   * Counts seconds, because a restore turns a counter back, and old certificates would work again.
+   * An operator who creates the rules needs a name that is known beforehand.
+   */
+  @Override
+  public int lowestGeneration() {
+    return admin.isPresent()
+        ? Math.toIntExact(Duration.between(EPOCH, clock.instant()).toSeconds())
+        : 1;
   }
 
   @Override

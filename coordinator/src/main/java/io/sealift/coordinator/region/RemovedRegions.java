@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * the restore of an older backup does not undo them. Coordinators may share the directory.
  */
 public record RemovedRegions(Path directory) {
-  private static final Pattern NAME = Pattern.compile("([a-z0-9-]+)\\.(\\d{1,9})");
+  private static final Pattern NAME = Pattern.compile("([a-z0-9-]+)\\.(\\d{1,10})");
 
   public List<Region> read() throws IOException {
     if (!Files.isDirectory(directory)) {

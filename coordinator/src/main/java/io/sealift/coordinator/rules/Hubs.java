@@ -93,10 +93,10 @@ public final class Hubs {
   }
 
   /**
-   * Refuses a target whose hub neither has the disks nor will get them. No image goes to a region
+   * Refuses a target if its hub neither has the disks nor will get them. No image goes to a region
    * that nobody has named.
    */
-  static void requireAtHub(
+  public static void requireAtHub(
       ClusterState state,
       String field,
       List<Snapshot> disks,
@@ -135,10 +135,13 @@ public final class Hubs {
               .limit(MAX_HUBS + 2)
               .map(Optional::orElseThrow)
               .toList();
-      if (chain.size() > MAX_HUBS + 1) {
+      if (chain.lastIndexOf(region) > 0) {
+        throw RefusedException.invalid("via", region + " would fetch through itself");
+      }
+      if (chain.size() > MAX_HUBS + 1 && Set.copyOf(chain).size() == chain.size()) {
         throw RefusedException.invalid(
             "via",
-            "would give %s, but a route has at most %d hubs and no cycle"
+            "would give %s, but a route has at most %d hubs"
                 .formatted(
                     chain.stream().map(RegionId::value).collect(Collectors.joining(" via ")),
                     MAX_HUBS));

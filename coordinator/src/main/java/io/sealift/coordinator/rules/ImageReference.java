@@ -174,8 +174,11 @@ public record ImageReference(
         .orElseGet(() -> in(regions.get(0)));
   }
 
-  /** Returns the best image to read: usable, in a region with an agent, and the oldest. */
-  public Image anywhere(Predicate<RegionId> hasAgent) {
+  /**
+   * Returns the best image to read: usable, in a region with an agent and open ports, and the
+   * oldest.
+   */
+  public Image anywhere(Predicate<RegionId> hasAgent, Predicate<RegionId> isOpen) {
     return image.orElseGet(
         () ->
             family
@@ -183,6 +186,7 @@ public record ImageReference(
                 .min(
                     Comparator.<Image, Boolean>comparing(found -> !family.isUsable(found))
                         .thenComparing(found -> !hasAgent.test(found.region()))
+                        .thenComparing(found -> !isOpen.test(found.region()))
                         .thenComparing(found -> !found.isFinished())
                         .thenComparing(found -> found.source().isPresent())
                         .thenComparing(Image::createdAt)

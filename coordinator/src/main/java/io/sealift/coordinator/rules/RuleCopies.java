@@ -24,6 +24,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -32,12 +33,14 @@ import java.util.stream.Stream;
  * and users see it.
  *
  * @param hasAgent whether a region has a running agent
+ * @param isClosed whether the link from a source to a target is closed
  */
 public record RuleCopies(
     FamilyVersions family,
     ReplicationRule rule,
     CatalogPolicy policy,
     Predicate<RegionId> hasAgent,
+    BiPredicate<RegionId, RegionId> isClosed,
     Instant now) {
 
   /** The pauses after failures. The last one repeats. */
@@ -132,11 +135,15 @@ public record RuleCopies(
         .toList();
   }
 
-  /** Those among them that the region may read. */
+  /** Those among them that the region may read. Closed links count only if there is no other. */
   public List<Image> sources(VersionId version, RegionId region) {
-    return sources(version).stream()
-        .filter(image -> Hubs.isDirect(state(), image.region(), region))
-        .toList();
+    List<Image> allowed =
+        sources(version).stream()
+            .filter(image -> Hubs.isDirect(state(), image.region(), region))
+            .toList();
+    List<Image> open =
+        allowed.stream().filter(image -> !isClosed.test(image.region(), region)).toList();
+    return open.isEmpty() ? allowed : open;
   }
 
   private Step waitsFor(RegionId hub, VersionId version) {

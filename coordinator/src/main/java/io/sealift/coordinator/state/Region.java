@@ -9,7 +9,7 @@ import java.util.Optional;
  * A region of the cluster. The record stays after the region's removal, so that neither a setting
  * nor an old certificate brings it back.
  *
- * @param generation 1, and one more each time that the name is added again
+ * @param generation 1 or more, and higher each time that the name is added again
  */
 public record Region(RegionId region, int generation, Standing standing) implements Entity {
   public static final String KIND = "region/";
@@ -37,13 +37,14 @@ public record Region(RegionId region, int generation, Standing standing) impleme
   }
 
   /** Returns the region as it is after {@code region add}. */
-  public static Region added(ClusterState state, RegionId region) {
+  public static Region added(ClusterState state, RegionId region, int lowestGeneration) {
     return active(state, region)
         .orElseGet(
             () ->
                 new Region(
                     region,
-                    of(state, region).map(Region::generation).orElse(0) + 1,
+                    Math.max(
+                        lowestGeneration, of(state, region).map(Region::generation).orElse(0) + 1),
                     Standing.ADDED));
   }
 

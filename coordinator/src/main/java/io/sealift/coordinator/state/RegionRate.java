@@ -1,5 +1,6 @@
 package io.sealift.coordinator.state;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.DirectiveMessage;
 import java.time.Instant;
@@ -15,7 +16,7 @@ public record RegionRate(RegionId region, Optional<Long> bytesPerSecond, int age
     implements Entity {
   public static final String KIND = "region-rate/";
 
-  /** So many segments may run even at a low rate, so that a slow copy leaves the rate to others. */
+  /** Several segments run even at a low rate, so that a slow copy leaves the rate to others. */
   private static final int SEVERAL = 4;
 
   public static RegionRate of(ClusterState state, RegionId region) {
@@ -47,8 +48,27 @@ public record RegionRate(RegionId region, Optional<Long> bytesPerSecond, int age
     return KIND + region;
   }
 
+  /**
+   * Whether another segment may be published. Those with their own limit may leave most of the rate
+   * unused.
+   */
+  public boolean hasRoom(ClusterState state) {
+    int published = state.work().dispatchedSegments(region);
+    return bytesPerSecond
+        .map(
+            rate ->
+                published < rate / RateLimit.LOWEST.bytesPerSecond()
+                    && published - state.segmentQueue().limitedTasks(region) < segmentsAtOnce())
+        .orElse(true);
+  }
+
+  @JsonIgnore
+  public boolean isOff() {
+    return bytesPerSecond.equals(Optional.of(0L));
+  }
+
   /** Each segment gets at least the lowest rate, so that it ends before its ticket expires. */
-  public int segmentsAtOnce() {
+  private int segmentsAtOnce() {
     return bytesPerSecond
         .map(
             rate ->

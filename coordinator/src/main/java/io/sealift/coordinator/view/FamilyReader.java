@@ -86,6 +86,8 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
                         found,
                         policy,
                         region -> catalog.agents().isAlive(region, now),
+                        (source, target) ->
+                            catalog.agents().links().whyClosed(source, target, now).isPresent(),
                         now),
                     KeptVersions.of(family, found)));
     List<Version> all = family.newestFirst().toList();

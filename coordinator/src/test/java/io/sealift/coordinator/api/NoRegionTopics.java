@@ -9,6 +9,11 @@ import java.util.concurrent.CompletionStage;
 /** For an API without Kafka. */
 final class NoRegionTopics implements RegionTopics {
   @Override
+  public int lowestGeneration() {
+    return 1;
+  }
+
+  @Override
   public CompletionStage<Void> create(Region region) {
     return CompletableFuture.allOf();
   }

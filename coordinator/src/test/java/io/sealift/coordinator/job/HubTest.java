@@ -142,10 +142,10 @@ class HubTest {
   @Test
   void cyclesAndLongRoutesAreRefusedAndAHubIsNotRemoved() {
     RegionId far = new RegionId("far");
-    web.administer(new RegionCommand.AddRegion(far));
+    web.administer(new RegionCommand.AddRegion(far, 1));
 
-    assertThat(via(SOUTH, SOUTH)).contains("no cycle");
-    assertThat(via(SOUTH, WEST)).contains("no cycle");
+    assertThat(via(SOUTH, SOUTH)).contains("through itself");
+    assertThat(via(SOUTH, WEST)).contains("through itself");
     assertThat(via(SOUTH, NORTH)).isEmpty();
     assertThat(via(far, WEST)).contains("at most 2 hubs");
     assertThat(RegionSettings.of(cluster.state, far).via()).isEmpty();

@@ -62,7 +62,7 @@ class JoinTest {
   @Test
   void aTokenEndsWithItsRegion() {
     web.administer(new RegionCommand.RemoveRegion(SOUTH.value(), false));
-    web.administer(new RegionCommand.AddRegion(SOUTH));
+    web.administer(new RegionCommand.AddRegion(SOUTH, 1));
     assertThat(join("first")).contains("unknown");
   }
 

@@ -4,11 +4,13 @@ import static io.sealift.coordinator.job.TestCluster.SOUTH;
 import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.state.RegionRate;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.Scrub;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TestRegions;
+import io.sealift.copy.CopyJobId;
 import io.sealift.copy.FailureCode;
 import io.sealift.protocol.DirectiveMessage;
 import io.sealift.protocol.TaskMessage;
@@ -74,5 +76,19 @@ class RegionRateTest {
         .isNotEmpty();
     assertThat(cluster.state.find(RegionSettings.KIND + SOUTH)).isEmpty();
     assertThat(Scrub.of(cluster.state, SOUTH).everySeconds()).isNotEqualTo(5);
+  }
+
+  @Test
+  void slowJobsLeaveTheRateToOthers() {
+    web.administer(TestRegions.set(SOUTH, "'maxBytesPerSecond':2000000"));
+    web.slow.add(SOUTH);
+    for (int number = 1; number <= 5; number++) {
+      web.imported();
+      CopyJobId job = web.copied("web", to(SOUTH)).jobId();
+      web.run(new Command.LimitJob(job, Optional.of(number < 5 ? 65_536L : 0), Optional.empty()));
+      web.stores.perform(cluster.take(TaskMessage.PrepareTarget.class));
+    }
+
+    assertThat(cluster.state.work().dispatchedSegments(SOUTH)).isEqualTo(5);
   }
 }

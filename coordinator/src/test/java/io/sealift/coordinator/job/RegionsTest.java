@@ -17,8 +17,12 @@ import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TestRegions;
 import io.sealift.coordinator.view.RestoreJson;
 import io.sealift.copy.RegionId;
+import io.sealift.protocol.AgentMessage;
+import io.sealift.protocol.Endpoint;
+import io.sealift.protocol.LinkProbe;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Adding and removing regions. */
@@ -36,9 +40,9 @@ class RegionsTest {
   @Test
   void aRuleForAllRegionsFillsANewOne() {
     web.set(TestRule.to().all());
-    assertThat(web.refusal(new RegionCommand.AddRegion(EAST))).contains("administrator");
+    assertThat(web.refusal(new RegionCommand.AddRegion(EAST, 1))).contains("administrator");
 
-    web.administer(new RegionCommand.AddRegion(EAST));
+    web.administer(new RegionCommand.AddRegion(EAST, 1));
     web.pass(Replicator.PAUSE);
 
     assertThat(web.availableIn(EAST)).containsExactly(1);
@@ -84,7 +88,7 @@ class RegionsTest {
     cluster.takeOver(cluster.policy);
     assertThat(cluster.state.regions()).doesNotContain(SOUTH);
 
-    web.administer(new RegionCommand.AddRegion(SOUTH));
+    web.administer(new RegionCommand.AddRegion(SOUTH, 1));
 
     assertThat(Region.active(cluster.state, SOUTH).map(Region::principal))
         .contains("agent-south-1.2");
@@ -110,7 +114,7 @@ class RegionsTest {
 
   @Test
   void anAddedRegionOfABackupWaitsForTheConfirmation() {
-    web.administer(new RegionCommand.AddRegion(EAST));
+    web.administer(new RegionCommand.AddRegion(EAST, 1));
     web.down.add(EAST);
     web.stores.backUp();
     web.stores.restore();
@@ -120,5 +124,31 @@ class RegionsTest {
 
     assertThat(cluster.state.regions()).doesNotContain(EAST);
     assertThat(Restore.of(cluster.state)).isEmpty();
+  }
+
+  @Test
+  void aRuleAvoidsASourceThatTheRegionCannotReach() {
+    web.set(TestRule.to(SOUTH));
+    cluster
+        .decider()
+        .roster()
+        .probed(
+            new AgentMessage.LinksProbed(
+                TestStores.AGENT,
+                WEST,
+                List.of(
+                    new LinkProbe(
+                        NORTH,
+                        "",
+                        new Endpoint("north", 9102),
+                        Optional.of("no answer"),
+                        0,
+                        Optional.empty()))));
+
+    web.set(TestRule.to(SOUTH, WEST));
+
+    assertThat(cluster.state.images().in(WEST))
+        .singleElement()
+        .matches(image -> image.source().orElseThrow().region().equals(SOUTH));
   }
 }

@@ -299,6 +299,7 @@ final class TestFamily {
             versions.rule().orElseThrow(),
             cluster.policy.catalog(),
             any -> !down.contains(any),
+            (source, target) -> false,
             cluster.now);
     return ((RuleCopies.Blocked) copies.step(WEB.version(number), region)).reason();
   }

@@ -106,7 +106,7 @@ public final class ClusterDirectory implements AutoCloseable {
     missing.removeAll(given);
     if (!missing.isEmpty()) {
       throw new IOException(
-          "regions: %s contains regions that are not in the list: %s"
+          "regions: %s contains regions that are not in the list: %s; name them, or delete the directories of removed ones"
               .formatted(root, String.join(", ", missing)));
     }
     for (RegionId region : regions) {

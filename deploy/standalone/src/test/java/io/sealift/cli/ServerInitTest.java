@@ -116,6 +116,9 @@ class ServerInitTest {
   @ValueSource(
       strings = {
         "--host a/b --region north",
+        "--host 0.0.0.0 --region north",
+        "--host localhost --region north --store same --key-ring same",
+        "--host localhost --region north --set agent.block-port=7000 --set broker.port=7000",
         "--host localhost --region North",
         "--host localhost --region north --set agent.slots=many",
         "--host localhost --region north --set agent.slot=1",
@@ -138,5 +141,14 @@ class ServerInitTest {
           .contains("is in use", "--set broker.port=PORT");
     }
     assertThat(home).isEmptyDirectory();
+  }
+
+  @Test
+  void aFailedRunDoesNotFixTheRegion() throws IOException {
+    assertThat(init("--host localhost --region east --store /proc/store").exitCode()).isNotZero();
+
+    setUp();
+
+    assertThat(server().resolve("coordinator.properties")).content().contains("regions = north");
   }
 }

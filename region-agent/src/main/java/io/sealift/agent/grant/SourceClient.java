@@ -137,7 +137,8 @@ public final class SourceClient {
     } catch (ExecutionException e) {
       throw new FailureException(
           FailureCode.SOURCE_UNREACHABLE,
-          "cannot ask agent %s: %s".formatted(agent.agentId(), reason(e)),
+          "cannot ask agent %s at %s: %s"
+              .formatted(agent.agentId(), agent.controlEndpoint(), reason(e)),
           e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

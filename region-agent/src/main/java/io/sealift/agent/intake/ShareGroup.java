@@ -5,6 +5,8 @@ import io.sealift.kafka.AdminAnswers;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.ShareGroupLimits;
 import io.sealift.kafka.Topics;
+import io.sealift.schedule.Backoff;
+import io.sealift.schedule.Retries;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,9 +19,11 @@ import org.apache.kafka.clients.admin.AlterConfigsOptions;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,6 +34,7 @@ import org.slf4j.LoggerFactory;
 public record ShareGroup(RegionId region) {
   private static final Logger LOGGER = LoggerFactory.getLogger(ShareGroup.class);
   private static final int PATIENCE_MILLIS = 30_000;
+  private static final Duration ACCESS_PATIENCE = Duration.ofSeconds(90);
 
   /** Kafka's shortest lock by default. An agent needs it only until a task's attempt starts. */
   private static final Duration LOCK = Duration.ofSeconds(15);
@@ -68,7 +73,7 @@ public record ShareGroup(RegionId region) {
    */
   public void configure(KafkaSettings kafka) {
     try (Admin admin = Admin.create(kafka.admin())) {
-      setNecessary(admin);
+      awaitAccess(admin);
       for (Map.Entry<String, String> setting : PROMPT_ASSIGNMENT.entrySet()) {
         setIfAllowed(admin, setting.getKey(), setting.getValue());
       }
@@ -80,6 +85,29 @@ public record ShareGroup(RegionId region) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException(
           "cannot configure share group %s: interrupted".formatted(name()), e);
+    }
+  }
+
+  /** In a new cluster, the coordinator may still be creating the access rules. */
+  private void awaitAccess(Admin admin) throws InterruptedException {
+    Retries retries = new Retries(Backoff.REQUEST, ACCESS_PATIENCE);
+    while (true) {
+      try {
+        setNecessary(admin);
+        return;
+      } catch (AuthorizationException e) {
+        if (retries.isOver()) {
+          throw new IllegalStateException(
+              "Kafka gives region %s no access: no coordinator has started, the region was removed, or a restore is not confirmed"
+                  .formatted(region),
+              e);
+        }
+      } catch (TimeoutException e) {
+        if (retries.isOver()) {
+          throw e;
+        }
+      }
+      retries.pause();
     }
   }
 

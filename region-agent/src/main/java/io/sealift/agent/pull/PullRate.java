@@ -34,7 +34,7 @@ final class PullRate {
     return Math.min(context.rateLimiter().bytesPerSecond(), region.bytesPerSecond());
   }
 
-  /** Waits before a request for about so many bytes. */
+  /** Waits before a request for about this length. */
   void request(long bytes) throws FailureException {
     paid =
         region.isLimited()
@@ -44,7 +44,7 @@ final class PullRate {
     book(region.acquire(paid, stop));
   }
 
-  /** Waits before so many bytes of an answer are read. */
+  /** Waits before these bytes of an answer are read. */
   void read(long bytes) throws FailureException {
     book(context.rateLimiter().acquire(bytes, stop));
     if (bytes > paid) {
@@ -53,7 +53,7 @@ final class PullRate {
     paid = Math.max(0, paid - bytes);
   }
 
-  /** Like {@link #read}, for a whole answer whose length was only estimated. */
+  /** Like {@link #read}, for a whole answer with an estimated length. */
   void readAll(long bytes) throws FailureException {
     region.settle(paid, bytes);
     paid = bytes;

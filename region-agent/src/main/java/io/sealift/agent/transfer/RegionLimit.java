@@ -11,7 +11,7 @@ import java.util.Optional;
  * Thread-safe.
  */
 public final class RegionLimit {
-  /** Ethernet, IP and TCP add about one byte for so many, in packets of 1500 bytes. */
+  /** Ethernet, IP and TCP add 66 bytes to each 1448. */
   private static final int BYTES_PER_HEADER_BYTE = 22;
 
   private static final int REQUESTS_PER_SECOND = 8;
@@ -42,7 +42,7 @@ public final class RegionLimit {
   }
 
   /**
-   * Waits until so many bytes may be requested. Returns whether it waited.
+   * Waits until these bytes may be requested. Returns whether it waited.
    *
    * @throws FailureException {@code PAUSED} while the region is off
    */

@@ -142,7 +142,7 @@ public final class Routes {
     return add(HttpMethod.POST, path, Access.SIGN_IN, MAX_SIGN_IN_BYTES, Set.of(), endpoint);
   }
 
-  /** Adds a POST whose endpoint authenticates the caller by the body. */
+  /** Adds a POST. Its endpoint authenticates the caller by the body. */
   public Routes openPost(String path, RouteHandler endpoint) {
     return add(HttpMethod.POST, path, Access.OPEN, MAX_SIGN_IN_BYTES, Set.of(), endpoint);
   }

@@ -371,7 +371,11 @@ public record FamiliesResource(
                         .map(AccessScope::regions)
                         .filter(some -> !some.isEmpty())
                         .map(reference::inAnyOf))
-            .orElseGet(() -> reference.anywhere(each -> catalog.agents().isAlive(each, now)));
+            .orElseGet(
+                () ->
+                    reference.anywhere(
+                        each -> catalog.agents().isAlive(each, now),
+                        each -> catalog.agents().links().isOpen(each, now)));
     return new ImageFound(
         shown.apply(image),
         family.images(image.version()).filter(caller::covers).map(shown).toList(),

@@ -54,14 +54,14 @@ public record RegionChangesResource(ClusterView view, RegionTopics topics, Comma
     call.requireAdministrator();
     RegionId id = call.body(NewRegion.class).region();
     RegionRules.requireFreeName(id);
-    Region region = view.read(state -> Region.added(state, id));
+    Region region = view.read(state -> Region.added(state, id, topics.lowestGeneration()));
     return topics
         .create(region)
         .thenCompose(
             created ->
                 commands.send(
                     call,
-                    new RegionCommand.AddRegion(id),
+                    new RegionCommand.AddRegion(id, region.generation()),
                     name -> Response.ok(new AddedRegion(id, region.principal()))));
   }
 

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionStage;
 /** The repair of images. */
 public record RepairResource(Commands commands) {
   /**
-   * @param from the region of the healthy copy; any region if absent
+   * @param from the region of the healthy copy; if absent, the hub, or else any region
    */
   private record ImageRepair(Optional<String> from) {}
 

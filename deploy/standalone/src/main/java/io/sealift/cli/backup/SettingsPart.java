@@ -9,6 +9,7 @@ import io.sealift.cli.backup.series.Part;
 import io.sealift.cli.backup.series.RestoreRun;
 import io.sealift.cli.setup.MachineLayout;
 import io.sealift.cli.setup.Role;
+import io.sealift.cli.setup.SystemServices;
 import io.sealift.signature.Hashes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -67,6 +68,7 @@ record SettingsPart(MachineLayout layout, String machine) implements Part {
         restored++;
       }
     }
+    new SystemServices(layout).allowDirectories();
     run.report().restoredFiles(name(), restored, directory(), backup);
   }
 

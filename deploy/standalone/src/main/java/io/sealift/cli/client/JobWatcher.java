@@ -10,6 +10,7 @@ import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +35,9 @@ public final class JobWatcher {
   private static final String RUNNING = "RUNNING";
   private static final Set<String> ENDS = Set.of("AVAILABLE", "CREATE_FAILED", "CANCELLED");
 
+  /** These reasons name an address or a time, which the progress has no room for. */
+  private static final Set<String> EXPLAINED = Set.of("SOURCE_UNREACHABLE", "BANDWIDTH_OFF");
+
   private final RestClient client;
   private final String jobId;
   private final Waits waits;
@@ -53,9 +57,15 @@ public final class JobWatcher {
   /** Does the same for some of the job's regions, as if it had no others. */
   public JsonNode untilEnd(ProgressDisplay display, Predicate<String> regions)
       throws IOException, InterruptedException {
+    Set<String> told = new HashSet<>();
     while (true) {
       JsonNode job = part(client.get("/v1/jobs/" + jobId, UNTIL_END), regions);
       show(job, display);
+      job.findValues("waitingReason").stream()
+          .filter(reason -> EXPLAINED.contains(reason.path("code").asText()))
+          .map(reason -> reason.path("message").asText())
+          .filter(told::add)
+          .forEach(waits::print);
       waits.set(unfinished(job));
       if (hasEnded(job)) {
         return job;
@@ -164,6 +174,9 @@ public final class JobWatcher {
   /** The reason why a target waits, in brackets after a space; empty if it does not wait. */
   public static String waitsFor(JsonNode target) {
     String waitingReason = target.path("waitingReason").path("code").asText();
+    if (waitingReason.equals("NOT_AT_HUB")) {
+      return " (for hub %s)".formatted(target.path("via").asText());
+    }
     if (!waitingReason.isEmpty()) {
       return " (waits: " + Wording.constant(waitingReason) + ")";
     }

@@ -225,8 +225,10 @@ public final class RestClient {
     return outage.isReached()
         ? unreachable("no connection", cause)
         : new IOException(
-            "no cluster answers at %s: start it with 'sealift up', or check the address"
-                .formatted(settings.endpoint()),
+            "no cluster answers at %s: %s, or check the address"
+                .formatted(
+                    settings.endpoint(),
+                    trust.isPresent() ? "start its coordinator" : "start it with 'sealift up'"),
             cause);
   }
 

@@ -136,13 +136,18 @@ public final class CopyCommand extends FollowingCommand {
             target.path("keyName").asText("default"),
             target.path("keyCheck").asText().equals("WORKS")
                 ? " works"
-                : " not checked: no agent answers there");
+                : target.has("storeFreeBytes")
+                    ? " is checked at the start"
+                    : " not checked: no agent answers there");
   }
 
   private static String time(JsonNode target) {
     long expected = target.path("estimatedSeconds").asLong();
     long full = target.path("estimatedFullSeconds").asLong();
-    return (target.has("estimatedSeconds") ? ", about " + Amounts.duration(expected) : "")
+    return (target.has("estimatedSeconds")
+            ? (target.has("waitingReason") ? ", then about " : ", about ")
+                + Amounts.duration(expected)
+            : "")
         + (full > expected ? ", %s if all data is sent".formatted(Amounts.duration(full)) : "");
   }
 }

@@ -33,7 +33,7 @@ public final class ImageRepair extends FollowingCommand {
   @Option(
       names = "--from",
       paramLabel = "REGION",
-      description = "Region of the healthy copy; any region by default.")
+      description = "Region of the healthy copy; by default the hub, or else any region.")
   private @Nullable String from;
 
   /** Creates a command that finds its cluster in this environment. */

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.cli.terminal.Amounts;
 import io.sealift.cli.terminal.Printout;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -12,10 +14,13 @@ import java.util.stream.Collectors;
 
 /** Prints the links between regions. */
 public final class LinkTable {
+  private static final int FEW = 12;
+
   private LinkTable() {}
 
   /**
-   * One row for each link. The links of a source that are closed for the same reason share a row.
+   * One row for each link. If there are many, the unused links of a source share a row for each
+   * state.
    */
   public static void print(JsonNode links, Printout printout) {
     Map<List<String>, List<JsonNode>> groups = new LinkedHashMap<>();
@@ -24,7 +29,9 @@ public final class LinkTable {
           .computeIfAbsent(
               List.of(
                   link.path("source").asText(),
-                  link.has("problem") ? state(link) : link.path("target").asText()),
+                  link.has("problem") || (links.size() > FEW && !link.has("bytesPerSecond"))
+                      ? state(link)
+                      : link.path("target").asText()),
               key -> new ArrayList<>())
           .add(link);
     }
@@ -37,7 +44,9 @@ public final class LinkTable {
   }
 
   private static List<String> row(List<JsonNode> group) {
-    JsonNode link = group.get(0);
+    JsonNode link =
+        Collections.max(
+            group, Comparator.comparingLong(each -> each.path("roundTripMicros").asLong()));
     return List.of(
         link.path("source").asText(),
         group.size() > 3
@@ -46,7 +55,10 @@ public final class LinkTable {
                 .map(each -> each.path("target").asText())
                 .collect(Collectors.joining(",")),
         link.has("roundTripMicros")
-            ? String.format(Locale.ROOT, "%.1f ms", link.get("roundTripMicros").asLong() / 1000.0)
+            ? String.format(
+                Locale.ROOT,
+                group.size() > 1 ? "up to %.1f ms" : "%.1f ms",
+                link.get("roundTripMicros").asLong() / 1000.0)
             : "-",
         link.has("bytesPerSecond")
             ? Amounts.bytes(link.get("bytesPerSecond").asLong()) + "/s"

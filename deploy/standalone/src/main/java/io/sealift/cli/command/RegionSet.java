@@ -26,7 +26,7 @@ import picocli.CommandLine.TypeConversionException;
     name = "set",
     description = {
       "Change the hub, the bandwidth calendar or the scrub of regions.",
-      "Administrators only."
+      "Administrators only. Without options, it shows the settings."
     })
 public final class RegionSet extends ClientCommand {
   private static final String NONE = "none";
@@ -109,13 +109,25 @@ public final class RegionSet extends ClientCommand {
     ObjectNode body = StrictJson.mapper().createObjectNode();
     regions.forEach(body.putArray("regions")::add);
     body.set("change", change());
-    client.postRepeatable("/v1/region-settings", body);
+    boolean onlyShows = body.path("change").isEmpty();
+    if (onlyShows) {
+      for (String region : regions) {
+        Regions.requireKnown(client, region);
+      }
+    } else {
+      client.postRepeatable("/v1/region-settings", body);
+    }
     ObjectNode result = StrictJson.mapper().createObjectNode();
     for (JsonNode changed : client.get("/v1/regions", Map.of()).path("regions")) {
       if (regions.contains(changed.path("region").asText())) {
         result.withArray("regions").add(changed);
-        print(changed, printout);
+        print(changed, onlyShows, printout);
       }
+    }
+    if (via != null && !via.equals(NONE)) {
+      note(
+          "Replication rules that name these regions must also name %s, or their releases wait."
+              .formatted(via));
     }
     printout.result(result);
     return ExitCode.DONE;
@@ -140,11 +152,6 @@ public final class RegionSet extends ClientCommand {
       for (String window : windows) {
         addWindow(change.withArray("windows").addObject(), window);
       }
-    }
-    if (change.isEmpty()) {
-      throw new CommandFailure(
-          ExitCode.USAGE,
-          "give --via, --max-rate, --during, --zone, --scrub-every or --scrub-rate");
     }
     return change;
   }
@@ -174,19 +181,20 @@ public final class RegionSet extends ClientCommand {
     }
   }
 
-  private void print(JsonNode region, Printout printout) {
+  private void print(JsonNode region, boolean all, Printout printout) {
     String name = region.path("region").asText();
-    if (via != null) {
+    if (all || via != null) {
       printout.line(
           "%s fetches %s"
               .formatted(
                   name,
                   region.has("via") ? "from its hub " + region.get("via").asText() : "directly"));
     }
-    if (maxRate != null || zone != null || !windows.isEmpty()) {
+    if (all || maxRate != null || zone != null || !windows.isEmpty()) {
       JsonNode calendar = region.path("calendar");
       printout.line(
-          "limit of region %s: now %s".formatted(name, limit(region.path("limitBytesPerSecond"))));
+          "bandwidth of region %s now: %s"
+              .formatted(name, limit(region.path("limitBytesPerSecond"))));
       calendar
           .path("windows")
           .forEach(
@@ -201,7 +209,7 @@ public final class RegionSet extends ClientCommand {
         printout.line("  at other times: " + limit(calendar.path("maxBytesPerSecond")));
       }
     }
-    if (everySeconds != null || bytesPerSecond != null) {
+    if (all || everySeconds != null || bytesPerSecond != null) {
       printout.line("scrub of region %s: %s".formatted(name, settings(region.path("scrub"))));
     }
   }
@@ -209,9 +217,9 @@ public final class RegionSet extends ClientCommand {
   /** Returns a rate of a calendar in words. */
   static String limit(JsonNode rate) {
     if (rate.isMissingNode()) {
-      return NONE;
+      return "no limit";
     }
-    return rate.asLong() == 0 ? "off" : Amounts.bytes(rate.asLong()) + "/s";
+    return rate.asLong() == 0 ? "no copies" : Amounts.bytes(rate.asLong()) + "/s";
   }
 
   private static String settings(JsonNode scrub) {

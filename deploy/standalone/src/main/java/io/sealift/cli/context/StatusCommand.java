@@ -117,7 +117,7 @@ public final class StatusCommand extends ClientCommand {
               ? "Join the machine again: %s region add %s"
                   .formatted(spec().root().name(), certificate.path("region").asText())
               : "It was not renewed: check that the process runs, and search the logs for"
-                    + " \"certificate\".";
+                  + " \"certificate\".";
     }
     printout.line(
         "Warning: the certificate of %s %s. %s"
@@ -216,9 +216,7 @@ public final class StatusCommand extends ClientCommand {
   /** Returns a line if the region, as the REST API shows it, has images of a lost journal. */
   public static Optional<String> unknownStore(JsonNode region) {
     return Optional.of(
-            ("the storage of region %s has images that the catalogue does not know. Stop the"
-                    + " coordinators, and run sealift restore with --replace-journal. Without a"
-                    + " backup: sealift rebuild")
+            "the storage of region %1$s has images that the catalogue does not know. If the region was added again, or without a backup: sealift rebuild --region %1$s. If the journal was lost: stop the coordinators, and run sealift restore with --replace-journal"
                 .formatted(region.path("region").asText()))
         .filter(line -> region.path("storeUnknown").asBoolean());
   }

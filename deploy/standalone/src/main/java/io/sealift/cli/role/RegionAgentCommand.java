@@ -51,7 +51,7 @@ public final class RegionAgentCommand extends RoleCommand {
           StrictJson.mapper().createObjectNode().put("ready", true).put("management", management),
           "ready agent %s of region %s (management %s)"
               .formatted(settings.agentId(), settings.region(), management));
-    } catch (StoreException | KmsException | IOException e) {
+    } catch (StoreException | KmsException | IOException | IllegalStateException e) {
       throw cannotStart(e);
     }
   }

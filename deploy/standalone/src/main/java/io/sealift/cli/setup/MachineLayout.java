@@ -53,7 +53,7 @@ public record MachineLayout(Path settings, Path data) {
     for (Path shared : List.of(settings, certificates())) {
       if (!Files.exists(shared)) {
         Directories.create(shared);
-        // Whatever the umask is, the services must reach their files.
+        // The services must reach their files with any umask.
         Files.setPosixFilePermissions(shared, PosixFilePermissions.fromString("rwxr-xr-x"));
         Owners.inherit(shared);
       }

@@ -50,7 +50,7 @@ public final class RegionAdd extends ClientCommand {
     if (!client.get("/v1/certificates", Map.of()).path("hasAuthority").asBoolean()) {
       printout.result(added);
       printout.line(
-          "%s This cluster signs no certificates, so there is no join token. Start an agent with agent.region = %s, as the Kafka user %s (docs/sites.md)."
+          "%s This cluster signs no certificates, so there is no join token. Start an agent with agent.region = %s, as the Kafka user %s (docs/sites.md). With 'sealift up', restart it with all regions in --regions."
               .formatted(done, id, added.path("principal").asText()));
       return ExitCode.DONE;
     }

@@ -104,6 +104,9 @@ public final class ServerInit implements Callable<Integer> {
     requireSameCluster(roles, certificates, layout);
     URI url = ClientSettings.endpoint("--host", url(roles));
 
+    for (SettingsFile role : roles.all()) {
+      layout.createDirectories(role.directories());
+    }
     createCertificates(certificates, own);
     layout.giveCertificatesToServices();
     for (SettingsFile role : roles.all()) {
@@ -130,6 +133,10 @@ public final class ServerInit implements Callable<Integer> {
   private void requireHost() throws CommandFailure {
     if (HostOptions.host(host, "this machine").contains(":")) {
       throw new CommandFailure(ExitCode.USAGE, "--host: give a name in place of an IPv6 address");
+    }
+    if (host.equals("0.0.0.0")) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "--host: give the address that other sites connect to, not 0.0.0.0");
     }
     if (new InetSocketAddress(host, 0).isUnresolved()) {
       throw new CommandFailure(
@@ -184,7 +191,10 @@ public final class ServerInit implements Callable<Integer> {
               .formatted(layout.settings()));
     }
     String oldHost = roles.kafka().get(BROKER_HOST);
-    String oldRegion = roles.agent().get(SetupOptions.REGION);
+    String oldRegion =
+        roles.agent().isNew()
+            ? roles.coordinator().get("regions")
+            : roles.agent().get(SetupOptions.REGION);
     if (!oldHost.equals(host) || !oldRegion.equals(region)) {
       throw new CommandFailure(
           ExitCode.REFUSED,

@@ -16,9 +16,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The settings of one role, while a command changes them. Comments and all other lines stay. A
@@ -114,15 +114,43 @@ final class SettingsFile {
     return directories.stream().sorted().toList();
   }
 
+  /** The names of the settings of the ports that the role listens on. */
+  List<String> ports() throws IOException {
+    return properties().stringPropertyNames().stream()
+        .filter(name -> name.matches("(?!.*advertised).*[.-]port"))
+        .sorted()
+        .toList();
+  }
+
   /** Refuses a new role if another program has one of its ports. */
   void requireFreePorts() throws IOException, CommandFailure {
-    for (String name : new TreeSet<>(properties().stringPropertyNames())) {
-      if (isNew
-          && name.matches("(?!.*advertised).*[.-]port")
-          && !FreePort.isFree(Integer.parseInt(get(name)))) {
+    for (String name : ports()) {
+      if (isNew && !FreePort.isFree(Integer.parseInt(get(name)))) {
         throw new CommandFailure(
             ExitCode.REFUSED,
             "port %s is in use: stop its program, or add --set %s=PORT".formatted(get(name), name));
+      }
+    }
+  }
+
+  /** Refuses what the sandbox of the package's services does not allow. */
+  void requireAllowed() throws IOException, CommandFailure {
+    if (!layout.isPackage()) {
+      return;
+    }
+    for (Path directory : directories()) {
+      if (Stream.of("/home", "/root", "/tmp", "/var/tmp").anyMatch(directory::startsWith)) {
+        throw new CommandFailure(
+            ExitCode.USAGE,
+            "the services cannot see %s; use a directory below /srv or /mnt".formatted(directory));
+      }
+    }
+    for (String name : ports()) {
+      int port = Integer.parseInt(get(name));
+      if (port > 0 && port < 1024) {
+        throw new CommandFailure(
+            ExitCode.USAGE,
+            "%s: the services need a port above 1023; forward port %d to it".formatted(name, port));
       }
     }
   }

@@ -3,7 +3,10 @@ package io.sealift.cli.setup;
 import io.sealift.cli.backup.series.Owners;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -78,7 +81,7 @@ final class SetupOptions {
   }
 
   /** Checks each setting, and puts it into the files of the roles that have it. Saves nothing. */
-  void applyTo(List<SettingsFile> files) throws CommandFailure {
+  void applyTo(List<SettingsFile> files) throws IOException, CommandFailure {
     for (Map.Entry<String, String> setting : given().entrySet()) {
       String name = setting.getKey();
       List<SettingsFile> owners =
@@ -101,6 +104,24 @@ final class SetupOptions {
           throw new CommandFailure(
               ExitCode.USAGE, "--set %s: %s".formatted(name, e.getMessage()), e);
         }
+      }
+    }
+    requireUsable(files);
+  }
+
+  private static void requireUsable(List<SettingsFile> files) throws IOException, CommandFailure {
+    List<String> used = new ArrayList<>();
+    for (SettingsFile file : files) {
+      file.requireAllowed();
+      file.directories().forEach(path -> used.add("directory " + path));
+      for (String name : file.ports()) {
+        used.add("port " + file.get(name));
+      }
+    }
+    for (String each : used) {
+      if (!each.equals("port 0") && Collections.frequency(used, each) > 1) {
+        throw new CommandFailure(
+            ExitCode.USAGE, "two settings have the %s; give each its own".formatted(each));
       }
     }
   }

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Starts roles with systemd. Without it, tells the user how to start them. */
-record SystemServices(MachineLayout layout) {
+public record SystemServices(MachineLayout layout) {
   private static final Path RUNNING = Path.of("/run/systemd/system");
   private static final Path UNITS = Path.of("/usr/lib/systemd/system");
   private static final Path OVERRIDES = Path.of("/etc/systemd/system");
@@ -58,6 +58,7 @@ record SystemServices(MachineLayout layout) {
       throws IOException, InterruptedException, CommandFailure {
     String service = settings.role().service();
     allowDirectories(settings);
+    require("daemon-reload");
     require("enable", service);
     require(verb, service);
     Retries retries = new Retries(Backoff.REQUEST, PATIENCE);
@@ -86,9 +87,17 @@ record SystemServices(MachineLayout layout) {
     }
   }
 
+  /** Lets the services write the directories of restored settings, once they are enabled. */
+  public void allowDirectories() throws IOException {
+    if (canStart() && Owners.isRoot()) {
+      for (Role role : Role.configuredIn(layout.settings()).keySet()) {
+        allowDirectories(new SettingsFile(role, layout));
+      }
+    }
+  }
+
   /** The units can write only below the package's directory. */
-  private void allowDirectories(SettingsFile settings)
-      throws IOException, InterruptedException, CommandFailure {
+  private void allowDirectories(SettingsFile settings) throws IOException {
     String paths =
         settings.directories().stream()
             .filter(path -> !path.startsWith(layout.data()))
@@ -105,7 +114,6 @@ record SystemServices(MachineLayout layout) {
           file,
           "[Unit]%nRequiresMountsFor=%1$s%n[Service]%nReadWritePaths=%1$s%n".formatted(paths));
     }
-    require("daemon-reload");
   }
 
   private static void require(String... arguments)

@@ -11,6 +11,7 @@ import io.sealift.authority.CertificateDirectory;
 import io.sealift.authority.JoinToken;
 import io.sealift.authority.RoleCertificate;
 import io.sealift.copy.RegionId;
+import io.sealift.kafka.ClusterProvisioner;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.protocol.StrictJson;
 import io.sealift.schedule.Schedule;
@@ -259,7 +260,11 @@ class JoinAttackIT {
         .write(
             new CertificateDirectory(sites.directory("north").resolve("tls"), yesterday, LIFETIME)
                 .authority()
-                .issue("agent-south", List.of(), yesterday, LIFETIME));
+                .issue(
+                    TlsCertificate.commonNameOf(southCertificate().read()),
+                    List.of(),
+                    yesterday,
+                    LIFETIME));
     SealiftProcess refused = sites.launch("south", AGENT);
     assertThat(refused.awaitExit()).isNotZero();
     assertThat(refused.err()).contains("expired on", "sealift join").hasLineCount(1);
@@ -301,12 +306,23 @@ class JoinAttackIT {
       thief.readTask();
       assertThat(sites.terminal().runHere("region", "remove", "south").err()).contains("only copy");
 
+      int logged = sites.log(JoinedSites.SERVER, "coordinator").length();
+      ClusterProvisioner kafka =
+          new ClusterProvisioner(
+              new KafkaSettings(
+                  stolen.bootstrapServers(),
+                  RoleCertificate.clientProperties(sites.directory("north").resolve("tls/admin"))));
+      // A user that a restore has made the journal forget.
+      kafka.provision(List.of(), Map.of(new RegionId("south"), "agent-south.7"), (short) 1);
       sites.terminal().here("region", "remove", "south", "--force");
+      assertThat(kafka.agents()).contains("agent-north").noneMatch(user -> user.contains("south"));
       assertLockedOut(thief);
       sites.terminal().here(sites.on("new-south", sites.add("south")));
       sites.start("new-south", AGENT);
 
       client.awaitSucceeded(client.submit(ClusterClient.copy(image, "north", "south")));
+      assertThat(sites.log(JoinedSites.SERVER, "coordinator").substring(logged))
+          .doesNotContain("engine lost");
       assertLockedOut(thief);
     }
   }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A cluster of {@code sealift server init} and {@code sealift join}, with a directory for each
@@ -68,7 +69,7 @@ public final class JoinedSites implements AutoCloseable {
   }
 
   /** Starts a role, and returns at once. */
-  public SealiftProcess launch(String machine, String role, String... wrapper) throws IOException {
+  public SealiftProcess launch(String machine, String role, String... wrapper) {
     SealiftProcess process =
         SealiftProcess.startUnder(
             List.of(wrapper),
@@ -83,11 +84,16 @@ public final class JoinedSites implements AutoCloseable {
     return process;
   }
 
-  /** Starts roles one after the other, and returns when they are ready. */
-  public void start(String machine, String... roles) throws IOException {
-    for (String role : roles) {
-      launch(machine, role).awaitLine(SealiftProcess.READY);
-    }
+  /** Starts roles at once, and returns when they are ready. */
+  public void start(String machine, String... roles) {
+    Stream.of(roles)
+        .map(role -> launch(machine, role))
+        .toList()
+        .forEach(process -> process.awaitLine(SealiftProcess.READY));
+  }
+
+  public String log(String machine, String role) {
+    return Objects.requireNonNull(running.get(machine + role)).out();
   }
 
   public void stop(String machine, String role) {
