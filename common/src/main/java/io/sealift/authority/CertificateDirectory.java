@@ -134,9 +134,9 @@ public final class CertificateDirectory {
             Pem.privateKey(root.resolve(AUTHORITY).resolve("ca.key"))));
   }
 
-  /** Whether the certificate comes from one of the authorities. */
+  /** Whether the certificate comes from the authority that signs. An old one may be stolen. */
   public boolean hasIssued(X509Certificate certificate) throws IOException {
-    return TlsCertificate.isSignedBy(certificate, authorities());
+    return TlsCertificate.isSignedBy(certificate, authorities().subList(0, 1));
   }
 
   /** Returns a new certificate for the same key, if this one is the cluster's and is due. */

@@ -96,7 +96,7 @@ record Restoring(
     if (!unknown.isEmpty()) {
       throw RefusedException.notFound(
           "except",
-          "no access key or share \"%s\" is suspended"
+          "no access key, share or region \"%s\" is suspended"
               .formatted(ForeignText.of(unknown.iterator().next())));
     }
     Set<String> except = Set.copyOf(command.except());

@@ -151,7 +151,7 @@ class SuspendedRightsTest {
     assertThat(cluster.refusal(ACME, new Command.ConfirmRestore(List.of())))
         .startsWith("FORBIDDEN");
     assertThat(cluster.refusal(ADMIN, new Command.ConfirmRestore(List.of("ak-typo"))))
-        .isEqualTo("NOT_FOUND except: no access key or share \"ak-typo\" is suspended");
+        .isEqualTo("NOT_FOUND except: no access key, share or region \"ak-typo\" is suspended");
     assertThat(enabledKeys()).containsExactly("ak-new");
   }
 }

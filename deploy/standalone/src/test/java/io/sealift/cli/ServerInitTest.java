@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -150,5 +151,24 @@ class ServerInitTest {
     setUp();
 
     assertThat(server().resolve("coordinator.properties")).content().contains("regions = north");
+  }
+
+  @Test
+  void aNewAuthorityReplacesEveryKeyAndTrustsNoOldCertificate() throws IOException {
+    setUp();
+    CertificateDirectory tls =
+        new CertificateDirectory(server().resolve("tls"), Instant.now(), Duration.ofDays(1));
+    X509Certificate old = tls.role("agent").read();
+
+    assertThat(init("--host localhost --region north --new-authority").out())
+        .contains("Join each other site again");
+
+    assertThat(TlsCertificate.isSignedBy(old, tls.authorities())).isFalse();
+    assertThat(tls.role("agent").read().getPublicKey()).isNotEqualTo(old.getPublicKey());
+    for (String name : Set.of("agent", "broker-1", "coordinator", "admin")) {
+      assertThat(tls.hasIssued(tls.role(name).read())).as(name).isTrue();
+      assertThat(server().resolve("tls/" + name + "/ca.pem"))
+          .hasSameTextualContentAs(server().resolve("tls/ca/ca.pem"));
+    }
   }
 }

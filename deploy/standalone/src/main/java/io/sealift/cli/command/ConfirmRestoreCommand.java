@@ -115,7 +115,7 @@ public final class ConfirmRestoreCommand extends ClientCommand {
     String unfinished =
         operation.isMissingNode()
             ? "not compared with its storage yet: start its agent, and confirm if the region is"
-                  + " suspended"
+                + " suspended"
             : "is being compared with its storage: run this command again later";
     printout.line(
         name

@@ -37,7 +37,9 @@ public final class InitKafka implements Callable<Integer> {
   @Option(
       names = "--user",
       paramLabel = "NAME",
-      description = "Kafka user of a region that was removed before, as 'region add' names it.")
+      description =
+          "Kafka user of a region that was removed before, as 'region add' names it. Its earlier"
+              + " users lose their access.")
   private List<String> users = List.of();
 
   @Option(
@@ -83,6 +85,11 @@ public final class InitKafka implements Callable<Integer> {
           ExitCode.USAGE, "--remove and --regions must not name the same region");
     }
     ClusterProvisioner provisioner = new ClusterProvisioner(options.kafka());
+    for (RegionId region : kept) {
+      if (users.contains(agents.get(region))) {
+        provisioner.revoke(old -> Principals.isAgent(old, region) && !users.contains(old));
+      }
+    }
     ClusterProvisioner.Removed deletion = provisioner.remove(deletedRegions);
     ClusterProvisioner.Outcome outcome =
         kept.isEmpty()

@@ -8,6 +8,7 @@ import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.copy.RegionId;
+import io.sealift.kafka.Principals;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.util.List;
@@ -52,6 +53,12 @@ public final class RegionAdd extends ClientCommand {
       printout.line(
           "%s This cluster signs no certificates, so there is no join token. Start an agent with agent.region = %s, as the Kafka user %s (docs/sites.md). With 'sealift up', restart it with all regions in --regions."
               .formatted(done, id, added.path("principal").asText()));
+      String user = added.path("principal").asText();
+      if (!user.equals(Principals.agent(id))) {
+        note(
+            "If Kafka has access rules, first run 'sealift init kafka' with --regions %s --user %s. That also ends the access of the region's earlier users."
+                .formatted(id, user));
+      }
       return ExitCode.DONE;
     }
     JsonNode token =

@@ -20,6 +20,7 @@ import io.sealift.copy.RandomIdSource;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.Principals;
 import io.sealift.protocol.StrictJson;
+import io.sealift.tls.TlsCertificate;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -68,6 +69,12 @@ public final class ServerInit implements Callable<Integer> {
       description = "Name of this site's region.")
   private String region = "";
 
+  @Option(
+      names = "--new-authority",
+      description =
+          "Replace the authority and this machine's certificates. All other sites must join again.")
+  private boolean newAuthority;
+
   @Mixin private SetupOptions options = new SetupOptions();
   @Mixin private Printout printout = new Printout();
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -107,7 +114,11 @@ public final class ServerInit implements Callable<Integer> {
     for (SettingsFile role : roles.all()) {
       layout.createDirectories(role.directories());
     }
-    createCertificates(certificates, own);
+    RoleCertificate ofAgent = layout.agentCertificate();
+    String agent =
+        ofAgent.isPresent() ? TlsCertificate.commonNameOf(ofAgent.read()) : Principals.agent(own);
+    createCertificates(
+        certificates, Principals.isAgent(agent, own) ? agent : Principals.agent(own));
     layout.giveCertificatesToServices();
     for (SettingsFile role : roles.all()) {
       role.save();
@@ -206,10 +217,11 @@ public final class ServerInit implements Callable<Integer> {
     }
   }
 
-  private void createCertificates(CertificateDirectory certificates, RegionId own)
+  private void createCertificates(CertificateDirectory certificates, String agent)
       throws IOException {
-    if (!certificates.hasAuthority()) {
+    if (newAuthority || !certificates.hasAuthority()) {
       certificates.createAuthority();
+      certificates.removeOldAuthorities();
     }
     List<String> servers = List.of(Principals.broker(1), Principals.COORDINATOR);
     List<String> names =
@@ -219,7 +231,7 @@ public final class ServerInit implements Callable<Integer> {
                     Principals.ADMIN, Principals.PRODUCER, Principals.MONITOR, MachineLayout.AGENT))
             .toList();
     for (String name : names) {
-      String holder = name.equals(MachineLayout.AGENT) ? Principals.agent(own) : name;
+      String holder = name.equals(MachineLayout.AGENT) ? agent : name;
       certificates.ensure(
           name, holder, CertificateDirectory.defaultHosts(servers.contains(name) ? host : holder));
     }
@@ -243,6 +255,10 @@ public final class ServerInit implements Callable<Integer> {
       printout.line("Region %s is set up. You are logged in as administrator.".formatted(region));
       services.printCommands(program, roles.all(), result, printout);
     }
+    if (newAuthority) {
+      printout.line(
+          "The authority is new. Join each other site again, with --force, and take a backup.");
+    }
     printout.line("Console:     %s/console/".formatted(url(roles)));
     printout.line("Add a site:  %s region add NAME".formatted(program));
     printout.result(result);
@@ -250,7 +266,7 @@ public final class ServerInit implements Callable<Integer> {
 
   private void start(SystemServices services, Roles roles, RestClient client)
       throws IOException, InterruptedException, CommandFailure {
-    String verb = options.given().isEmpty() ? "start" : "restart";
+    String verb = options.given().isEmpty() && !newAuthority ? "start" : "restart";
     String broker = host + ":" + roles.kafka().get(BROKER_PORT);
     String agentId = roles.agent().get(SetupOptions.AGENT_ID);
     printout.line("Starting Kafka ...");
