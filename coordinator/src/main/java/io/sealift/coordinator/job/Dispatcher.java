@@ -148,7 +148,7 @@ final class Dispatcher {
     RegionRate rate = RegionRate.of(state(), region);
     for (;
         room > 0
-            && rate.hasRoom(state())
+            && rate.hasRoom(state(), slots + beside)
             && inWindow(region, beside) < slots * Policy.WINDOW_PER_SLOT;
         room--) {
       Optional<TargetId> next = state().segmentQueue().next(region, Math.max(1, slots / 2), beside);

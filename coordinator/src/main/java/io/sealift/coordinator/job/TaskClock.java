@@ -143,7 +143,7 @@ final class TaskClock {
     boolean wasTooSlow =
         task.outage().filter(outage -> outage.code() == FailureCode.TICKET_REFUSED).isPresent();
     return task.work() instanceof CopyTask.Segment
-        && (rate.isOff() || (wasTooSlow && !rate.hasRoom(state())));
+        && (rate.isOff() || (wasTooSlow && !rate.hasRoom(state(), Integer.MAX_VALUE)));
   }
 
   /**

@@ -51,13 +51,15 @@ public record RegionRate(RegionId region, Optional<Long> bytesPerSecond, int age
   /**
    * Whether another segment may be published. Those with their own limit may leave most of the rate
    * unused.
+   *
+   * @param places how many slow segments the agents can run, and still take other tasks
    */
-  public boolean hasRoom(ClusterState state) {
+  public boolean hasRoom(ClusterState state, int places) {
     int published = state.work().dispatchedSegments(region);
     return bytesPerSecond
         .map(
             rate ->
-                published < rate / RateLimit.LOWEST.bytesPerSecond()
+                published < Math.min(places, rate / RateLimit.LOWEST.bytesPerSecond())
                     && published - state.segmentQueue().limitedTasks(region) < segmentsAtOnce())
         .orElse(true);
   }

@@ -19,6 +19,7 @@ import io.sealift.coordinator.view.TargetJson.FailureJson;
 import io.sealift.coordinator.view.TargetJson.TargetDisk;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
+import io.sealift.copy.FailureCode;
 import io.sealift.copy.ImageId;
 import java.time.Duration;
 import java.time.Instant;
@@ -126,7 +127,13 @@ public final class JobReader {
             : Optional.empty(),
         target.round(),
         disks(state, target),
-        new WaitingReasons(state, agents, now).of(target),
+        // A task keeps its outage until it ends, also while it copies again.
+        new WaitingReasons(state, agents, now)
+            .of(target)
+            .filter(
+                why ->
+                    why.code() != FailureCode.SOURCE_UNREACHABLE
+                        || done.bytesPerSecond().isEmpty()),
         failure(target.state()));
   }
 

@@ -74,12 +74,13 @@ public final class TargetDirectives {
    * because the limit also holds between attempts.
    */
   public void attemptEnded(CopyJobId job) {
-    rateLimiters.computeIfPresent(job, (id, rateLimiter) -> isLimited(id) ? rateLimiter : null);
+    rateLimiters.computeIfPresent(
+        job, (id, rateLimiter) -> of(id).maxBytesPerSecond().isPresent() ? rateLimiter : null);
   }
 
-  /** Whether the job's target has a rate limit now. */
+  /** Whether the job's target has a rate limit now: its own, or that of the region. */
   public boolean isLimited(CopyJobId job) {
-    return of(job).maxBytesPerSecond().isPresent();
+    return regionLimit.isLimited() || of(job).maxBytesPerSecond().isPresent();
   }
 
   public TargetDirective of(CopyJobId job) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.agent.transfer.RateLimiter;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.RegionId;
+import io.sealift.copy.StopSignal;
+import io.sealift.protocol.DirectiveMessage;
 import io.sealift.protocol.DirectiveMessage.JobDirectives;
 import io.sealift.protocol.TargetDirective;
 import java.util.Map;
@@ -37,5 +39,17 @@ class TargetDirectivesTest {
     directives.forget(JOB);
 
     assertThat(directives.rateLimiter(JOB)).isNotSameAs(limited);
+  }
+
+  @Test
+  void copiesUnderTheRegionsLimitLeaveTheSlotsToOtherTasks() {
+    CopySlots slots = new CopySlots(1, 3, directives::isLimited);
+    slots.take(JOB, StopSignal.NONE);
+    assertThat(slots.free()).isZero();
+
+    directives.apply(
+        new DirectiveMessage.RegionDirective(SOUTH, Optional.of(65_536L), Optional.empty()));
+
+    assertThat(slots.free()).isOne();
   }
 }
