@@ -50,7 +50,8 @@ public final class FailureAdvice {
       case NO_AGENT -> "Start an agent in the target region, then retry this target.";
       case STALLED -> "Check the disks and mounts of the region's agents, then retry this target.";
       case REGION_RESTORED -> "The job continues by itself when the region has a running agent.";
-      case REGION_REMOVED -> "Copy the image between other regions.";
+      case REGION_REMOVED ->
+          "Retry the job if the region was only its hub. Otherwise use other regions.";
       case NOT_AT_HUB -> "Get the image to the hub, then retry the job.";
       case BANDWIDTH_OFF -> "Change the region's bandwidth calendar, then retry this target.";
       case UNSUPPORTED ->

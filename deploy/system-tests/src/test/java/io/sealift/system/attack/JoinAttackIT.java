@@ -279,6 +279,7 @@ class JoinAttackIT {
   @Test
   @Order(4)
   void aRemovedRegionGetsNoTaskKeyOrBlockAlsoWhenItsNameReturns() throws Exception {
+    sites.terminal().here("key", "create", "own", "--region", "south");
     sites
         .terminal()
         .here(
@@ -288,10 +289,9 @@ class JoinAttackIT {
             "--region",
             "north",
             "--to",
-            "south",
+            "south=own",
             "--name",
             "resealed",
-            "--encrypt",
             "--wait");
     KafkaSettings stolen =
         new KafkaSettings(

@@ -123,7 +123,7 @@ class TwoSitesIT {
    * ring.
    */
   private void backUpAndRestore() throws IOException {
-    run("north.example", List.of("sealift region add south >/mnt/saved-join"));
+    run("north.example", List.of("sealift region add south", "mv /mnt/join /mnt/saved-join"));
     runBlocks(section("Back up two sites"));
     run(
         "north.example",
@@ -143,7 +143,7 @@ class TwoSitesIT {
             "for name in web later; do sealift image export $name --region south --output"
                 + " $name.back; cmp $name.back /mnt/web.raw; done",
             "systemctl start sealift-backup",
-            "sealift region add south >/mnt/join"));
+            "sealift region add south"));
     // A token of the backup is refused. The restored authority signs again.
     run(
         "south.example",

@@ -188,7 +188,7 @@ final class FamilyTable {
     return "%s goes to %s; %s%s%s"
         .formatted(
             family.path("name").asText(),
-            String.join(", ", regions),
+            regions.isEmpty() ? "no region" : String.join(", ", regions),
             rule.has("keep")
                 ? "keeps %s, deletes older ones after %s"
                     .formatted(
