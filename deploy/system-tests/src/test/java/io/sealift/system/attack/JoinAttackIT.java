@@ -280,19 +280,11 @@ class JoinAttackIT {
   @Order(4)
   void aRemovedRegionGetsNoTaskKeyOrBlockAlsoWhenItsNameReturns() throws Exception {
     sites.terminal().here("key", "create", "own", "--region", "south");
+    String secret =
+        client.importImage("north", "secret", DiskImages.write(work.resolve("secret.raw"), 2, 47));
     sites
         .terminal()
-        .here(
-            "image",
-            "copy",
-            "web",
-            "--region",
-            "north",
-            "--to",
-            "south=own",
-            "--name",
-            "resealed",
-            "--wait");
+        .here("image", "copy", secret, "--to", "south=own", "--name", "resealed", "--wait");
     KafkaSettings stolen =
         new KafkaSettings(
             "127.0.0.1:" + sites.kafkaPort(),
