@@ -252,11 +252,14 @@ final class SignatureTest {
   @Test
   void onlyTheHolderOfASuspendedKeyLearnsThatItMustWait() throws Exception {
     String id = ApiFixture.DISABLED_KEY.id();
-    api.cluster.put(new Suspended.AccessKey(TestCluster.ALICE, id));
+    Suspended suspended = new Suspended.AccessKey(TestCluster.ALICE, id);
+    api.cluster.put(suspended);
 
     assertThat(api.get(ApiFixture.DISABLED_KEY, "/v1/images").code()).isEqualTo("SUSPENDED");
     assertThat(api.get(new AccessKey(id, "guess"), "/v1/images").code())
         .isEqualTo("UNAUTHENTICATED");
+    // The other tests share this cluster.
+    api.view.apply(suspended.key(), null);
   }
 
   @Test
