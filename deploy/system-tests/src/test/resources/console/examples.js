@@ -87,6 +87,7 @@
     lostImages: name === DUBLIN ? 1 : 0, brokenImages: images.filter((each) => each.region === name && ['LOST', 'DAMAGED'].includes(each.status)),
     scrub: { everySeconds: agents ? 30 * 86400 : 0, bytesPerSecond: 50 * MIB, running: agents === 1, lastEndedAt: ago(9 * 86400), nextAt: agents ? ago(-20 * 86400) : undefined, uncheckedSnapshots: agents === 3 ? 2 : 0 },
     keyRingBackup: agents ? { lastAt: agents === 1 ? undefined : ago(1500), unsavedKeys: agents === 2 ? 0 : 2 } : undefined,
+    calendar: { zone: 'Asia/Tokyo', windows: name === OSAKA ? [{ hours: 'mon-fri 08:00-18:00', bytesPerSecond: 2 * MIB }] : [] }, via: name === SINGAPORE ? OSAKA : undefined,
     running: busy, waiting: agents ? 0 : 1, bytesPerSecond: rate * MIB });
   const regions = [region(FRANKFURT, 3, 5120, 12288, 0, 0), region(DUBLIN, 2, 2100, 8192, 1, 118), region(OSAKA, 2, 3800, 8192, 1, 64), region(SINGAPORE, 1, 41.2, 4096, 1, 0), region(VIRGINIA, 2, 1900, 8192, 2, 238), region(ZURICH, 0, 0, 0, 0, 0)];
   const agents = regions.flatMap((each) => Array.from({ length: each.agents }, (agent, i) => ({ agentId: `${each.region}-${i + 1}`, region: each.region, softwareVersion: '1.2.0', slots: 8, freeSlots: 8 - 2 * each.running,
@@ -102,6 +103,7 @@
   const restore = {
     restoredAt: new Date().toISOString(),
     confirmed: false,
+    suspendedRegions: [],
     regions: [{ region: 'ap-osaka', compared: false, operation: { state: 'RUNNING' } }, { region: 'eu-dublin', compared: true }, { region: 'eu-zurich', compared: false }],
     accessKeys: [{ accessKeyId: 'ak-7dq2m4x9c1t5v8e3n6fh', accountId: 'ci', role: 'OPERATOR' }, { accessKeyId: 'ak-3k9s5w1b7r2y6g4j8p0z', accountId: 'platform', role: 'ADMINISTRATOR' }],
     shares: [{ share: 'm-1:contractor', name: 'web-frontend', region: 'eu-dublin', owner: 'platform', sharedWith: 'contractor' }],
@@ -138,7 +140,7 @@
 
   const isEmpty = window.name === '#empty';
   const list = (name, all) => (isEmpty ? { [name]: [], total: 0 } : { [name]: all, total: all.length });
-  const checked = ({ region: name }, i) => ({ region: name, bytes: 12.4 * GIB, queuePlace: 0, mode: 'VERBATIM', estimatedSeconds: 60 + 40 * i, ...(i === 0 && { estimatedTransferBytes: 0.8 * GIB, estimatedFullSeconds: 900 }), storeFreeBytes: regions.find((each) => each.region === name && each.agents > 0)?.storeFreeBytes, keyCheck: 'WORKS' });
+  const checked = ({ region: name }, i) => ({ region: name, bytes: 12.4 * GIB, queuePlace: 0, route: [FRANKFURT, name], mode: 'VERBATIM', estimatedSeconds: 60 + 40 * i, ...(i === 0 && { estimatedTransferBytes: 0.8 * GIB, estimatedFullSeconds: 900 }), storeFreeBytes: regions.find((each) => each.region === name && each.agents > 0)?.storeFreeBytes, keyCheck: 'WORKS' });
   const lists = {
     '/v1/sessions/current': () => ({ accountId: 'platform', role: 'ADMINISTRATOR' }),
     '/v1/resource-groups': () => ({ resourceGroups: [{ resourceGroupId: 'rg-1', name: 'production' }] }),
@@ -153,6 +155,9 @@
     '/v1/restore/confirm': () => ({}),
     '/v1/usage': () => ({ usage: [{ accountId: 'ci', region: ZURICH, storedBytes: 470 * 2 ** 30, quotaBytes: 500 * 2 ** 30 },
       { accountId: 'platform', region: SINGAPORE, storedBytes: 310 * 2 ** 30, quotaBytes: 2 ** 40 }, { accountId: 'platform', region: ZURICH, storedBytes: 120 * 2 ** 30 }] }),
+    '/v1/links': () => ({ links: [...[DUBLIN, OSAKA, VIRGINIA].map((name, i) => ({ source: FRANKFURT, target: name, state: 'OPEN', roundTripMicros: 24000 * (1 + 3 * i), bytesPerSecond: (118 - 30 * i) * MIB })),
+      { source: VIRGINIA, target: FRANKFURT, state: 'CLOSED', address: 'virginia.example:7420', problem: 'no answer' }] }),
+    '/v1/certificates': () => ({ hasAuthority: true, certificates: [] }),
     '/v1/agents': () => ({ agents }),
     '/v1/accounts': () => ({ accounts }),
     '/v1/keys': () => list('keys', keys),

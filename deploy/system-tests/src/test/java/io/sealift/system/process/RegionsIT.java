@@ -33,6 +33,7 @@ class RegionsIT {
       String added = copy(terminal, source, "c");
 
       terminal.json("image", "delete", leaving);
+      terminal.json("region", "remove", "b");
       stop(cluster);
       Files.move(directory.resolve("regions").resolve("b"), work.resolve("b"));
       cluster.startAgainWith("a,c");
