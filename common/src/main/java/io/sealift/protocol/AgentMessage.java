@@ -50,6 +50,7 @@ public sealed interface AgentMessage extends RegionMessage {
    * @param signingPublicKey Ed25519 key for the agent's signatures, X.509 encoding in base64
    * @param slots how many attempts can run at once
    * @param freeSlots how many of the slots are idle now
+   * @param storeTotalBytes 0 if the agent cannot tell; see also {@link StoreStatus#UNLIMITED_BYTES}
    * @param sealBytesPerSecond measured by the self-test at start
    */
   record AgentRegistered(
@@ -68,6 +69,8 @@ public sealed interface AgentMessage extends RegionMessage {
       long storeTotalBytes,
       String sealEngine,
       long sealBytesPerSecond,
+      StoreStatus storeStatus,
+      KeyProtection keyProtection,
       Instant at)
       implements AgentMessage {
     private static final int MAX_CHARACTERS = 200;

@@ -122,6 +122,8 @@ class ForeignTextTest {
                     1,
                     "native",
                     1,
+                    StoreStatus.directory("/store"),
+                    KeyProtection.DEFAULT,
                     Instant.EPOCH))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("at most 200 characters");

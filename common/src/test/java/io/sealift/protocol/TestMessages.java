@@ -234,6 +234,8 @@ final class TestMessages {
             2L << 40,
             "bc-lts-native",
             7_500_000_000L,
+            StoreStatus.directory("/store"),
+            KeyProtection.DEFAULT,
             NOON),
         new AgentMessage.CertificateHeld(AGENT, SOUTH, "-----BEGIN CERTIFICATE-----"),
         new AgentMessage.LinksProbed(

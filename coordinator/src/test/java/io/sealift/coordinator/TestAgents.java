@@ -5,7 +5,9 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.StoreId;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.Endpoint;
+import io.sealift.protocol.KeyProtection;
 import io.sealift.protocol.StoreIdentity;
+import io.sealift.protocol.StoreStatus;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -51,6 +53,8 @@ public final class TestAgents {
         store.totalBytes(),
         "native",
         1_000_000,
+        StoreStatus.directory("/store"),
+        KeyProtection.DEFAULT,
         at);
   }
 }

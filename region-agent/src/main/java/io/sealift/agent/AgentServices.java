@@ -61,9 +61,11 @@ import io.sealift.kafka.RecordHandler;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.AgentRegistry;
 import io.sealift.protocol.Endpoint;
+import io.sealift.protocol.KeyProtection;
 import io.sealift.protocol.ReportMessage.DamageSuspected;
 import io.sealift.protocol.ReportMessage.StoreInventory;
 import io.sealift.protocol.SourceSnapshot;
+import io.sealift.protocol.StoreStatus;
 import io.sealift.telemetry.Telemetry;
 import io.sealift.ticket.SteadyClock;
 import io.sealift.ticket.TicketVerifier;
@@ -334,7 +336,7 @@ final class AgentServices implements AutoCloseable {
   }
 
   /** Describes the agent for its registration, with its current free slots and free space. */
-  AgentRegistered registration(int freeSlots) {
+  AgentRegistered registration(int freeSlots, KeyProtection keyProtection) {
     StoreSpace space = space();
     return new AgentRegistered(
         settings.agentId(),
@@ -352,6 +354,8 @@ final class AgentServices implements AutoCloseable {
         space.totalBytes(),
         selfTest.engineName(),
         (long) selfTest.bytesPerSecond(),
+        StoreStatus.directory(settings.storeDirectory().toString()),
+        keyProtection,
         clock.instant());
   }
 

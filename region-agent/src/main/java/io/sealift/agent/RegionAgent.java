@@ -27,6 +27,7 @@ import io.sealift.kafka.TopicMonitor;
 import io.sealift.kafka.TopicReader;
 import io.sealift.kafka.Topics;
 import io.sealift.protocol.Endpoint;
+import io.sealift.protocol.KeyProtection;
 import io.sealift.protocol.SnapshotCheck;
 import io.sealift.schedule.Schedule;
 import io.sealift.telemetry.CertificateGauges;
@@ -130,7 +131,7 @@ public final class RegionAgent implements AutoCloseable {
             name,
             reporter,
             services.runner().running(),
-            () -> services.registration(tasks.freeSlots()));
+            () -> services.registration(tasks.freeSlots(), KeyProtection.DEFAULT));
   }
 
   private AgentServices servicesOrClose(RegionAgentSettings settings, Telemetry telemetry)

@@ -13,7 +13,9 @@ import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.Endpoint;
+import io.sealift.protocol.KeyProtection;
 import io.sealift.protocol.SourceSnapshot;
+import io.sealift.protocol.StoreStatus;
 import io.sealift.ticket.TicketVerifier;
 import io.sealift.tls.CertificateTrust;
 import java.io.IOException;
@@ -81,6 +83,8 @@ class GrantCertificateTest {
         south.storeTotalBytes(),
         south.sealEngine(),
         south.sealBytesPerSecond(),
+        StoreStatus.directory("/store"),
+        KeyProtection.DEFAULT,
         south.at());
   }
 

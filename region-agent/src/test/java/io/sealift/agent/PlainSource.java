@@ -4,6 +4,8 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.Endpoint;
+import io.sealift.protocol.KeyProtection;
+import io.sealift.protocol.StoreStatus;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -44,6 +46,8 @@ final class PlainSource implements AutoCloseable {
         agent.storeTotalBytes(),
         agent.sealEngine(),
         agent.sealBytesPerSecond(),
+        StoreStatus.directory("/store"),
+        KeyProtection.DEFAULT,
         agent.at());
   }
 

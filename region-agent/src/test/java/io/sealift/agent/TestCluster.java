@@ -15,6 +15,7 @@ import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.BlockBitmap;
 import io.sealift.protocol.CatalogText;
 import io.sealift.protocol.CopyMode;
+import io.sealift.protocol.KeyProtection;
 import io.sealift.protocol.PreparedSnapshot;
 import io.sealift.protocol.ReportMessage;
 import io.sealift.protocol.ReportMessage.AttemptFailed;
@@ -25,6 +26,7 @@ import io.sealift.protocol.SegmentReceipt;
 import io.sealift.protocol.SnapshotCommit;
 import io.sealift.protocol.SnapshotPlan;
 import io.sealift.protocol.SourceSnapshot;
+import io.sealift.protocol.StoreStatus;
 import io.sealift.protocol.TaskHead;
 import io.sealift.protocol.TaskMessage;
 import io.sealift.protocol.Transfer;
@@ -357,6 +359,8 @@ final class TestCluster implements AutoCloseable {
             real.storeTotalBytes(),
             real.sealEngine(),
             real.sealBytesPerSecond(),
+            StoreStatus.directory("/store"),
+            KeyProtection.DEFAULT,
             real.at()));
     return proxy;
   }

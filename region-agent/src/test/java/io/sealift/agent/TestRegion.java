@@ -16,6 +16,7 @@ import io.sealift.copy.TraceParent;
 import io.sealift.disk.image.QemuImg;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
+import io.sealift.protocol.KeyProtection;
 import io.sealift.protocol.ReportMessage;
 import io.sealift.protocol.TaskMessage;
 import io.sealift.telemetry.MetricNames;
@@ -93,7 +94,7 @@ final class TestRegion implements AutoCloseable {
   }
 
   AgentRegistered registration() {
-    return services.registration(0);
+    return services.registration(0, KeyProtection.DEFAULT);
   }
 
   /** Makes the agents of both regions known to each other. */

@@ -8,7 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.TestAgents;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.Endpoint;
+import io.sealift.protocol.KeyProtection;
 import io.sealift.protocol.SegmentTransfer;
+import io.sealift.protocol.StoreStatus;
 import io.sealift.protocol.StrictJson;
 import io.sealift.signature.AccessKey;
 import io.vertx.core.Vertx;
@@ -98,6 +100,8 @@ final class ConsoleUploadTest extends WithApi {
             1,
             other.sealEngine(),
             1,
+            StoreStatus.directory("/store"),
+            KeyProtection.DEFAULT,
             NOW),
         NOW);
   }

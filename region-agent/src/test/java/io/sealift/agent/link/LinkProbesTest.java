@@ -10,8 +10,10 @@ import io.sealift.copy.StoreId;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.AgentRegistry;
 import io.sealift.protocol.Endpoint;
+import io.sealift.protocol.KeyProtection;
 import io.sealift.protocol.LinkProbe;
 import io.sealift.protocol.StoreIdentity;
+import io.sealift.protocol.StoreStatus;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,6 +49,8 @@ class LinkProbesTest {
             1,
             "none",
             0,
+            StoreStatus.directory("/store"),
+            KeyProtection.DEFAULT,
             now);
     agents.heard(agent, now);
     return agent;

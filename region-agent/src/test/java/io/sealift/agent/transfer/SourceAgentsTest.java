@@ -11,7 +11,9 @@ import io.sealift.copy.StoreId;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.AgentRegistry;
 import io.sealift.protocol.Endpoint;
+import io.sealift.protocol.KeyProtection;
 import io.sealift.protocol.StoreIdentity;
+import io.sealift.protocol.StoreStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -44,6 +46,8 @@ class SourceAgentsTest {
             0,
             "none",
             0,
+            StoreStatus.directory("/store"),
+            KeyProtection.DEFAULT,
             now),
         now);
   }

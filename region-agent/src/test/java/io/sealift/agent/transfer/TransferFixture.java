@@ -13,7 +13,9 @@ import io.sealift.http.ByteRange;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.AgentRegistry;
 import io.sealift.protocol.Endpoint;
+import io.sealift.protocol.KeyProtection;
 import io.sealift.protocol.StoreIdentity;
+import io.sealift.protocol.StoreStatus;
 import io.sealift.telemetry.MetricNames;
 import io.sealift.ticket.TicketSigner;
 import io.sealift.ticket.TicketVerifier;
@@ -124,6 +126,8 @@ final class TransferFixture implements AutoCloseable {
         1,
         "",
         1,
+        StoreStatus.directory("/store"),
+        KeyProtection.DEFAULT,
         clock.instant());
   }
 

@@ -9,11 +9,13 @@ import io.sealift.copy.StoreId;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.CommittedSnapshot;
 import io.sealift.protocol.Endpoint;
+import io.sealift.protocol.KeyProtection;
 import io.sealift.protocol.PreparedSnapshot;
 import io.sealift.protocol.ReportMessage;
 import io.sealift.protocol.SegmentReceipt;
 import io.sealift.protocol.SnapshotCommit;
 import io.sealift.protocol.StoreIdentity;
+import io.sealift.protocol.StoreStatus;
 import io.sealift.protocol.TaskMessage;
 import io.sealift.protocol.WrappedKey;
 import java.time.Instant;
@@ -43,6 +45,8 @@ final class InstantAgents {
         1L << 41,
         "native",
         1_000_000,
+        StoreStatus.directory("/store"),
+        KeyProtection.DEFAULT,
         now);
   }
 

@@ -19,8 +19,10 @@ import io.sealift.kafka.Topics;
 import io.sealift.protocol.AgentMessage;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.JsonMessageCodec;
+import io.sealift.protocol.KeyProtection;
 import io.sealift.protocol.MessageFormatException;
 import io.sealift.protocol.SourceSnapshot;
+import io.sealift.protocol.StoreStatus;
 import io.sealift.protocol.TaskMessage;
 import io.sealift.telemetry.Traces;
 import io.sealift.ticket.TicketVerifier;
@@ -76,6 +78,8 @@ final class HostileSite implements AutoCloseable {
               0,
               "none",
               0,
+              StoreStatus.directory("/store"),
+              KeyProtection.DEFAULT,
               Instant.now()));
     }
   }

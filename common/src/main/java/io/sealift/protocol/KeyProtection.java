@@ -1,0 +1,28 @@
+package io.sealift.protocol;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import java.util.Optional;
+
+/**
+ * The protection of a region's keys and its health, as one agent sees them.
+ *
+ * @param problem why the keys cannot be used now, such as a sealed Vault; absent while they work
+ */
+@JsonInclude(JsonInclude.Include.NON_ABSENT)
+public record KeyProtection(Kind kind, Optional<String> problem) {
+  /** The default protection, without a problem. */
+  public static final KeyProtection DEFAULT =
+      new KeyProtection(Kind.PASSWORD_FILE, Optional.empty());
+
+  /** The source of the key ring's password, or Vault as an outer key. */
+  public enum Kind {
+    PASSWORD_FILE,
+    CREDENTIAL,
+    COMMAND,
+    VAULT
+  }
+
+  public KeyProtection {
+    problem = problem.map(ForeignText::of);
+  }
+}

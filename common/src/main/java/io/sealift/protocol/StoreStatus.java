@@ -1,0 +1,35 @@
+package io.sealift.protocol;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import java.util.Optional;
+
+/**
+ * The kind and the health of a region's store, as one agent sees them.
+ *
+ * @param location a directory, or {@code s3://BUCKET/PREFIX}
+ * @param singleAgentReason why the region can have only one agent; absent if it can have several
+ * @param problem why the store does not work now; absent while it works
+ */
+@JsonInclude(JsonInclude.Include.NON_ABSENT)
+public record StoreStatus(
+    Kind kind, String location, Optional<String> singleAgentReason, Optional<String> problem) {
+  /** A store without a known size reports this as its free and its total bytes: 1 PiB. */
+  public static final long UNLIMITED_BYTES = 1L << 50;
+
+  /** Where a store keeps its files. */
+  public enum Kind {
+    DIRECTORY,
+    S3
+  }
+
+  public StoreStatus {
+    location = ForeignText.of(location);
+    singleAgentReason = singleAgentReason.map(ForeignText::of);
+    problem = problem.map(ForeignText::of);
+  }
+
+  /** A directory that works. */
+  public static StoreStatus directory(String path) {
+    return new StoreStatus(Kind.DIRECTORY, path, Optional.empty(), Optional.empty());
+  }
+}
