@@ -45,6 +45,7 @@
     <google-java-format.version>1.28.0</google-java-format.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
+    <aws-sdk.version>2.59.7</aws-sdk.version>
     <bouncycastle.version>2.73.11</bouncycastle.version>
     <bouncycastle-provider.version>2.73.12.1</bouncycastle-provider.version>
     <caffeine.version>3.2.0</caffeine.version>
@@ -74,6 +75,13 @@
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
         <version>${netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>bom</artifactId>
+        <version>${aws-sdk.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -764,6 +772,8 @@
             <!-- Found by slf4j at run time. -->
             <dependency>ch.qos.logback:logback-classic</dependency>
             <dependency>io.netty:netty-transport-native-epoll</dependency>
+            <!-- Found by the SDK at run time, for roles and web identities. -->
+            <dependency>software.amazon.awssdk:sts</dependency>
             <!-- Their files are served. -->
             <dependency>org.mvnpm:htm</dependency>
             <dependency>org.webjars.npm:pako</dependency>

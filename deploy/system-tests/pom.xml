@@ -36,6 +36,13 @@
     </dependency>
     <dependency>
       <groupId>io.sealift</groupId>
+      <artifactId>sealift-region-agent</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.sealift</groupId>
       <artifactId>sealift-standalone</artifactId>
       <scope>test</scope>
     </dependency>

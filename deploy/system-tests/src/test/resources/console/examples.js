@@ -170,7 +170,7 @@
   function answer({ pathname, searchParams }, body) {
     if (pathname in lists) return lists[pathname](searchParams, body);
     const [, , kind, name, part] = pathname.split('/');
-    if (kind === 'regions' || kind === 'versions') return {};
+    if (kind === 'region-settings' || kind === 'versions') return {};
     if (part === 'repair') return { jobIds: [jobs[0].jobId] };
     if (kind === 'images') return [...images, shared].find(({ imageId }) => imageId === name);
     const found = jobs.find(({ jobId }) => jobId === name);

@@ -71,19 +71,29 @@ public final class OlderVersion implements AutoCloseable {
    * @param newer the geometry of the disk that is received
    */
   public static OlderVersion open(
-      String name, Opener opener, SnapshotGeometry newer, PageIndexes indexes) {
+      String name, Opener opener, SnapshotGeometry newer, PageIndexes indexes)
+      throws FailureException {
     try {
       Disk disk = opener.open();
       if (disk.geometry().hasSameBlocksAs(newer)) {
-        indexes.opened(name);
-        return new OlderVersion(
-            Optional.of(new Opened(disk, opener, name, indexes)), () -> indexes.closed(name));
+        return of(new Opened(disk, opener, name, indexes));
       }
       disk.close();
     } catch (FailureException e) {
+      requireNoOutage(e);
       log(e);
     }
     return none();
+  }
+
+  /** An open disk with the blocks of the newer one, as the only user of the indexes. */
+  public static OlderVersion of(Disk disk, PageIndexes indexes) {
+    return of(new Opened(disk, () -> disk, "disk", indexes));
+  }
+
+  private static OlderVersion of(Opened opened) {
+    opened.indexes().opened(opened.name());
+    return new OlderVersion(Optional.of(opened), () -> opened.indexes().closed(opened.name()));
   }
 
   /** Whether anything may be found here. */
@@ -101,7 +111,7 @@ public final class OlderVersion implements AutoCloseable {
   }
 
   /** Returns the blocks of a segment that hold data, as far as it can be read. */
-  public BitSet dataBlocks(int segment) {
+  public BitSet dataBlocks(int segment) throws FailureException {
     try {
       return has(segment) ? disk().dataBlocks(segment).toBitSet() : new BitSet();
     } catch (FailureException e) {
@@ -111,7 +121,7 @@ public final class OlderVersion implements AutoCloseable {
   }
 
   /** Reads a block. Returns its length, or 0 if there is no such block or it cannot be read. */
-  public int read(int segment, int block, byte[] into) {
+  public int read(int segment, int block, byte[] into) throws FailureException {
     try {
       return has(segment) && block < geometry().blocksIn(segment)
           ? disk().read(segment, block, into)
@@ -134,7 +144,15 @@ public final class OlderVersion implements AutoCloseable {
     return disk().geometry();
   }
 
-  private void skipped(int segment, FailureException cause) {
+  /** Waiting for a store is cheaper than sending everything over a slow link. */
+  private static void requireNoOutage(FailureException cause) throws FailureException {
+    if (cause.code() == FailureCode.STORE_UNAVAILABLE) {
+      throw cause;
+    }
+  }
+
+  private void skipped(int segment, FailureException cause) throws FailureException {
+    requireNoOutage(cause);
     if (segment != skippedSegment) {
       skippedSegment = segment;
       log(cause);
@@ -219,7 +237,7 @@ public final class OlderVersion implements AutoCloseable {
   }
 
   /** Reads the block with this page of the disk, and returns the page's number in the block. */
-  private int hold(long page, Pages pages) {
+  private int hold(long page, Pages pages) throws FailureException {
     SnapshotGeometry geometry = geometry();
     long at = page * Pages.BYTES;
     if (at / geometry.blockSizeBytes() != heldBlock) {

@@ -12,12 +12,12 @@ public final class MetricNames {
   @Metric(
       kind = COUNTER,
       tags =
-          "path: sendfile, compressed, user-copy, sealed, resealed, verbatim, zero, uploaded,"
-              + " downloaded, verified",
+          "path: sendfile, relayed, compressed, user-copy, sealed, resealed, verbatim, zero,"
+              + " uploaded, downloaded, verified",
       meaning =
-          "Transferred bytes by path. sendfile and compressed count what an agent sent to others,"
-              + " user-copy what it received. The other values count plain bytes by how they were"
-              + " processed.")
+          "Transferred bytes by path. sendfile, relayed (from a bucket) and compressed count what"
+              + " an agent sent to others, user-copy what it received. The other values count plain"
+              + " bytes by how they were processed.")
   public static final String BYTES = "sealift.bytes";
 
   @Metric(
@@ -82,6 +82,12 @@ public final class MetricNames {
 
   @Metric(kind = GAUGE, meaning = "Attempts that this agent has given up, and that still hang.")
   public static final String ATTEMPTS_STUCK = "sealift.attempts.stuck";
+
+  @Metric(
+      kind = COUNTER,
+      tags = "operation: GetObject, PutObject, DeleteObject, ListObjectsV2",
+      meaning = "Requests of this agent to its S3 server, including repeated ones.")
+  public static final String S3_REQUESTS = "sealift.s3.requests";
 
   @Metric(
       kind = GAUGE,

@@ -7,6 +7,7 @@ import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
 /** Trusts only the authorities in a PEM file. */
@@ -25,6 +26,17 @@ public final class TrustedAuthorities {
   /** The same for authorities in memory. */
   public static SSLContext context(List<X509Certificate> authorities) throws IOException {
     try {
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(null, managers(authorities), null);
+      return context;
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("this JDK has no TLS", e);
+    }
+  }
+
+  /** The same for a library that creates its own context. */
+  public static TrustManager[] managers(List<X509Certificate> authorities) throws IOException {
+    try {
       KeyStore trusted = KeyStore.getInstance("PKCS12");
       trusted.load(null, null);
       for (int i = 0; i < authorities.size(); i++) {
@@ -33,9 +45,7 @@ public final class TrustedAuthorities {
       TrustManagerFactory trust =
           TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
       trust.init(trusted);
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, trust.getTrustManagers(), null);
-      return context;
+      return trust.getTrustManagers();
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("this JDK has no TLS", e);
     }

@@ -82,7 +82,7 @@ class BrowserSubsetTest {
     return bytes;
   }
 
-  private static OlderVersion older(String kind) {
+  private static OlderVersion older(String kind) throws FailureException {
     MemoryDisk older = new MemoryDisk(disk().length);
     System.arraycopy(disk(), 0, older.bytes(), 0, disk().length);
     if (kind.equals("other")) {

@@ -44,7 +44,7 @@ final class MemoryDisk implements FileDisk.Bytes {
     return new FileDisk(this, new SnapshotGeometry(bytes.length, BLOCK, SEGMENT));
   }
 
-  OlderVersion asOlderThan(MemoryDisk newer) {
+  OlderVersion asOlderThan(MemoryDisk newer) throws FailureException {
     return OlderVersion.open(
         "older", this::disk, newer.disk().geometry(), PageIndexes.ofBytes(1 << 20));
   }

@@ -122,7 +122,7 @@ class SegmentReceiverTest {
   }
 
   @Test
-  void anOlderVersionThatDoesNotOpenHoldsNothing() {
+  void anOlderVersionThatDoesNotOpenHoldsNothing() throws FailureException {
     OlderVersion.Opener gone =
         () -> {
           throw new FailureException(FailureCode.SOURCE_GONE, "gone");

@@ -39,10 +39,8 @@ import io.sealift.agent.store.SegmentStore;
 import io.sealift.agent.store.StoreAdmission;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoreSpace;
-import io.sealift.agent.store.file.FileStore;
+import io.sealift.agent.store.SweepRules;
 import io.sealift.agent.store.file.StoreLock;
-import io.sealift.agent.store.file.StoreMarker;
-import io.sealift.agent.store.file.Sweeper;
 import io.sealift.agent.task.AttemptRunner;
 import io.sealift.agent.task.Tasks;
 import io.sealift.agent.transfer.AgentAuthenticator;
@@ -92,8 +90,8 @@ final class AgentServices implements AutoCloseable {
   private final SteadyClock steady = new SteadyClock();
   private final AtomicBoolean stopping = new AtomicBoolean();
   private final StoreLock storeLock;
-  private final FileStore store;
-  private final StoreMarker marker;
+  private final SegmentStore store;
+
   private final StoreAdmission admission;
   private final Vertx vertx = Vertx.vertx(new VertxOptions().setPreferNativeTransport(true));
   private final AgentRegistry agents = new AgentRegistry();
@@ -112,7 +110,7 @@ final class AgentServices implements AutoCloseable {
   private final AttemptRunner runner;
 
   private final CommittedSnapshots.Suspicions suspicions;
-  private final Sweeper sweeper;
+  private final Runnable sweeper;
   private final Optional<ImportExportDirectory> exchange;
   private final UserTransfers transfers;
   private final BlockServer blockServer;
@@ -125,7 +123,7 @@ final class AgentServices implements AutoCloseable {
   /** Locks the store, wires the parts and opens the ports. */
   AgentServices(
       RegionAgentSettings settings,
-      StoreMarker marker,
+      OpenedStore opened,
       Kms kms,
       Reporter reporter,
       Telemetry telemetry,
@@ -134,11 +132,11 @@ final class AgentServices implements AutoCloseable {
     this.settings = settings;
     this.memory = TransferMemory.ofProcess(settings.limits().slots());
     this.storeLock = StoreLock.acquire(settings.storeDirectory(), settings.agentId());
-    this.marker = marker;
+
     this.keys = new CachedKeys(kms, kms, steady);
     this.links = new Links(memory);
-    this.admission = new StoreAdmission(settings.region(), marker.identity());
-    this.store = new FileStore(settings.storeDirectory(), settings.limits().storeReserve());
+    this.admission = new StoreAdmission(settings.region(), opened.marker().identity());
+    this.store = opened.store();
     this.directives = new TargetDirectives(settings.region());
     this.signer = new AgentSigner(settings.agentId(), tickets);
     this.certificate = ServerCertificate.create(settings.agentId(), clock);
@@ -223,13 +221,14 @@ final class AgentServices implements AutoCloseable {
     runner.running().watch(stallTimeout);
   }
 
-  private Sweeper sweeper(CommittedSnapshots snapshots, Reporter reporter) {
-    return new Sweeper(
-        store,
-        snapshots.on(KeyWork.of("sweep", Optional.empty())),
-        found -> reporter.hint(new StoreInventory(settings.agentId(), settings.region(), found)),
-        settings.limits().strayAge(),
-        clock);
+  private Runnable sweeper(CommittedSnapshots snapshots, Reporter reporter) {
+    return store.sweeper(
+        new SweepRules(
+            snapshots.on(KeyWork.of("sweep", Optional.empty())),
+            found ->
+                reporter.hint(new StoreInventory(settings.agentId(), settings.region(), found)),
+            settings.limits().strayAge(),
+            clock));
   }
 
   private ManagementPort management(Telemetry telemetry, BooleanSupplier ready) {
@@ -297,8 +296,8 @@ final class AgentServices implements AutoCloseable {
     return new LinkProbes(own, sources, directives::fetchesFrom, links::rateFrom);
   }
 
-  AgentRegistry agents() {
-    return agents;
+  SourceAgents sources() {
+    return sources;
   }
 
   AgentListener agentListener() {
@@ -321,10 +320,6 @@ final class AgentServices implements AutoCloseable {
     return store;
   }
 
-  StoreMarker marker() {
-    return marker;
-  }
-
   StoreAdmission admission() {
     return admission;
   }
@@ -336,7 +331,7 @@ final class AgentServices implements AutoCloseable {
   }
 
   /** Describes the agent for its registration, with its current free slots and free space. */
-  AgentRegistered registration(int freeSlots, KeyProtection keyProtection) {
+  AgentRegistered registration(int freeSlots, StoreStatus status, KeyProtection keyProtection) {
     StoreSpace space = space();
     return new AgentRegistered(
         settings.agentId(),
@@ -354,7 +349,7 @@ final class AgentServices implements AutoCloseable {
         space.totalBytes(),
         selfTest.engineName(),
         (long) selfTest.bytesPerSecond(),
-        StoreStatus.directory(settings.storeDirectory().toString()),
+        status,
         keyProtection,
         clock.instant());
   }

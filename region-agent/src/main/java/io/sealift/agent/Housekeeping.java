@@ -9,8 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The periodic work of an agent. It has two threads, because a sweep can hang in a damaged file.
- * Thread-safe.
+ * The periodic work of an agent. Each kind has a thread, because the store can hang. Thread-safe.
  */
 final class Housekeeping implements AutoCloseable {
 
@@ -18,6 +17,7 @@ final class Housekeeping implements AutoCloseable {
   private static final Duration STORE_WATCH = Duration.ofSeconds(2);
 
   private final Schedule timer = new Schedule("housekeeping");
+  private final Schedule checks = new Schedule("store");
   private final Schedule sweeps = new Schedule("sweep");
 
   /**
@@ -32,12 +32,12 @@ final class Housekeeping implements AutoCloseable {
 
   /** Calls {@code lost} when the directory no longer holds the accepted store. */
   void watch(SegmentStore store, StoreAdmission admission, Runnable lost) {
-    timer.repeat(
+    checks.repeat(
         STORE_WATCH,
         STORE_WATCH,
         () -> {
           try {
-            if (!store.isMounted() || admission.verdict() != StoreAdmission.Verdict.ACCEPTED) {
+            if (!store.checkHealth() || admission.verdict() != StoreAdmission.Verdict.ACCEPTED) {
               lost.run();
             }
           } catch (StoreException e) {
@@ -50,6 +50,7 @@ final class Housekeeping implements AutoCloseable {
   @Override
   public void close() {
     timer.close();
+    checks.close();
     sweeps.close();
   }
 }

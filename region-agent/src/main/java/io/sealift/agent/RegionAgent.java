@@ -15,10 +15,8 @@ import io.sealift.agent.kms.local.LocalKms;
 import io.sealift.agent.kms.local.RegionKeyRing;
 import io.sealift.agent.link.LinkProbes;
 import io.sealift.agent.store.StoreException;
-import io.sealift.agent.store.file.StoreMarker;
 import io.sealift.audit.AuditTrail;
 import io.sealift.copy.AgentName;
-import io.sealift.copy.FailureCode;
 import io.sealift.copy.RandomIdSource;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.KafkaHealth;
@@ -26,6 +24,7 @@ import io.sealift.kafka.Principals;
 import io.sealift.kafka.TopicMonitor;
 import io.sealift.kafka.TopicReader;
 import io.sealift.kafka.Topics;
+import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.KeyProtection;
 import io.sealift.protocol.SnapshotCheck;
@@ -77,6 +76,7 @@ public final class RegionAgent implements AutoCloseable {
   private final List<TopicReader> readers = new ArrayList<>();
   private final TaskConsumer tasks;
   private final Heartbeat heartbeat;
+  private final Membership membership;
   private final LinkProbes probes;
   private final Optional<CertificateRenewal> renewal;
   // The other timers read the store, so they may hang together with an attempt.
@@ -97,7 +97,12 @@ public final class RegionAgent implements AutoCloseable {
     this.stopGrace = settings.limits().stopGrace();
     this.health = new KafkaHealth(telemetry.registry());
     this.reporter = new KafkaReporter(settings.kafka(), settings.region());
-    this.entry = new StoreEntry(settings, reporter);
+    try {
+      this.entry = new StoreEntry(settings, reporter, telemetry.registry());
+    } catch (StoreException e) {
+      reporter.close();
+      throw e;
+    }
     this.knownKeys = new KnownKeys(settings.region());
     this.keyRing =
         new RegionKeyRing(
@@ -126,27 +131,29 @@ public final class RegionAgent implements AutoCloseable {
     AgentName name = new AgentName(settings.region(), settings.agentId());
     this.probes = services.linkProbes(name);
     this.renewal = certificate.map(own -> new CertificateRenewal(name, own, reporter, clock));
-    this.heartbeat =
-        new Heartbeat(
-            name,
-            reporter,
-            services.runner().running(),
-            () -> services.registration(tasks.freeSlots(), KeyProtection.DEFAULT));
+    this.heartbeat = new Heartbeat(name, reporter, services.runner().running(), this::registration);
+    this.membership =
+        new Membership(name, services.sources(), registration().storeStatus().singleAgentReason());
+  }
+
+  private AgentRegistered registration() {
+    KeyProtection keys = KeyProtection.DEFAULT;
+    return services.registration(tasks.freeSlots(), entry.status(keys), keys);
   }
 
   private AgentServices servicesOrClose(RegionAgentSettings settings, Telemetry telemetry)
       throws StoreException {
     boolean made = false;
     try {
-      StoreMarker marker = entry.open();
 
       Kms kms = keyService(settings, telemetry);
       AgentServices wired =
-          new AgentServices(settings, marker, kms, reporter, telemetry, this::isReady);
+          new AgentServices(settings, entry.opened(), kms, reporter, telemetry, this::isReady);
       made = true;
       return wired;
     } finally {
       if (!made) {
+        entry.close();
         reporter.close();
       }
     }
@@ -233,9 +240,7 @@ public final class RegionAgent implements AutoCloseable {
     awaitCaughtUp(control, Topics.DIRECTIVES);
     awaitCaughtUp(agents, Topics.addresses(settings.region()));
     RegionId region = settings.region();
-    if (services.agents().isRemoved(region)) {
-      throw new StoreException(FailureCode.REGION_REMOVED, removal(region));
-    }
+    membership.requireRoom();
     watch =
         TopicMonitor.start(
             settings.kafka(),
@@ -252,7 +257,7 @@ public final class RegionAgent implements AutoCloseable {
     renewal.ifPresent(CertificateRenewal::start);
     Duration second = RunningAttempts.WATCH_INTERVAL;
     stalls.repeat(second, second, () -> services.watch(settings.limits().stallTimeout()));
-    stalls.repeat(second, second, () -> stopIfRemoved(region));
+    stalls.repeat(second, second, () -> membership.reasonToStop().ifPresent(this::stop));
     tasks.start();
     services.startHousekeeping(this::storeLost);
     ready.set(true);
@@ -264,17 +269,12 @@ public final class RegionAgent implements AutoCloseable {
         .log("region agent ready");
   }
 
-  private void stopIfRemoved(RegionId region) {
-    if (services.agents().isRemoved(region) && ready.compareAndSet(true, false)) {
+  private void stop(String reason) {
+    if (ready.compareAndSet(true, false)) {
       tasks.stop();
       services.stop();
-      failure.complete(removal(region));
+      failure.complete(reason);
     }
-  }
-
-  private static String removal(RegionId region) {
-    return "region %1$s was removed from the cluster; to use it again: sealift region add %1$s"
-        .formatted(region);
   }
 
   private TopicReader reading(TopicReader reader) {
@@ -298,7 +298,7 @@ public final class RegionAgent implements AutoCloseable {
 
   private void awaitStoreAndKeyRing() throws StoreException, KmsException {
     try {
-      entry.await(services.marker(), services.admission());
+      entry.await(services.admission());
       keyRingWatch.start();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -363,6 +363,7 @@ public final class RegionAgent implements AutoCloseable {
     readers.forEach(TopicReader::close);
     renewal.ifPresent(CertificateRenewal::close);
     services.close();
+    entry.close();
     reporter.close();
     audit.close();
     LOGGER.atInfo().log("region agent stopped");

@@ -1,5 +1,6 @@
 package io.sealift.agent;
 
+import io.sealift.agent.store.s3.BucketConfig;
 import io.sealift.audit.AuditSettings;
 import io.sealift.config.ByteSize;
 import io.sealift.config.ConfigCheck;
@@ -42,7 +43,8 @@ public final class RegionAgentConfig {
       ConfigKey.required(
           "agent.store-directory",
           ConfigType.PATH,
-          "Directory of the region's store. All agents of the region share it.");
+          "Directory of the region's store. All agents of the region share it. With s3.url, it"
+              + " holds only this agent's scratch files.");
   private static final ConfigKey<Path> KEY_RING =
       ConfigKey.required(
           "agent.key-ring-directory",
@@ -193,7 +195,7 @@ public final class RegionAgentConfig {
 
   /** All settings, for the reference page. */
   public static final List<ConfigKey<?>> KEYS =
-      Stream.concat(OWN_KEYS.stream(), AuditSettings.KEYS.stream()).toList();
+      Stream.of(OWN_KEYS, BucketConfig.KEYS, AuditSettings.KEYS).flatMap(List::stream).toList();
 
   private static final CertificateSettings MANAGEMENT_TLS =
       new CertificateSettings(MANAGEMENT_CERTIFICATE, MANAGEMENT_KEY);
@@ -205,6 +207,7 @@ public final class RegionAgentConfig {
           MANAGEMENT_TLS,
           new ExposedPort(
               List.of(MANAGEMENT_BIND, BIND), MANAGEMENT_CERTIFICATE, MANAGEMENT_CLEAR_TEXT),
+          BucketConfig.notIn(STORE),
           KafkaSettings.exposure(BOOTSTRAP));
 
   private RegionAgentConfig() {}
@@ -226,6 +229,7 @@ public final class RegionAgentConfig {
         values.get(REGION),
         new KafkaSettings(values.get(BOOTSTRAP), values.open()),
         values.get(STORE),
+        BucketConfig.of(values),
         values.get(KEY_RING),
         values.get(BIND),
         values.find(ADVERTISED).orElse(values.get(BIND)),

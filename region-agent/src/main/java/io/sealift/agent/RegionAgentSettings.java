@@ -1,5 +1,12 @@
 package io.sealift.agent;
 
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.sealift.agent.store.StoreException;
+import io.sealift.agent.store.StoreLocation;
+import io.sealift.agent.store.file.DirectoryLocation;
+import io.sealift.agent.store.s3.BucketLocation;
+import io.sealift.agent.store.s3.BucketSettings;
 import io.sealift.audit.AuditSettings;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.RegionId;
@@ -13,7 +20,9 @@ import java.util.Optional;
 /**
  * Settings of a region agent.
  *
- * @param storeDirectory the region's store, shared by its agents
+ * @param storeDirectory the region's store, shared by its agents. With a bucket, only this agent's
+ *     scratch files
+ * @param bucket holds the region's store instead of the directory
  * @param keyRingDirectory the region's key ring, shared by its agents
  * @param advertisedHost name or address at which users and other agents reach this agent
  * @param exchange directory for image files to import and export
@@ -25,6 +34,7 @@ public record RegionAgentSettings(
     RegionId region,
     KafkaSettings kafka,
     Path storeDirectory,
+    Optional<BucketSettings> bucket,
     Path keyRingDirectory,
     String bindHost,
     String advertisedHost,
@@ -33,6 +43,19 @@ public record RegionAgentSettings(
     Optional<ImportExport> exchange,
     Management management,
     AuditSettings audit) {
+
+  /** Returns the place of the region's store, and counts its requests. The caller must close it. */
+  public StoreLocation storeLocation(MeterRegistry meters) throws StoreException {
+    return bucket.isPresent()
+        ? new BucketLocation(bucket.get(), storeDirectory, meters)
+        : new DirectoryLocation(storeDirectory);
+  }
+
+  /** The same for a command, which has no metrics. */
+  public StoreLocation storeLocation() throws StoreException {
+    return storeLocation(new SimpleMeterRegistry());
+  }
+
   /**
    * The directory for image files to import and export, shared by the region's agents.
    *

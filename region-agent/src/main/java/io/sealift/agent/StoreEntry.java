@@ -1,28 +1,33 @@
 package io.sealift.agent;
 
+import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.agent.intake.KafkaReporter;
 import io.sealift.agent.store.StoreAdmission;
 import io.sealift.agent.store.StoreAdmission.Verdict;
 import io.sealift.agent.store.StoreException;
-import io.sealift.agent.store.file.FileStore;
-import io.sealift.agent.store.file.StoreCheck;
-import io.sealift.agent.store.file.StoreMarker;
-import io.sealift.copy.AgentId;
+import io.sealift.agent.store.StoreLocation;
+import io.sealift.agent.store.StoreMarker;
 import io.sealift.copy.FailureCode;
-import io.sealift.copy.RandomIdSource;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.AgentMessage.StoreOffered;
+import io.sealift.protocol.KeyProtection;
 import io.sealift.protocol.StoreIdentity;
-import java.nio.file.Path;
+import io.sealift.protocol.StoreStatus;
+import io.sealift.schedule.Backoff;
+import io.sealift.schedule.Retries;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Gets the agent's store accepted by a coordinator. Until then, the agent takes no tasks and is not
  * registered. An agent with another store than its region's does not start.
  */
-final class StoreEntry {
+final class StoreEntry implements AutoCloseable {
+  private static final Logger LOGGER = LoggerFactory.getLogger(StoreEntry.class);
+
   // A broker may hold back an answer for up to two seconds, but delivers it together with the next
   // one.
   private static final Duration OFFER_INTERVAL = Duration.ofMillis(500);
@@ -30,37 +35,76 @@ final class StoreEntry {
   /** A store that belongs to another cluster is refused after this many offers. */
   private static final int FOREIGN_OFFERS = 20;
 
-  private final AgentId agentId;
+  /** How long a starting agent waits for its S3 server. */
+  private static final Duration OUTAGE_PATIENCE = Duration.ofMinutes(5);
+
+  private final RegionAgentSettings settings;
   private final RegionId region;
-  private final Path directory;
   private final KafkaReporter reporter;
+  private final StoreLocation location;
+  private final OpenedStore opened;
 
-  StoreEntry(RegionAgentSettings settings, KafkaReporter reporter) {
-    this.agentId = settings.agentId();
+  /** Checks and opens the store. If it cannot be used, reports that before it fails. */
+  StoreEntry(RegionAgentSettings settings, KafkaReporter reporter, MeterRegistry meters)
+      throws StoreException {
+    this.settings = settings;
     this.region = settings.region();
-    this.directory = settings.storeDirectory();
     this.reporter = reporter;
-  }
-
-  /** Opens the store's marker. If the directory cannot be used, reports that before it fails. */
-  StoreMarker open() throws StoreException {
+    this.location = settings.storeLocation(meters);
     try {
-      StoreCheck.require(directory, agentId);
-      StoreMarker marker = StoreMarker.open(directory, region, new RandomIdSource());
-      if (marker.identity().clusterId().isEmpty()) {
-        // Offered early: the answer arrives while the agent starts.
-        offer(Optional.of(marker.identity()));
-      }
-      return marker;
+      this.opened = openPatiently();
     } catch (StoreException e) {
       offer(Optional.empty());
+      location.close();
       throw e;
+    }
+    if (identity().clusterId().isEmpty()) {
+      // Offered early: the answer arrives while the agent starts.
+      offer(Optional.of(identity()));
     }
   }
 
+  private OpenedStore openPatiently() throws StoreException {
+    Retries retries = new Retries(Backoff.CONNECTION, OUTAGE_PATIENCE);
+    for (boolean isFirst = true; ; isFirst = false) {
+      try {
+        return OpenedStore.at(location, settings);
+      } catch (StoreException e) {
+        if (isFirst && e.code().isOutage()) {
+          LOGGER.atWarn().addKeyValue("reason", e.getMessage()).log("waiting for the store");
+        }
+        e.awaitRetry(retries);
+      }
+    }
+  }
+
+  StoreLocation location() {
+    return location;
+  }
+
+  private StoreIdentity identity() {
+    return opened.marker().identity();
+  }
+
+  OpenedStore opened() {
+    return opened;
+  }
+
+  /** Never waits for the store. */
+  StoreStatus status(KeyProtection keys) {
+    if (settings.bucket().isEmpty()) {
+      return StoreStatus.directory(location.toString());
+    }
+    return new StoreStatus(
+        StoreStatus.Kind.S3,
+        location.toString(),
+        StoreStatus.singleAgentReason(opened.hasConditions(), keys.kind()),
+        opened.store().problem());
+  }
+
   /** Waits until a coordinator has accepted the store. Fails if the region has another store. */
-  void await(StoreMarker marker, StoreAdmission admission)
-      throws StoreException, InterruptedException {
+  void await(StoreAdmission admission) throws StoreException, InterruptedException {
+    StoreMarker marker = opened.marker();
     Verdict verdict = admission.verdict();
     for (int offers = 0;
         verdict == Verdict.UNKNOWN
@@ -79,26 +123,41 @@ final class StoreEntry {
   /** Reports that the agent has lost its store, and returns a one-line reason for the operator. */
   String lost() {
     offer(Optional.empty());
-    return "%s is not region %s's store any more: mount it there and start the agent again"
-        .formatted(directory, region);
+    return "%s is not region %s's store any more: %s and start the agent again"
+        .formatted(location, region, location.advice());
   }
 
   private void offer(Optional<StoreIdentity> store) {
-    reporter.offer(new StoreOffered(agentId, region, store, Clock.systemUTC().instant()));
+    reporter.offer(
+        new StoreOffered(settings.agentId(), region, store, Clock.systemUTC().instant()));
   }
 
   private String refusal(Verdict verdict) {
     if (verdict == Verdict.ANOTHER_CLUSTER) {
-      return "%s is another cluster's store: give region %s a directory of its own"
-          .formatted(directory, region);
+      return "%s is another cluster's store: give region %s a store of its own"
+          .formatted(location, region);
     }
-    return ("%s is not region %s's store, but %s: mount the region's store there and start again;"
+    return ("%s is not region %s's store, but %s: %s and start again;"
             + " if its disk is lost: sealift region accept-store %s")
-        .formatted(directory, region, isEmpty() ? "an empty one" : "another one", region);
+        .formatted(
+            location,
+            region,
+            isEmpty() ? "an empty one" : "another one",
+            location.advice(),
+            region);
   }
 
-  /** Whether the store has no snapshots. */
+  /** Whether the store has no snapshots. In an outage, whether it had none at the start. */
   boolean isEmpty() {
-    return FileStore.isEmpty(directory);
+    try {
+      return location.isEmpty();
+    } catch (StoreException e) {
+      return opened.wasEmpty();
+    }
+  }
+
+  @Override
+  public void close() {
+    location.close();
   }
 }

@@ -35,6 +35,7 @@ class KeyRingWatchTest {
             NORTH,
             NOWHERE,
             store,
+            Optional.empty(),
             keyRing,
             "127.0.0.1",
             "127.0.0.1",

@@ -5,7 +5,6 @@ import io.sealift.agent.attempt.ReportFailedException;
 import io.sealift.agent.kms.Kms;
 import io.sealift.agent.kms.LoneKms;
 import io.sealift.agent.kms.MonitoredKms;
-import io.sealift.agent.store.file.StoreMarker;
 import io.sealift.agent.transfer.SentBytes;
 import io.sealift.audit.AuditSettings;
 import io.sealift.audit.AuditTrail;
@@ -18,6 +17,7 @@ import io.sealift.kafka.KafkaSettings;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.KeyProtection;
 import io.sealift.protocol.ReportMessage;
+import io.sealift.protocol.StoreStatus;
 import io.sealift.protocol.TaskMessage;
 import io.sealift.telemetry.MetricNames;
 import io.sealift.telemetry.Telemetry;
@@ -73,6 +73,7 @@ final class TestRegion implements AutoCloseable {
             region,
             KafkaSettings.of("unused:9092"),
             directory.resolve("store"),
+            Optional.empty(),
             directory.resolve("keys"),
             "127.0.0.1",
             "127.0.0.1",
@@ -84,8 +85,8 @@ final class TestRegion implements AutoCloseable {
                     Optional.of(new QemuImg(warning -> {})))),
             new RegionAgentSettings.Management("127.0.0.1", Optional.empty()),
             AuditSettings.IN_LOG);
-    StoreMarker marker = StoreMarker.open(settings.storeDirectory(), region, new RandomIdSource());
-    this.services = new AgentServices(settings, marker, kms, reporter, telemetry, () -> true);
+    OpenedStore store = OpenedStore.at(settings.storeLocation(), settings);
+    this.services = new AgentServices(settings, store, kms, reporter, telemetry, () -> true);
     this.client =
         HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
@@ -94,12 +95,12 @@ final class TestRegion implements AutoCloseable {
   }
 
   AgentRegistered registration() {
-    return services.registration(0, KeyProtection.DEFAULT);
+    return services.registration(0, StoreStatus.directory("store"), KeyProtection.DEFAULT);
   }
 
   /** Makes the agents of both regions known to each other. */
   void meet(AgentRegistered agent) {
-    services.agents().heard(agent, Instant.now());
+    services.sources().agents().heard(agent, Instant.now());
   }
 
   /** A folder of the exchange directory. */

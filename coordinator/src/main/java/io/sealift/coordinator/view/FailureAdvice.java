@@ -24,6 +24,7 @@ public final class FailureAdvice {
       case QUOTA_EXCEEDED ->
           "Delete images in the region, or ask an administrator to raise the quota, then try"
               + " again.";
+      case STORE_UNAVAILABLE -> "Check the S3 server and its credentials, then retry this target.";
       case STORE_FAILED ->
           "Unless the reason names another step: check the target region's store (disk, mount,"
               + " permissions), then retry this target.";
@@ -82,6 +83,7 @@ public final class FailureAdvice {
       case STALLED ->
           "The copy continues by itself, with another agent if there is one: check the disks and"
               + " mounts of this agent.";
+      case STORE_UNAVAILABLE -> "The copy continues by itself when the store works again.";
       case NOT_AT_HUB -> "The copy starts by itself when the hub has the image.";
       case BANDWIDTH_OFF -> "The copy continues by itself when the calendar allows it.";
       default -> "The copy continues by itself when the problem is solved.";

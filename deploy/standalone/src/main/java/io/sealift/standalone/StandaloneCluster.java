@@ -180,6 +180,7 @@ public final class StandaloneCluster implements AutoCloseable {
             region,
             kafka,
             files.store(region),
+            Optional.empty(),
             files.keyRing(region),
             HOST,
             HOST,

@@ -179,7 +179,7 @@ public final class SourceClient {
               FailureCode.TICKET_REFUSED,
               "agent %s refuses the request: %s"
                   .formatted(agent.agentId(), oneLine(response.body())));
-      case 403, 422 -> refusedWithCode(agent, response.body());
+      case 403, 422, 502 -> refusedWithCode(agent, response.body());
       case 404 -> new FailureException(FailureCode.SOURCE_GONE, oneLine(response.body()));
       default -> unreachable(agent, "it answered " + response.statusCode());
     };

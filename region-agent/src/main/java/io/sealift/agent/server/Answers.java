@@ -90,6 +90,7 @@ final class Answers {
     } else if (problem instanceof StoreException store) {
       switch (store.code()) {
         case SOURCE_CORRUPT -> refuse(422, store.code(), store);
+        case STORE_UNAVAILABLE -> refuse(502, store.code(), store);
         case SOURCE_GONE -> refuse(new HttpRefusalException(404, message(store)));
         case NO_SPACE -> refuse(new HttpRefusalException(507, message(store)));
         default -> refuse(new HttpRefusalException(500, message(store)));

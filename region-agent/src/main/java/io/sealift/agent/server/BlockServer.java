@@ -3,6 +3,7 @@ package io.sealift.agent.server;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.agent.store.StoreException;
+import io.sealift.agent.store.StoredFile;
 import io.sealift.agent.transfer.HttpRefusalException;
 import io.sealift.agent.transfer.SignedCall;
 import io.sealift.agent.transfer.TicketGate;
@@ -24,7 +25,6 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -45,6 +45,7 @@ public final class BlockServer extends HttpPort {
   private static final Logger LOGGER = LoggerFactory.getLogger(BlockServer.class);
 
   private static final int DAMAGED = 422;
+  private static final int STORE_AWAY = 502;
 
   /** The blocks cannot be opened here, but may be pulled unchanged. */
   private static final int UNABLE = 409;
@@ -61,11 +62,12 @@ public final class BlockServer extends HttpPort {
   @FunctionalInterface
   public interface CommittedSegments {
     /**
-     * Returns the path of the segment's file. Empty if there is no such committed snapshot, or if
-     * the segment holds no data. Fails with {@code SOURCE_CORRUPT} if the file is missing or cannot
-     * be read.
+     * Opens the segment's file, to send this range. Empty if there is no such committed snapshot,
+     * or if the segment holds no data. Fails with {@code SOURCE_CORRUPT} if the file is missing or
+     * cannot be read.
      */
-    Optional<Path> find(SnapshotId snapshot, int segment) throws StoreException;
+    Optional<StoredFile> find(SnapshotId snapshot, int segment, ByteRange range)
+        throws StoreException;
   }
 
   /** Compresses blocks of a committed segment, and seals them for the agent that asked. */
@@ -91,8 +93,7 @@ public final class BlockServer extends HttpPort {
   public record Packing(PackedSegments segments, long memory) {}
 
   /** The file of a segment, and the part of it that was requested. */
-  private record Selection(
-      SnapshotId snapshot, int segment, Path file, long length, ByteRange range) {}
+  private record Selection(SnapshotId snapshot, int segment, Path file, ByteRange range) {}
 
   private final SendWatch sends = new SendWatch();
   private final TicketGate gate;
@@ -101,11 +102,12 @@ public final class BlockServer extends HttpPort {
   private final Predicate<HttpServerRequest> users;
   private final WorkerExecutor packers;
 
-  /** One permit for each byte of the compressed answers that are being sent. */
+  /** One permit for each byte in memory of the answers that are being sent. */
   private final Semaphore sending;
 
   private final FileRegionCounter fileRegions;
   private final Counter compressedBytes;
+  private final SegmentRelay relay;
   private final BrokenTransfers broken = new BrokenTransfers();
 
   /**
@@ -134,6 +136,7 @@ public final class BlockServer extends HttpPort {
             Counter.builder(MetricNames.BYTES).tag("path", "sendfile").register(meters));
     this.compressedBytes =
         Counter.builder(MetricNames.BYTES).tag("path", "compressed").register(meters);
+    this.relay = new SegmentRelay(vertx, sending, meters);
     serve(
         connection -> {
           fileRegions.watch(connection);
@@ -186,10 +189,35 @@ public final class BlockServer extends HttpPort {
           () -> packed(request, pack(ticket.jobId(), snapshot, segment, bitmap, pages));
       return () -> respond(request, packers.executeBlocking(packing, false));
     }
-    Path file = find(snapshot, segment);
-    long length = lengthOf(file);
-    Selection selection = new Selection(snapshot, segment, file, length, range(request, length));
-    return () -> send(request, selection);
+    return unchanged(request, snapshot, segment);
+  }
+
+  /** Answers with a range of a segment's file. */
+  private Runnable unchanged(HttpServerRequest request, SnapshotId snapshot, int segment)
+      throws HttpRefusalException {
+    ByteRange range =
+        ByteRange.parse(TicketGate.header(request, "Range"))
+            .orElseThrow(() -> new HttpRefusalException(400, "range must be bytes=<first>-<last>"));
+    StoredFile file = find(snapshot, segment, range);
+    if (range.end() > file.lengthBytes()) {
+      file.close();
+      throw new HttpRefusalException(416, "range ends after the segment's end");
+    }
+    Runnable body;
+    if (file.localFile().isPresent()) {
+      file.close();
+      body = () -> send(request, new Selection(snapshot, segment, file.localFile().get(), range));
+    } else {
+      body = relay.prepare(request, file, range);
+    }
+    return () -> {
+      request
+          .response()
+          .setStatusCode(206)
+          .putHeader(HttpHeaders.CONTENT_TYPE, "application/octet-stream")
+          .putHeader(HttpHeaders.CONTENT_RANGE, range.contentRange(file.lengthBytes()));
+      body.run();
+    };
   }
 
   /** Answers with packed blocks, if there is memory for them until they are sent. */
@@ -235,10 +263,11 @@ public final class BlockServer extends HttpPort {
     return pull;
   }
 
-  private Path find(SnapshotId snapshot, int segment) throws HttpRefusalException {
+  private StoredFile find(SnapshotId snapshot, int segment, ByteRange range)
+      throws HttpRefusalException {
     try {
       return segments
-          .find(snapshot, segment)
+          .find(snapshot, segment, range)
           .orElseThrow(() -> new HttpRefusalException(404, "no such committed segment"));
     } catch (StoreException e) {
       LOGGER
@@ -256,28 +285,12 @@ public final class BlockServer extends HttpPort {
    */
   private static HttpRefusalException refused(StoreException problem) {
     return new HttpRefusalException(
-        problem.code() == FailureCode.SOURCE_CORRUPT ? DAMAGED : 500,
+        switch (problem.code()) {
+          case SOURCE_CORRUPT -> DAMAGED;
+          case STORE_UNAVAILABLE -> STORE_AWAY;
+          default -> 500;
+        },
         String.valueOf(problem.getMessage()));
-  }
-
-  private static long lengthOf(Path file) throws HttpRefusalException {
-    try {
-      return Files.size(file);
-    } catch (IOException e) {
-      throw new HttpRefusalException(404, "no such committed segment");
-    }
-  }
-
-  private static ByteRange range(HttpServerRequest request, long length)
-      throws HttpRefusalException {
-    String header = TicketGate.header(request, "Range");
-    ByteRange range =
-        ByteRange.parse(header)
-            .orElseThrow(() -> new HttpRefusalException(400, "range must be bytes=<first>-<last>"));
-    if (range.end() > length) {
-      throw new HttpRefusalException(416, "range ends after the segment's end");
-    }
-    return range;
   }
 
   private void send(HttpServerRequest request, Selection selection) {
@@ -285,13 +298,11 @@ public final class BlockServer extends HttpPort {
     if (response.closed()) {
       return;
     }
-    response.putHeader(HttpHeaders.CONTENT_TYPE, "application/octet-stream");
+
     ByteRange range = selection.range();
     Runnable ended =
         sends.begin(selection.snapshot(), selection.segment(), vertx.getOrCreateContext());
     response
-        .setStatusCode(206)
-        .putHeader(HttpHeaders.CONTENT_RANGE, range.contentRange(selection.length()))
         .sendFile(selection.file().toString(), range.first(), range.length())
         .onComplete(sent -> ended.run())
         .onFailure(

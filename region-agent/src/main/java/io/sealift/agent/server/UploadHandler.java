@@ -103,7 +103,9 @@ public final class UploadHandler {
       // A quota counts one file for each segment, so a segment that has a file gets no other one.
       List<SegmentFileName> earlier = unfinished.store().files(ticket.snapshotId(), segment);
       SegmentReceipt receipt =
-          earlier.isEmpty() ? seal(upload, target) : compare(upload, target, earlier.get(0));
+          earlier.isEmpty()
+              ? seal(upload, target, channel.whileWorking())
+              : compare(upload, target, earlier.get(0));
       context.publish(
           new SegmentSealed(
               ticket.head(),
@@ -127,12 +129,12 @@ public final class UploadHandler {
       TransferTicket.Upload ticket,
       ChannelSource source) {}
 
-  private SegmentReceipt seal(Upload upload, UnfinishedSnapshot target)
+  private SegmentReceipt seal(Upload upload, UnfinishedSnapshot target, StopSignal working)
       throws HttpRefusalException, FailureException {
     Blocks blocks = upload.source().blocks();
     AttemptId attempt = upload.context().attempt();
     unreported.take(upload.ticket().account(), blocks.bytes(), upload.ticket().roomBytes());
-    try (AttemptFile file = target.create(blocks.segment(), attempt);
+    try (AttemptFile file = target.create(blocks.segment(), attempt, working);
         SealingWriter writer = target.writer(blocks, file, StageTimer.unreported())) {
       receive(upload, writer);
       SegmentReceipt receipt = writer.finish(attempt);

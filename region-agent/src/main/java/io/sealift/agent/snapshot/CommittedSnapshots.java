@@ -17,11 +17,11 @@ import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
+import io.sealift.http.ByteRange;
 import io.sealift.protocol.SegmentFileName;
 import io.sealift.protocol.SegmentReceipt;
 import io.sealift.protocol.WrappedKey;
 import io.sealift.signature.Hashes;
-import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -79,18 +79,20 @@ public final class CommittedSnapshots implements NamedFiles {
   }
 
   /**
-   * Returns the path of a committed segment's file. Does not verify the manifest, because the agent
-   * that pulls the segment checks its bytes.
+   * Opens a committed segment's file, to send this range of it. Does not verify the manifest,
+   * because the agent that pulls the segment checks its bytes.
    */
-  public Optional<Path> find(SnapshotId snapshot, int segment) throws StoreException {
+  public Optional<StoredFile> find(SnapshotId snapshot, int segment, ByteRange range)
+      throws StoreException {
     try {
       Optional<SegmentReceipt> receipt = claims(snapshot).segment(segment);
       if (receipt.isEmpty()) {
         return Optional.empty();
       }
-      try (StoredFile file = file(snapshot, receipt.get())) {
-        return file.localFile();
-      }
+      // A wrong range must not look like a file that is too short.
+      boolean fits = range.end() <= receipt.get().storedBytes();
+      return Optional.of(
+          file(snapshot, receipt.get(), fits ? Optional.of(range) : Optional.empty()));
     } catch (StoreException e) {
       if (e.code() != FailureCode.SOURCE_GONE) {
         throw e;
@@ -110,8 +112,16 @@ public final class CommittedSnapshots implements NamedFiles {
    * or of another length.
    */
   public StoredFile file(SnapshotId snapshot, SegmentReceipt receipt) throws StoreException {
+    return file(snapshot, receipt, Optional.empty());
+  }
+
+  private StoredFile file(SnapshotId snapshot, SegmentReceipt receipt, Optional<ByteRange> first)
+      throws StoreException {
     try {
-      StoredFile file = store.open(snapshot, fileOf(receipt));
+      StoredFile file =
+          first.isPresent()
+              ? store.open(snapshot, fileOf(receipt), first.get())
+              : store.open(snapshot, fileOf(receipt));
       if (file.lengthBytes() == receipt.storedBytes()) {
         return file;
       }

@@ -1,6 +1,7 @@
 package io.sealift.agent.snapshot;
 
 import io.sealift.agent.kms.KeyWork;
+import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.delta.OlderVersion;
@@ -15,8 +16,10 @@ public record OlderSnapshots(CommittedSnapshots snapshots, PageIndexes indexes) 
   }
 
   /** Opens the older version of a disk with this geometry, if it has one. */
-  public OlderVersion open(Optional<SnapshotId> base, SnapshotGeometry newer) {
-    return base.map(id -> OlderVersion.open(id.value(), () -> snapshots.disk(id), newer, indexes))
-        .orElseGet(OlderVersion::none);
+  public OlderVersion open(Optional<SnapshotId> base, SnapshotGeometry newer)
+      throws FailureException {
+    return base.isEmpty()
+        ? OlderVersion.none()
+        : OlderVersion.open(base.get().value(), () -> snapshots.disk(base.get()), newer, indexes);
   }
 }

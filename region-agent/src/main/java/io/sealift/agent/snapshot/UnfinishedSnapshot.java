@@ -9,7 +9,10 @@ import io.sealift.agent.store.AttemptFile;
 import io.sealift.agent.store.SegmentStore;
 import io.sealift.agent.store.StoreException;
 import io.sealift.copy.AttemptId;
+import io.sealift.copy.FailureException;
+import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
+import io.sealift.copy.StopSignal;
 import io.sealift.disk.Blocks;
 import io.sealift.protocol.SegmentFileName;
 import io.sealift.protocol.SegmentReceipt;
@@ -37,9 +40,19 @@ public final class UnfinishedSnapshot implements AutoCloseable {
     return dataKey;
   }
 
-  /** Creates the file of one attempt at a segment. */
-  public AttemptFile create(int segment, AttemptId attempt) throws StoreException {
-    return store.create(id, segment, attempt);
+  /** Creates the file of one attempt at a segment, and waits until there is room for it. */
+  public AttemptFile create(int segment, AttemptId attempt, StopSignal stop)
+      throws FailureException {
+    SnapshotGeometry geometry = content.geometry();
+    AttemptFile file = store.create(id, segment, attempt);
+    try {
+      file.reserve(
+          SegmentSealer.headLength(geometry, segment) + geometry.segmentLength(segment), stop);
+      return file;
+    } catch (FailureException e) {
+      file.close();
+      throw e;
+    }
   }
 
   /** Returns a writer that takes exactly these blocks, and seals them into the file. */

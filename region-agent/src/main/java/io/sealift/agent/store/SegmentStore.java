@@ -3,10 +3,13 @@ package io.sealift.agent.store;
 import io.sealift.copy.AttemptId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.SnapshotId;
+import io.sealift.http.ByteRange;
 import io.sealift.protocol.SegmentFileName;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.ObjIntConsumer;
 
 /**
  * Stores a region's snapshots. A snapshot consists of segment files, which are named by the
@@ -40,10 +43,34 @@ public interface SegmentStore {
   /**
    * Tells a damaged file from a store that is away.
    *
-   * @throws StoreException with {@code STALLED}, if the problem is an error of a disk that takes no
-   *     writes either
+   * @throws StoreException if the problem is an outage, or an error of a disk that takes no writes
+   *     either
    */
   void requireWorking(StoreException problem) throws StoreException;
+
+  /** Is called every two seconds by one thread. Returns false if the agent has lost its store. */
+  default boolean checkHealth() throws StoreException {
+    return isMounted();
+  }
+
+  /** Why the store did not work at its last check. Never waits. */
+  default Optional<String> problem() {
+    return Optional.empty();
+  }
+
+  /**
+   * Looks for reads that hang, unless reads have timeouts. Call it once a second; it never waits.
+   * While such a read lasts, reads of the snapshot's manifest or segments fail at once: with {@code
+   * SOURCE_CORRUPT} if the store works, and otherwise, if there are several, with {@code STALLED}.
+   *
+   * @param limit after which an attempt is given up, at least 2 s. A read is damage after half of
+   *     it
+   * @param suspect gets the snapshot and segment of such a read, once. Must not block
+   */
+  default void watch(Duration limit, ObjIntConsumer<SnapshotId> suspect) {}
+
+  /** Returns a sweep that one thread may run as often as it likes. It logs its errors. */
+  Runnable sweeper(SweepRules rules);
 
   StoreSpace space() throws StoreException;
 
@@ -58,6 +85,12 @@ public interface SegmentStore {
 
   /** Opens a file. Fails with {@code SOURCE_CORRUPT} if the file is missing or cannot be read. */
   StoredFile open(SnapshotId snapshot, SegmentFileName file) throws StoreException;
+
+  /** The same, for a caller that reads this range first. The file should contain it. */
+  default StoredFile open(SnapshotId snapshot, SegmentFileName file, ByteRange first)
+      throws StoreException {
+    return open(snapshot, file);
+  }
 
   /** Lists the files of one segment. Empty if the snapshot does not exist. */
   List<SegmentFileName> files(SnapshotId snapshot, int segment) throws StoreException;

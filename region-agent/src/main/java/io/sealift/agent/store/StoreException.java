@@ -2,6 +2,8 @@ package io.sealift.agent.store;
 
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
+import io.sealift.copy.SnapshotId;
+import io.sealift.schedule.Retries;
 import java.io.EOFException;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -77,9 +79,7 @@ public final class StoreException extends FailureException {
 
   /** Whether the disk reported an error. The cause is a bad sector, or a disk that is away. */
   public boolean isDiskError() {
-    return code() != FailureCode.STALLED
-        && getCause() instanceof IOException cause
-        && isDiskError(cause);
+    return !code().isOutage() && getCause() instanceof IOException cause && isDiskError(cause);
   }
 
   // The JDK has no exception type for ENOSPC and EDQUOT, only the C library's message.
@@ -107,5 +107,29 @@ public final class StoreException extends FailureException {
       return file.getReason() == null ? file.getClass().getSimpleName() : file.getReason();
     }
     return cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
+  }
+
+  public static StoreException notPrepared(SnapshotId snapshot) {
+    return new StoreException(
+        FailureCode.STORE_FAILED,
+        "cannot write snapshot %s: it is not prepared, or deleted".formatted(snapshot));
+  }
+
+  /** Pauses before the next try. Throws this exception if it is no outage, or the time is over. */
+  public void awaitRetry(Retries retries) throws StoreException {
+    if (!code().isOutage() || retries.isOver()) {
+      throw this;
+    }
+    try {
+      retries.pause();
+    } catch (InterruptedException e) {
+      throw interrupted(e);
+    }
+  }
+
+  /** Also keeps the thread interrupted. */
+  public static StoreException interrupted(InterruptedException cause) {
+    Thread.currentThread().interrupt();
+    return new StoreException(FailureCode.AGENT_STOPPING, "the agent stops", cause);
   }
 }

@@ -9,8 +9,8 @@ public interface StoredFile extends AutoCloseable {
   long lengthBytes();
 
   /**
-   * Fills the buffer with the bytes from this position on. Fails with {@code SOURCE_CORRUPT} if the
-   * file ends too early.
+   * Fills a heap buffer with the bytes from this position on. Fails with {@code SOURCE_CORRUPT} if
+   * the file ends too early.
    */
   void read(ByteBuffer target, long position) throws StoreException;
 

@@ -76,6 +76,9 @@ public record CommitTarget(UnfinishedSnapshots unfinished)
     try {
       return opened.receipt(name);
     } catch (StoreException e) {
+      if (e.code().isOutage()) {
+        throw e;
+      }
       // The bad data is in this region's store, so another attempt at the target may succeed.
       throw new FailureException(
           FailureCode.STORE_FAILED,

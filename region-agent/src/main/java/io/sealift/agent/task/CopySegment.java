@@ -68,7 +68,7 @@ public record CopySegment(
     SegmentPull.Wanted wanted = wanted(context, task);
     timer.lap(StageTimer.Stage.SOURCE);
     try (UnfinishedSnapshot target = unfinished.open(task.prepared(), geometry);
-        AttemptFile file = target.create(task.segment(), context.attempt());
+        AttemptFile file = target.create(task.segment(), context.attempt(), context);
         SegmentPull pull = new SegmentPull(sources, context, wanted, timer)) {
       timer.lap(StageTimer.Stage.KEY_SERVICE);
       SegmentReceipt receipt = inTurn(new Work(context, task, wanted, target, file, timer), pull);

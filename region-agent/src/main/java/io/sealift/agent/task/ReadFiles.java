@@ -93,7 +93,7 @@ public record ReadFiles(
   private static SegmentReceipt seal(
       AttemptContext context, Disk disk, Blocks blocks, UnfinishedSnapshot target)
       throws FailureException {
-    try (AttemptFile file = target.create(blocks.segment(), context.attempt());
+    try (AttemptFile file = target.create(blocks.segment(), context.attempt(), context);
         SealingWriter writer = target.writer(blocks, file, StageTimer.unreported())) {
       disk.copy(
           blocks,

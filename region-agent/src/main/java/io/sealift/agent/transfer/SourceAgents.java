@@ -89,9 +89,14 @@ public record SourceAgents(AgentRegistry agents, InstantSource clock) {
     }
   }
 
+  /** The agents of a region that were heard lately. */
+  public List<AgentRegistered> live(RegionId region) {
+    return agents.heardWithin(LIVE, region, clock.instant());
+  }
+
   /** Whether no live agent of the same region that can read its store has a smaller id. */
   public boolean isFirst(AgentName agent) {
-    return agents.heardWithin(LIVE, agent.region(), clock.instant()).stream()
+    return live(agent.region()).stream()
         .filter(other -> other.storeTotalBytes() > 0)
         .noneMatch(other -> other.agentId().compareTo(agent.agentId()) < 0);
   }
@@ -124,7 +129,9 @@ public record SourceAgents(AgentRegistry agents, InstantSource clock) {
   public static boolean mayHelp(FailureCode code) {
     // An agent refuses a ticket if it has not yet received the signer's key or the registration of
     // the pulling agent.
-    return code == FailureCode.SOURCE_UNREACHABLE || code == FailureCode.TICKET_REFUSED;
+    return code == FailureCode.SOURCE_UNREACHABLE
+        || code == FailureCode.STORE_UNAVAILABLE
+        || code == FailureCode.TICKET_REFUSED;
   }
 
   private static void pause(long millis, StopSignal stop) throws FailureException {

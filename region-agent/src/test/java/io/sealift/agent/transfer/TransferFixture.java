@@ -2,8 +2,12 @@ package io.sealift.agent.transfer;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.agent.server.BlockServer;
+import io.sealift.agent.store.SegmentStore;
+import io.sealift.agent.store.StoreLayout;
+import io.sealift.agent.store.file.FileStore;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.AgentName;
+import io.sealift.copy.AttemptId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
@@ -14,6 +18,7 @@ import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.AgentRegistry;
 import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.KeyProtection;
+import io.sealift.protocol.SegmentFileName;
 import io.sealift.protocol.StoreIdentity;
 import io.sealift.protocol.StoreStatus;
 import io.sealift.telemetry.MetricNames;
@@ -68,12 +73,19 @@ final class TransferFixture implements AutoCloseable {
 
   TransferFixture(Path temporary) throws Exception {
     new Random(7).nextBytes(content);
-    Path file = Files.write(temporary.resolve("segment"), content);
+    SegmentStore store = new FileStore(temporary);
+    SegmentFileName file = new SegmentFileName(SEGMENT, new AttemptId("a-1"));
+    store.prepare(SNAPSHOT);
+    Files.write(
+        temporary.resolve("snapshots/%s/%s".formatted(SNAPSHOT, StoreLayout.nameOf(file))),
+        content);
     verifier.trust(signer.announcement(), Duration.ZERO);
     register("puller", SOUTH, puller);
     BlockServer.CommittedSegments segments =
-        (snapshot, segment) ->
-            snapshot.equals(SNAPSHOT) && segment == SEGMENT ? Optional.of(file) : Optional.empty();
+        (snapshot, segment, range) ->
+            snapshot.equals(SNAPSHOT) && segment == SEGMENT
+                ? Optional.of(store.open(snapshot, file))
+                : Optional.empty();
     server =
         new BlockServer(
             vertx,

@@ -433,6 +433,8 @@ export default {
   'failure.NOT_AT_HUB': 'The hub has no usable copy. Get the image there, then retry.',
   'failure.BANDWIDTH_OFF': 'The region’s bandwidth calendar is off.',
   'failure.REGION_REMOVED': 'A region of this copy was removed.',
+  'waitingReason.STORE_UNAVAILABLE': 'The S3 store does not work. The copy continues automatically when it is back.',
+  'failure.STORE_UNAVAILABLE': 'The S3 store did not work for too long. Check its server and credentials, then retry.',
   'backup.never': 'Never',
   'backup.unsaved': '(newer keys: {n})',
   'backup.needed': 'Some keys have no backup. Run sealift backup on the machines of these regions.',

@@ -433,6 +433,8 @@ export default {
   'failure.NOT_AT_HUB': 'ハブに使えるコピーがありません。ハブに届けてから再試行してください。',
   'failure.BANDWIDTH_OFF': '帯域カレンダーにより停止中です。',
   'failure.REGION_REMOVED': 'このコピーのリージョンは削除されました。',
+  'waitingReason.STORE_UNAVAILABLE': 'S3 ストアを利用できません。回復すると、コピーは自動的に再開します。',
+  'failure.STORE_UNAVAILABLE': 'S3 ストアを長時間利用できませんでした。サーバーと認証情報を確認してから再試行してください。',
   'backup.never': 'なし',
   'backup.unsaved': '（それより新しいキー: {n}）',
   'backup.needed': 'バックアップされていないキーがあります。これらのリージョンのマシンで sealift backup を実行してください。',

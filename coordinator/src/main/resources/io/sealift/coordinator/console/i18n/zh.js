@@ -433,6 +433,8 @@ export default {
   'failure.NOT_AT_HUB': '中转地域没有可用副本。请先将镜像复制到该处，然后重试。',
   'failure.BANDWIDTH_OFF': '该地域的带宽日程为停止。',
   'failure.REGION_REMOVED': '此复制涉及的地域已被移除。',
+  'waitingReason.STORE_UNAVAILABLE': 'S3 存储不可用。恢复后，复制会自动继续。',
+  'failure.STORE_UNAVAILABLE': 'S3 存储长时间不可用。请检查服务器和凭据，然后重试。',
   'backup.never': '从未备份',
   'backup.unsaved': '（更新的密钥：{n}）',
   'backup.needed': '部分密钥没有备份。请在这些地域的机器上运行 sealift backup。',

@@ -6,7 +6,7 @@ import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.local.KnownKeys;
 import io.sealift.agent.kms.local.RegionKeyRing;
 import io.sealift.agent.store.StoreException;
-import io.sealift.agent.store.file.StoreMarker;
+import io.sealift.agent.store.StoreMarker;
 import io.sealift.audit.AuditSettings;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.AgentName;
@@ -56,6 +56,7 @@ public final class BenchAgent implements AutoCloseable {
             region,
             kafka,
             Files.createDirectories(home.resolve("store")),
+            Optional.empty(),
             Files.createDirectories(home.resolve("keyring")),
             HOST,
             HOST,
@@ -92,7 +93,7 @@ public final class BenchAgent implements AutoCloseable {
       throws IOException, StoreException, KmsException, InterruptedException {
     RegionId region = settings.region();
     StoreIdentity identity =
-        StoreMarker.open(settings.storeDirectory(), region, new RandomIdSource()).identity();
+        StoreMarker.open(settings.storeLocation(), region, new RandomIdSource()).identity();
     RegionKeyRing ring =
         new RegionKeyRing(
             settings.keyRingDirectory(),

@@ -36,7 +36,8 @@ public final class JobWatcher {
   private static final Set<String> ENDS = Set.of("AVAILABLE", "CREATE_FAILED", "CANCELLED");
 
   /** These reasons name an address or a time, which the progress has no room for. */
-  private static final Set<String> EXPLAINED = Set.of("SOURCE_UNREACHABLE", "BANDWIDTH_OFF");
+  private static final Set<String> EXPLAINED =
+      Set.of("SOURCE_UNREACHABLE", "STORE_UNAVAILABLE", "BANDWIDTH_OFF");
 
   private final RestClient client;
   private final String jobId;

@@ -313,6 +313,6 @@ public final class DiskDownload {
                 geometry.blockSizeBytes(),
                 geometry.segmentSizeBytes()));
     PageIndexes indexes = PageIndexes.ofBytes(Runtime.getRuntime().maxMemory() / 2);
-    older = () -> OlderVersion.open("file", () -> old, geometry, indexes);
+    older = () -> OlderVersion.of(old, indexes);
   }
 }

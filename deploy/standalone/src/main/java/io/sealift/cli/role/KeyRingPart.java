@@ -3,7 +3,8 @@ package io.sealift.cli.role;
 import io.sealift.agent.RegionAgentConfig;
 import io.sealift.agent.RegionAgentSettings;
 import io.sealift.agent.kms.local.KeyRingCopy;
-import io.sealift.agent.store.file.StoreMarker;
+import io.sealift.agent.store.StoreException;
+import io.sealift.agent.store.file.DirectoryLocation;
 import io.sealift.cipher.Passphrase;
 import io.sealift.cli.backup.series.Backup;
 import io.sealift.cli.backup.series.BackupContents;
@@ -17,6 +18,7 @@ import io.sealift.config.ConfigException;
 import io.sealift.copy.ClusterId;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.KeyDescription;
+import io.sealift.protocol.StoreIdentity;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -95,12 +97,21 @@ public record KeyRingPart(RegionId region, Path directory, Path store) implement
 
   /** Whether the store has this id. */
   public boolean hasStore(String storeId) throws IOException {
-    return StoreMarker.find(store).filter(id -> id.value().equals(storeId)).isPresent();
+    try {
+      return new DirectoryLocation(store)
+          .identity()
+          .filter(found -> found.storeId().value().equals(storeId))
+          .isPresent();
+    } catch (StoreException e) {
+      throw new IOException(e.getMessage(), e);
+    }
   }
 
   /** A store that is damaged or hangs must not prevent the backup of its keys. */
   private Set<String> cluster() throws InterruptedException {
-    FutureTask<Optional<ClusterId>> read = new FutureTask<>(() -> StoreMarker.cluster(store));
+    FutureTask<Optional<ClusterId>> read =
+        new FutureTask<>(
+            () -> new DirectoryLocation(store).identity().flatMap(StoreIdentity::clusterId));
     Thread reader = new Thread(read, "store-marker");
     reader.setDaemon(true);
     reader.start();

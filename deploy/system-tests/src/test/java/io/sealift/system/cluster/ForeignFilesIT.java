@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.agent.testing.InstalledProgram;
 import io.sealift.protocol.StrictJson;
-import io.sealift.system.process.InstalledProgram;
 import io.sealift.system.process.Terminal;
 import java.nio.file.Files;
 import java.nio.file.Path;

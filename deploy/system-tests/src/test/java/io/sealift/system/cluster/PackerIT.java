@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.aliyun.ecs20140526.models.DescribeImagesResponseBody.DescribeImagesResponseBodyImagesImage;
-import io.sealift.system.process.InstalledProgram;
+import io.sealift.agent.testing.InstalledProgram;
 import io.sealift.system.process.Shell;
 import java.nio.file.Files;
 import java.nio.file.Path;

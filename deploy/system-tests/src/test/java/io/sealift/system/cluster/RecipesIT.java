@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.sealift.agent.testing.InstalledProgram;
 import io.sealift.system.installation.PageCommands;
 import io.sealift.system.process.DiskImages;
-import io.sealift.system.process.InstalledProgram;
 import io.sealift.system.process.SealiftProcess;
 import io.sealift.system.process.Terminal;
 import io.sealift.system.process.Workplace;

@@ -225,6 +225,7 @@ public final class TestCluster implements AutoCloseable {
             new RegionId(region),
             kafka.clientOf(Principals.agent(new RegionId(region))),
             Files.createDirectories(store(region)),
+            Optional.empty(),
             Files.createDirectories(keyRing(region)),
             HOST,
             advertisedHost,

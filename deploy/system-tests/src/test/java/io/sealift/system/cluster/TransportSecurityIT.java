@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.sealift.agent.testing.InstalledProgram;
 import io.sealift.cli.client.ClientSettings;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.Principals;
 import io.sealift.standalone.FreePort;
 import io.sealift.system.installation.PageCommands;
-import io.sealift.system.process.InstalledProgram;
 import io.sealift.system.process.SealiftProcess;
 import io.sealift.system.process.Workplace;
 import io.sealift.tls.Pem;

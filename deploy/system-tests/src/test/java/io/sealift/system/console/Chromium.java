@@ -6,7 +6,7 @@ import com.microsoft.playwright.BrowserType;
 import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.ColorScheme;
-import io.sealift.system.process.InstalledProgram;
+import io.sealift.agent.testing.InstalledProgram;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

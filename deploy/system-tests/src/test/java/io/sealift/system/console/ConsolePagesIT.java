@@ -385,7 +385,7 @@ class ConsolePagesIT {
     user.confirm();
 
     assertThat(user.page().locator("dialog")).hasCount(0);
-    assertThat(user.page().evaluate("sent[0].scrubEverySeconds")).isEqualTo(604_800);
+    assertThat(user.page().evaluate("sent[0].change.scrubEverySeconds")).isEqualTo(604_800);
   }
 
   @Test

@@ -8,12 +8,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.microsoft.playwright.Locator;
+import io.sealift.agent.testing.InstalledProgram;
 import io.sealift.signature.AccessKey;
 import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.cluster.TestCluster;
 import io.sealift.system.installation.PageCommands;
 import io.sealift.system.process.DiskImages;
-import io.sealift.system.process.InstalledProgram;
 import io.sealift.system.process.SealiftProcess;
 import io.sealift.system.process.Terminal;
 import io.sealift.system.process.Workplace;

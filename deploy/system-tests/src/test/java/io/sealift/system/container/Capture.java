@@ -1,6 +1,6 @@
 package io.sealift.system.container;
 
-import io.sealift.system.process.InstalledProgram;
+import io.sealift.agent.testing.InstalledProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

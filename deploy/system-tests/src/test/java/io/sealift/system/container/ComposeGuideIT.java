@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpServer;
+import io.sealift.agent.testing.InstalledProgram;
 import io.sealift.disk.image.QemuImg;
 import io.sealift.protocol.StrictJson;
 import io.sealift.signature.Hashes;
 import io.sealift.system.process.DiskImages;
-import io.sealift.system.process.InstalledProgram;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -3,7 +3,7 @@ package io.sealift.system.installation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.sealift.system.process.InstalledProgram;
+import io.sealift.agent.testing.InstalledProgram;
 import io.sealift.system.process.Shell;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;

@@ -3,7 +3,7 @@ package io.sealift.system.observability;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.sealift.system.process.InstalledProgram;
+import io.sealift.agent.testing.InstalledProgram;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -3,6 +3,7 @@ package io.sealift.system.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.sealift.agent.testing.InstalledProgram;
 import io.sealift.protocol.StrictJson;
 import io.sealift.system.installation.PageCommands;
 import java.io.IOException;

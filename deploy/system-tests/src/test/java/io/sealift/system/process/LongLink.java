@@ -2,6 +2,7 @@ package io.sealift.system.process;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.sealift.agent.testing.InstalledProgram;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;

@@ -3,8 +3,10 @@ package io.sealift.agent.store.file;
 import io.sealift.agent.store.AttemptFile;
 import io.sealift.agent.store.SegmentStore;
 import io.sealift.agent.store.StoreException;
+import io.sealift.agent.store.StoreLayout;
 import io.sealift.agent.store.StoreSpace;
 import io.sealift.agent.store.StoredFile;
+import io.sealift.agent.store.SweepRules;
 import io.sealift.copy.AttemptId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.SnapshotId;
@@ -13,6 +15,7 @@ import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
 import io.sealift.file.DiskReserve;
 import io.sealift.protocol.SegmentFileName;
+import io.sealift.protocol.StoreIdentity;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.DirectoryNotEmptyException;
@@ -29,18 +32,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.ObjIntConsumer;
 
-/**
- * A store in a directory.
- *
- * <pre>
- * root/snapshots/&lt;snapshotId&gt;/&lt;segment, 8 digits&gt;-&lt;attemptId&gt;.seg
- * root/snapshots/&lt;snapshotId&gt;/manifest.json
- * </pre>
- */
+/** A store in a directory, with the layout of {@link StoreLayout}. */
 public final class FileStore implements SegmentStore {
-  private static final String SNAPSHOTS = "snapshots";
-  private static final String MANIFEST = "manifest.json";
-  private static final int MAX_MANIFEST_BYTES = 32 << 20;
   private static final int MAX_DELETE_ROUNDS = 100;
   private final Path snapshots;
   private final Path root;
@@ -59,11 +52,11 @@ public final class FileStore implements SegmentStore {
    */
   public FileStore(Path root, long reserveBytes) throws StoreException {
     this.root = root;
-    this.snapshots = root.resolve(SNAPSHOTS);
+    this.snapshots = root.resolve(StoreLayout.SNAPSHOTS);
     try {
       Directories.create(snapshots);
       Directories.sync(root);
-      this.storeId = StoreMarker.find(root);
+      this.storeId = storeId(root);
       this.disk = new DiskReserve(root, reserveBytes);
     } catch (IOException e) {
       throw StoreException.of("create the region's store", e);
@@ -72,20 +65,16 @@ public final class FileStore implements SegmentStore {
 
   @Override
   public boolean isMounted() throws StoreException {
-    try {
-      return StoreMarker.find(root).equals(storeId);
-    } catch (IOException e) {
-      throw StoreException.of("read the region's store", e);
-    }
+    return storeId(root).equals(storeId);
   }
 
-  /** Whether the directory has no snapshots. Creates nothing. */
-  public static boolean isEmpty(Path root) {
-    try (DirectoryStream<Path> all = Files.newDirectoryStream(root.resolve(SNAPSHOTS))) {
-      return !all.iterator().hasNext();
-    } catch (IOException e) {
-      return true;
-    }
+  private static Optional<StoreId> storeId(Path root) throws StoreException {
+    return new DirectoryLocation(root).identity().map(StoreIdentity::storeId);
+  }
+
+  @Override
+  public Runnable sweeper(SweepRules rules) {
+    return new Sweeper(this, rules);
   }
 
   /** The directory with a folder of scratch files for each agent. */
@@ -107,7 +96,7 @@ public final class FileStore implements SegmentStore {
 
   @Override
   public boolean isCommitted(SnapshotId snapshot) {
-    return Files.exists(directory(snapshot).resolve(MANIFEST));
+    return Files.exists(directory(snapshot).resolve(StoreLayout.MANIFEST));
   }
 
   @Override
@@ -116,7 +105,7 @@ public final class FileStore implements SegmentStore {
     try {
       return new PartFile(path(snapshot, new SegmentFileName(segment, attempt)), disk);
     } catch (NoSuchFileException e) {
-      throw notPrepared(snapshot);
+      throw StoreException.notPrepared(snapshot);
     } catch (IOException e) {
       throw StoreException.of(
           "create a file for segment %d of snapshot %s".formatted(segment, snapshot), e);
@@ -140,7 +129,8 @@ public final class FileStore implements SegmentStore {
     FileTime limit = FileTime.from(time);
     try {
       for (Path entry : list(directory(snapshot))) {
-        if (SegmentPath.isOfAttempt(entry) && writtenBefore(entry, limit)) {
+        if (StoreLayout.isOfAttempt(entry.getFileName().toString())
+            && writtenBefore(entry, limit)) {
           files.add(entry);
         }
       }
@@ -175,7 +165,7 @@ public final class FileStore implements SegmentStore {
     try {
       List<SegmentFileName> files =
           list(directory(snapshot)).stream()
-              .flatMap(entry -> SegmentPath.parse(entry).stream())
+              .flatMap(entry -> StoreLayout.segment(entry.getFileName().toString()).stream())
               .filter(file -> file.segment() == segment)
               .toList();
       if (!files.isEmpty()) {
@@ -214,7 +204,7 @@ public final class FileStore implements SegmentStore {
   @Override
   public void retain(SnapshotId snapshot, Set<SegmentFileName> files) throws StoreException {
     for (Path file : writtenBefore(snapshot, Instant.MAX)) {
-      if (SegmentPath.parse(file).filter(files::contains).isEmpty()) {
+      if (StoreLayout.isStray(file.getFileName().toString(), files)) {
         deleteFile(snapshot, file);
       }
     }
@@ -232,11 +222,13 @@ public final class FileStore implements SegmentStore {
   public byte[] commit(SnapshotId snapshot, byte[] manifest) throws StoreException {
     Path directory = directory(snapshot);
     try {
-      boolean first = AtomicFile.create(directory.resolve(MANIFEST), manifest);
+      boolean first = AtomicFile.create(directory.resolve(StoreLayout.MANIFEST), manifest);
       requireMounted();
-      return first ? manifest : manifest(snapshot).orElseThrow(() -> notPrepared(snapshot));
+      return first
+          ? manifest
+          : manifest(snapshot).orElseThrow(() -> StoreException.notPrepared(snapshot));
     } catch (NoSuchFileException e) {
-      throw notPrepared(snapshot);
+      throw StoreException.notPrepared(snapshot);
     } catch (IOException e) {
       throw StoreException.of("commit snapshot " + snapshot, e);
     }
@@ -244,7 +236,7 @@ public final class FileStore implements SegmentStore {
 
   @Override
   public Optional<byte[]> manifest(SnapshotId snapshot) throws StoreException {
-    Path path = directory(snapshot).resolve(MANIFEST);
+    Path path = directory(snapshot).resolve(StoreLayout.MANIFEST);
     try {
       return Optional.of(reads.manifest(snapshot).read(() -> readManifest(path)));
     } catch (NoSuchFileException e) {
@@ -258,19 +250,11 @@ public final class FileStore implements SegmentStore {
   /** A file above the limit is cut, so its reader finds it damaged. */
   private static byte[] readManifest(Path path) throws IOException {
     try (InputStream file = Files.newInputStream(path)) {
-      return file.readNBytes(MAX_MANIFEST_BYTES);
+      return file.readNBytes(StoreLayout.MAX_MANIFEST_BYTES);
     }
   }
 
-  /**
-   * Looks for reads that hang. Call it once a second; it never waits for the disk. While such a
-   * read lasts, reads of the snapshot's manifest or segments fail at once: with {@code
-   * SOURCE_CORRUPT} if the store works, and otherwise, if there are several, with {@code STALLED}.
-   *
-   * @param limit after which an attempt is given up, at least 2 s. A read is damage after half of
-   *     it
-   * @param suspect gets the snapshot and segment of such a read, once. Must not block
-   */
+  @Override
   public void watch(Duration limit, ObjIntConsumer<SnapshotId> suspect) {
     reads.watch(limit, this::probe, suspect);
   }
@@ -293,7 +277,7 @@ public final class FileStore implements SegmentStore {
   public void delete(SnapshotId snapshot, Runnable progress) throws StoreException {
     Path directory = directory(snapshot);
     try {
-      Files.deleteIfExists(directory.resolve(MANIFEST));
+      Files.deleteIfExists(directory.resolve(StoreLayout.MANIFEST));
       if (Files.exists(directory)) {
         // Sync before any segment is deleted: a power cut must not bring back a manifest without
         // its files.
@@ -335,10 +319,7 @@ public final class FileStore implements SegmentStore {
     List<SnapshotId> found = new ArrayList<>();
     try {
       for (Path entry : list(snapshots)) {
-        String name = entry.getFileName().toString();
-        if (name.matches("s-[a-z0-9]{1,32}")) {
-          found.add(new SnapshotId(name));
-        }
+        StoreLayout.snapshot(entry.getFileName().toString()).ifPresent(found::add);
       }
     } catch (IOException e) {
       throw StoreException.of("list the region's store", e);
@@ -360,17 +341,11 @@ public final class FileStore implements SegmentStore {
     }
   }
 
-  private static StoreException notPrepared(SnapshotId snapshot) {
-    return new StoreException(
-        FailureCode.STORE_FAILED,
-        "cannot write snapshot %s: it is not prepared, or deleted".formatted(snapshot));
-  }
-
   private Path directory(SnapshotId snapshot) {
     return snapshots.resolve(snapshot.value());
   }
 
   private Path path(SnapshotId snapshot, SegmentFileName file) {
-    return directory(snapshot).resolve(SegmentPath.of(file));
+    return directory(snapshot).resolve(StoreLayout.nameOf(file));
   }
 }

@@ -2,6 +2,7 @@ package io.sealift.agent.store.file;
 
 import io.sealift.agent.store.AttemptFile;
 import io.sealift.agent.store.StoreException;
+import io.sealift.agent.store.StoreLayout;
 import io.sealift.file.Directories;
 import io.sealift.file.DiskReserve;
 import java.io.IOException;
@@ -33,7 +34,7 @@ final class PartFile implements AttemptFile {
 
   PartFile(Path path, DiskReserve disk) throws IOException {
     this.path = path;
-    this.part = SegmentPath.partOf(path);
+    this.part = path.resolveSibling(path.getFileName() + StoreLayout.PART);
     this.disk = disk;
     disk.require();
     this.channel =

@@ -1,35 +1,27 @@
 package io.sealift.agent.store.file;
 
-import io.sealift.agent.store.NamedFiles;
 import io.sealift.agent.store.StoreException;
+import io.sealift.agent.store.StoreLayout;
+import io.sealift.agent.store.SweepRules;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.SegmentFileName;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Finds files and snapshots that are no longer needed.
- *
- * <p>In a committed snapshot, old files that the manifest does not name are deleted, also
- * unfinished ones. First, the snapshot's data key must verify the manifest, because a damaged
- * manifest may name the wrong files. Snapshots without a manifest are only reported: only the
- * engine knows whether they are still needed. Confined to one thread at a time.
- */
-public final class Sweeper implements Runnable {
+/** Sweeps a directory, and reads only what has changed. Confined to one thread at a time. */
+final class Sweeper implements Runnable {
   private static final Logger LOGGER = LoggerFactory.getLogger(Sweeper.class);
 
   /** Two changes of a directory may have the same time if they are closer than this. */
@@ -45,10 +37,7 @@ public final class Sweeper implements Runnable {
   private static final int SWEEPS_PER_LIST = 180;
 
   private final FileStore store;
-  private final NamedFiles namedFiles;
-  private final Consumer<List<SnapshotId>> inventory;
-  private final Duration strayAge;
-  private final InstantSource clock;
+  private final SweepRules rules;
 
   // The committed snapshots without stray files, with the time of their last change. They are not
   // read again until they change. In the order of their last check.
@@ -60,24 +49,9 @@ public final class Sweeper implements Runnable {
   private Optional<Instant> listedChange = Optional.empty();
   private long sweeps;
 
-  /**
-   * Creates a sweeper for a store.
-   *
-   * @param inventory receives the uncommitted snapshots of each sweep
-   * @param strayAge minimum age of a stray file to be deleted
-   * @param clock this machine's clock, to compare with the times of files
-   */
-  public Sweeper(
-      FileStore store,
-      NamedFiles namedFiles,
-      Consumer<List<SnapshotId>> inventory,
-      Duration strayAge,
-      InstantSource clock) {
+  Sweeper(FileStore store, SweepRules rules) {
     this.store = store;
-    this.namedFiles = namedFiles;
-    this.inventory = inventory;
-    this.strayAge = strayAge;
-    this.clock = clock;
+    this.rules = rules;
   }
 
   /** Runs one sweep. Errors are logged, and the next sweep tries again. */
@@ -96,7 +70,7 @@ public final class Sweeper implements Runnable {
       LOGGER.atWarn().setCause(e).log("sweep of the store ended early");
       return;
     }
-    inventory.accept(uncommitted);
+    rules.inventory().accept(uncommitted);
   }
 
   /** Returns the unsettled snapshots, and the clean ones that were not checked for longest. */
@@ -108,7 +82,7 @@ public final class Sweeper implements Runnable {
       clean.keySet().retainAll(Set.copyOf(all));
       unsettled = withoutClean(all);
       // File times are not exact: a snapshot that is added at almost the same time would be missed.
-      listedChange = changed.filter(clock.instant().minus(EXACTNESS)::isAfter);
+      listedChange = changed.filter(rules.clock().instant().minus(EXACTNESS)::isAfter);
     }
     return Stream.concat(unsettled.stream(), clean.keySet().stream().limit(CLEAN_PER_SWEEP))
         .toList();
@@ -129,7 +103,7 @@ public final class Sweeper implements Runnable {
   }
 
   private boolean sweepCommitted(SnapshotId snapshot) throws StoreException {
-    Instant old = clock.instant().minus(strayAge);
+    Instant old = rules.clock().instant().minus(rules.strayAge());
     @Nullable Instant known = clean.remove(snapshot);
     // Read before the files are listed, so that no later change is missed.
     Optional<Instant> changed = store.changedAt(snapshot);
@@ -144,29 +118,15 @@ public final class Sweeper implements Runnable {
     if (manifest.isEmpty()) {
       return false;
     }
-    Set<SegmentFileName> named = namedFiles.in(manifest.get());
-    Predicate<Path> isStray = file -> SegmentPath.parse(file).filter(named::contains).isEmpty();
+    Set<SegmentFileName> named = rules.namedFiles().in(manifest.get());
+    Predicate<Path> isStray = file -> StoreLayout.isStray(file.getFileName().toString(), named);
     if (files.stream().noneMatch(isStray)) {
       // File times are not exact: a file that is added at almost the same time would be missed.
       changed.filter(old::isAfter).ifPresent(time -> clean.put(snapshot, time));
       return true;
     }
     List<Path> strays = store.writtenBefore(snapshot, old).stream().filter(isStray).toList();
-    // Check this last, because it uses a key.
-    if (!strays.isEmpty() && namedFiles.areCertain(snapshot)) {
-      delete(snapshot, strays);
-    }
+    rules.deleteStrays(snapshot, strays, file -> store.deleteFile(snapshot, file));
     return true;
-  }
-
-  private void delete(SnapshotId snapshot, List<Path> strays) throws StoreException {
-    for (Path file : strays) {
-      store.deleteFile(snapshot, file);
-      LOGGER
-          .atInfo()
-          .addKeyValue("snapshotId", snapshot)
-          .addKeyValue("file", file.getFileName())
-          .log("stray segment file deleted");
-    }
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.sealift.agent.store.StoreException;
+import io.sealift.agent.store.StoreLayout;
 import io.sealift.copy.AttemptId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.SnapshotId;
@@ -158,6 +159,6 @@ class HungReadsTest {
   }
 
   private Path path(SnapshotId snapshot, SegmentFileName file) {
-    return directory.resolve("snapshots/" + snapshot).resolve(SegmentPath.of(file));
+    return directory.resolve("snapshots/" + snapshot).resolve(StoreLayout.nameOf(file));
   }
 }

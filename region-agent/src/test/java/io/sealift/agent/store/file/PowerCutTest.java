@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.sealift.agent.importexport.ExportedFile;
 import io.sealift.agent.importexport.ImportExportDirectory;
 import io.sealift.agent.store.AttemptFile;
+import io.sealift.agent.store.StoreMarker;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.AttemptId;
@@ -119,10 +120,11 @@ class PowerCutTest {
 
   @Test
   void aStoreKeepsItsIdFromItsFirstSecond() throws Exception {
-    StoreMarker marker = StoreMarker.open(disk, new RegionId("north"), new RandomIdSource());
+    StoreMarker marker =
+        StoreMarker.open(new DirectoryLocation(disk), new RegionId("north"), new RandomIdSource());
 
     cutPower();
-    assertThat(StoreMarker.find(afterwards)).contains(marker.identity().storeId());
+    assertThat(new DirectoryLocation(afterwards).identity()).contains(marker.identity());
   }
 
   @Test

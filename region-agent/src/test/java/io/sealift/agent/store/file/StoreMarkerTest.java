@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sealift.agent.store.StoreAdmission;
 import io.sealift.agent.store.StoreAdmission.Verdict;
 import io.sealift.agent.store.StoreException;
+import io.sealift.agent.store.StoreMarker;
 import io.sealift.copy.ClusterId;
 import io.sealift.copy.RandomIdSource;
 import io.sealift.copy.RegionId;
@@ -31,7 +32,7 @@ class StoreMarkerTest {
   @TempDir Path directory;
 
   private static StoreMarker open(Path root) throws StoreException {
-    return StoreMarker.open(root, NORTH, new RandomIdSource());
+    return StoreMarker.open(new DirectoryLocation(root), NORTH, new RandomIdSource());
   }
 
   @Test
@@ -51,7 +52,8 @@ class StoreMarkerTest {
   @Test
   void aStoreBelongsToOneRegion() throws Exception {
     open(directory);
-    assertThatThrownBy(() -> StoreMarker.open(directory, SOUTH, new RandomIdSource()))
+    assertThatThrownBy(
+            () -> StoreMarker.open(new DirectoryLocation(directory), SOUTH, new RandomIdSource()))
         .hasMessage("cannot use %s as region south's store: it is region north's store", directory);
   }
 

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.sealift.agent.store.AttemptFile;
 import io.sealift.agent.store.NamedFiles;
 import io.sealift.agent.store.StoreException;
+import io.sealift.agent.store.SweepRules;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.AttemptId;
 import io.sealift.copy.FailureCode;
@@ -134,11 +135,11 @@ class SweeperTest {
     Clock later = Clock.offset(Clock.systemUTC(), Duration.ofHours(1));
 
     NamedFiles doubtful = new Named(Set.of(named), false);
-    new Sweeper(store, doubtful, ids -> {}, Duration.ofMinutes(10), later).run();
+    store.sweeper(new SweepRules(doubtful, ids -> {}, Duration.ofMinutes(10), later)).run();
     assertThat(store.files(SNAPSHOT, 0)).hasSize(2);
 
     NamedFiles certain = new Named(Set.of(named), true);
-    new Sweeper(store, certain, reported::addAll, Duration.ofMinutes(10), later).run();
+    store.sweeper(new SweepRules(certain, reported::addAll, Duration.ofMinutes(10), later)).run();
 
     assertThat(reported).containsExactly(open);
     assertThat(store.files(SNAPSHOT, 0)).containsExactly(named);
@@ -156,12 +157,13 @@ class SweeperTest {
     Clock later = Clock.offset(Clock.systemUTC(), Duration.ofHours(1));
 
     try (AttemptFile slow = store.create(open, 0, ATTEMPT)) {
-      new Sweeper(
-              store,
-              new Named(Set.of(new SegmentFileName(0, ATTEMPT)), true),
-              ids -> {},
-              Duration.ofMinutes(10),
-              later)
+      store
+          .sweeper(
+              new SweepRules(
+                  new Named(Set.of(new SegmentFileName(0, ATTEMPT)), true),
+                  ids -> {},
+                  Duration.ofMinutes(10),
+                  later))
           .run();
       slow.complete();
     }
@@ -178,7 +180,9 @@ class SweeperTest {
     store.commit(SNAPSHOT, new byte[] {1});
 
     NamedFiles none = new Named(Set.of(), true);
-    new Sweeper(store, none, ids -> {}, Duration.ofMinutes(10), InstantSource.system()).run();
+    store
+        .sweeper(new SweepRules(none, ids -> {}, Duration.ofMinutes(10), InstantSource.system()))
+        .run();
 
     assertThat(store.files(SNAPSHOT, 0)).hasSize(1);
   }
@@ -208,13 +212,13 @@ class SweeperTest {
             return true;
           }
         };
-    Sweeper sweeper =
-        new Sweeper(
-            store,
-            counting,
-            ids -> {},
-            Duration.ofMinutes(10),
-            () -> Instant.now().plus(ahead.get()));
+    Runnable sweeper =
+        store.sweeper(
+            new SweepRules(
+                counting,
+                ids -> {},
+                Duration.ofMinutes(10),
+                () -> Instant.now().plus(ahead.get())));
 
     sweeper.run();
     sweeper.run();
@@ -237,8 +241,9 @@ class SweeperTest {
       store.commit(all.get(i), new byte[] {1});
     }
     Clock later = Clock.offset(Clock.systemUTC(), Duration.ofHours(1));
-    Sweeper sweeper =
-        new Sweeper(store, new Named(Set.of(), true), ids -> {}, Duration.ofMinutes(10), later);
+    Runnable sweeper =
+        store.sweeper(
+            new SweepRules(new Named(Set.of(), true), ids -> {}, Duration.ofMinutes(10), later));
     sweeper.run();
     for (SnapshotId snapshot : all) {
       write(store, snapshot, new SegmentFileName(0, ATTEMPT));
@@ -265,9 +270,10 @@ class SweeperTest {
     store.prepare(SNAPSHOT);
     List<SnapshotId> reported = new ArrayList<>();
     Clock later = Clock.offset(Clock.systemUTC(), Duration.ofHours(1));
-    Sweeper sweeper =
-        new Sweeper(
-            store, new Named(Set.of(), true), reported::addAll, Duration.ofMinutes(10), later);
+    Runnable sweeper =
+        store.sweeper(
+            new SweepRules(
+                new Named(Set.of(), true), reported::addAll, Duration.ofMinutes(10), later));
 
     sweeper.run();
     sweeper.run();
@@ -300,7 +306,10 @@ class SweeperTest {
           }
         };
 
-    new Sweeper(store, damaged, reported::addAll, Duration.ofMinutes(10), InstantSource.system())
+    store
+        .sweeper(
+            new SweepRules(
+                damaged, reported::addAll, Duration.ofMinutes(10), InstantSource.system()))
         .run();
 
     assertThat(reported).containsExactly(open);

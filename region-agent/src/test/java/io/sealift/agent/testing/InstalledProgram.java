@@ -1,4 +1,4 @@
-package io.sealift.system.process;
+package io.sealift.agent.testing;
 
 import java.io.File;
 import java.nio.file.Files;

@@ -1,0 +1,23 @@
+package io.sealift.agent;
+
+import io.sealift.agent.store.SegmentStore;
+import io.sealift.agent.store.StoreException;
+import io.sealift.agent.store.StoreLocation;
+import io.sealift.agent.store.StoreMarker;
+import io.sealift.copy.RandomIdSource;
+
+/** A store, and what an agent found there at its start. */
+record OpenedStore(
+    StoreMarker marker, SegmentStore store, boolean wasEmpty, boolean hasConditions) {
+
+  /** Checks the location, and marks it if it has no store yet. */
+  static OpenedStore at(StoreLocation location, RegionAgentSettings settings)
+      throws StoreException {
+    location.check(settings.agentId());
+    return new OpenedStore(
+        StoreMarker.open(location, settings.region(), new RandomIdSource()),
+        location.open(settings.limits().storeReserve()),
+        location.isEmpty(),
+        location.sharedFiles().isPresent());
+  }
+}

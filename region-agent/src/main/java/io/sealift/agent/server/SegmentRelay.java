@@ -1,0 +1,93 @@
+package io.sealift.agent.server;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.sealift.agent.store.StoredFile;
+import io.sealift.agent.transfer.HttpRefusalException;
+import io.sealift.http.ByteRange;
+import io.sealift.telemetry.MetricNames;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import java.nio.ByteBuffer;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends files that {@code sendfile} cannot reach, piece by piece. A slow reader holds one piece of
+ * memory, and no thread. Safe for use by many threads.
+ */
+final class SegmentRelay {
+  private static final Logger LOGGER = LoggerFactory.getLogger(SegmentRelay.class);
+
+  // Long links ask for many small ranges at once, so these get small pieces.
+  private static final int PIECES = 32;
+  private static final int MIN_PIECE_BYTES = 64 << 10;
+  private static final int MAX_PIECE_BYTES = 512 << 10;
+
+  private final Vertx vertx;
+  private final Semaphore memory;
+  private final Counter sentBytes;
+
+  /** {@code memory} has one permit for each byte. */
+  SegmentRelay(Vertx vertx, Semaphore memory, MeterRegistry meters) {
+    this.vertx = vertx;
+    this.memory = memory;
+    this.sentBytes = meters.counter(MetricNames.BYTES, "path", "relayed");
+  }
+
+  /** Takes over the file. The result must be run on the event loop, and sends the range. */
+  Runnable prepare(HttpServerRequest request, StoredFile file, ByteRange range)
+      throws HttpRefusalException {
+    int bytes = (int) Math.max(MIN_PIECE_BYTES, Math.min(MAX_PIECE_BYTES, range.length() / PIECES));
+    if (!memory.tryAcquire(bytes)) {
+      file.close();
+      throw new HttpRefusalException(503, "agent is sending too many other blocks");
+    }
+    Answer answer = new Answer(request, file, ByteBuffer.allocate(bytes), range.end());
+    return () -> {
+      request.response().putHeader(HttpHeaders.CONTENT_LENGTH, Long.toString(range.length()));
+      send(answer, range.first());
+    };
+  }
+
+  private record Answer(HttpServerRequest request, StoredFile file, ByteBuffer piece, long end) {}
+
+  private void send(Answer answer, long position) {
+    int length = (int) Math.min(answer.piece().capacity(), answer.end() - position);
+    boolean isLast = position + length == answer.end();
+    HttpServerResponse response = answer.request().response();
+    vertx
+        .executeBlocking(
+            () -> {
+              answer.file().read(answer.piece().clear().limit(length), position);
+              return WrappedBytes.written(answer.piece());
+            },
+            false)
+        .compose(bytes -> isLast ? response.end(bytes) : response.write(bytes))
+        .onSuccess(
+            sent -> {
+              sentBytes.increment(length);
+              if (isLast) {
+                release(answer);
+              } else {
+                send(answer, position + length);
+              }
+            })
+        .onFailure(
+            problem -> {
+              // The reader asks again, and then gets the reason.
+              LOGGER.atDebug().setCause(problem).log("segment was not sent to its end");
+              answer.request().connection().close();
+              release(answer);
+            });
+  }
+
+  private void release(Answer answer) {
+    memory.release(answer.piece().capacity());
+    vertx.executeBlocking(Executors.callable(answer.file()::close), false);
+  }
+}

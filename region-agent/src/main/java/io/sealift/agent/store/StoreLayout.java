@@ -1,0 +1,69 @@
+package io.sealift.agent.store;
+
+import io.sealift.copy.AttemptId;
+import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.SegmentFileName;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The names of a store's files, in a directory and in a bucket.
+ *
+ * <pre>
+ * store.json
+ * snapshots/&lt;snapshotId&gt;/&lt;segment, 8 digits&gt;-&lt;attemptId&gt;.seg
+ * snapshots/&lt;snapshotId&gt;/manifest.json
+ * </pre>
+ */
+public final class StoreLayout {
+  public static final String MARKER = "store.json";
+  public static final String SNAPSHOTS = "snapshots";
+  public static final String MANIFEST = "manifest.json";
+
+  /** Follows the name of a segment file until it is durable. */
+  public static final String PART = ".part";
+
+  public static final int MAX_MANIFEST_BYTES = 32 << 20;
+
+  private static final Pattern SNAPSHOT = Pattern.compile("s-[a-z0-9]{1,32}");
+  private static final Pattern SEGMENT =
+      Pattern.compile("(\\d{8})-(a-[a-z0-9]{1,32})\\.seg(\\.part)?");
+
+  private StoreLayout() {}
+
+  /** The start of the names of all files of one segment. */
+  public static String prefixOf(int segment) {
+    return "%08d-".formatted(segment);
+  }
+
+  public static String nameOf(SegmentFileName file) {
+    return prefixOf(file.segment()) + file.attempt() + ".seg";
+  }
+
+  /** Empty unless this is the name of a snapshot's folder. */
+  public static Optional<SnapshotId> snapshot(String name) {
+    return Optional.of(name).filter(SNAPSHOT.asMatchPredicate()).map(SnapshotId::new);
+  }
+
+  /** Empty unless this is the name of a complete segment file. */
+  public static Optional<SegmentFileName> segment(String name) {
+    Matcher matcher = SEGMENT.matcher(name);
+    return matcher.matches() && matcher.group(3) == null
+        ? Optional.of(
+            new SegmentFileName(
+                Integer.parseInt(matcher.group(1)), new AttemptId(matcher.group(2))))
+        : Optional.empty();
+  }
+
+  /** Whether this is a segment file, complete or not. */
+  public static boolean isOfAttempt(String name) {
+    return SEGMENT.matcher(name).matches();
+  }
+
+  /** Whether this is a segment file, and none of the named ones. */
+  public static boolean isStray(String name, Set<SegmentFileName> named) {
+    return isOfAttempt(name) && segment(name).filter(named::contains).isEmpty();
+  }
+}

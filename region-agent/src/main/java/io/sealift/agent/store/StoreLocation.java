@@ -1,0 +1,50 @@
+package io.sealift.agent.store;
+
+import io.sealift.copy.AgentId;
+import io.sealift.protocol.StoreIdentity;
+import java.util.Optional;
+
+/**
+ * The directory or bucket of a region's store. Its text names it for operators. Safe for use by
+ * many threads.
+ */
+public interface StoreLocation extends AutoCloseable {
+
+  /**
+   * Tries the operations that a store needs, and leaves no file behind.
+   *
+   * @throws StoreException with one line for the operator. The code is {@code STORE_UNAVAILABLE} if
+   *     waiting may help
+   */
+  void check(AgentId agentId) throws StoreException;
+
+  /** Returns the store that is here now. Empty if there is none. Creates nothing. */
+  default Optional<StoreIdentity> identity() throws StoreException {
+    return StoreMarker.find(this);
+  }
+
+  /** Whether there are no snapshots. Creates nothing. */
+  boolean isEmpty() throws StoreException;
+
+  /** Present for a bucket whose conditional writes hold. The first call tests them. */
+  Optional<SharedFiles> sharedFiles() throws StoreException;
+
+  /** Opens the store. Its writes leave {@code reserveBytes} free on the local disk. */
+  SegmentStore open(long reserveBytes) throws StoreException;
+
+  /** What an operator should do if the region's store is not here. */
+  String advice();
+
+  /** Reads the start of the {@link StoreMarker}'s file. */
+  Optional<byte[]> readMarker(int maxBytes) throws StoreException;
+
+  /** Writes the marker's file durably, unless another agent was faster. */
+  void createMarker(byte[] content) throws StoreException;
+
+  /** Replaces the marker's file in one step. Several agents may do this at once. */
+  void replaceMarker(byte[] content) throws StoreException;
+
+  /** Also ends the use of the opened store. */
+  @Override
+  void close();
+}

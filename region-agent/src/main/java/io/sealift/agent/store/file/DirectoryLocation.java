@@ -1,0 +1,99 @@
+package io.sealift.agent.store.file;
+
+import io.sealift.agent.store.SegmentStore;
+import io.sealift.agent.store.SharedFiles;
+import io.sealift.agent.store.StoreException;
+import io.sealift.agent.store.StoreLayout;
+import io.sealift.agent.store.StoreLocation;
+import io.sealift.copy.AgentId;
+import io.sealift.file.AtomicFile;
+import io.sealift.file.Directories;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Optional;
+import java.util.UUID;
+
+/** A directory that holds a store, or will hold one. */
+public record DirectoryLocation(Path root) implements StoreLocation {
+
+  @Override
+  public void check(AgentId agentId) throws StoreException {
+    StoreCheck.require(root, agentId);
+  }
+
+  @Override
+  public boolean isEmpty() {
+    try (DirectoryStream<Path> all =
+        Files.newDirectoryStream(root.resolve(StoreLayout.SNAPSHOTS))) {
+      return !all.iterator().hasNext();
+    } catch (IOException e) {
+      return true;
+    }
+  }
+
+  @Override
+  public Optional<SharedFiles> sharedFiles() {
+    return Optional.empty();
+  }
+
+  @Override
+  public SegmentStore open(long reserveBytes) throws StoreException {
+    return new FileStore(root, reserveBytes);
+  }
+
+  @Override
+  public String advice() {
+    return "mount the region's store there";
+  }
+
+  @Override
+  public Optional<byte[]> readMarker(int maxBytes) throws StoreException {
+    if (!Files.exists(marker())) {
+      return Optional.empty();
+    }
+    try (InputStream file = Files.newInputStream(marker())) {
+      return Optional.of(file.readNBytes(maxBytes));
+    } catch (IOException e) {
+      throw StoreException.of("read the region's store", e);
+    }
+  }
+
+  @Override
+  public void createMarker(byte[] content) throws StoreException {
+    try {
+      Directories.create(root);
+      boolean unused = AtomicFile.create(marker(), content);
+    } catch (IOException e) {
+      throw StoreException.of("use %s as a store".formatted(root), e);
+    }
+  }
+
+  @Override
+  public void replaceMarker(byte[] content) throws StoreException {
+    try {
+      Path fresh = root.resolve("store-" + UUID.randomUUID() + ".tmp");
+      boolean unused = AtomicFile.create(fresh, content);
+      Files.move(
+          fresh, marker(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      Directories.sync(root);
+    } catch (IOException e) {
+      throw StoreException.of("mark the region's store", e);
+    }
+  }
+
+  private Path marker() {
+    return root.resolve(StoreLayout.MARKER);
+  }
+
+  @Override
+  public String toString() {
+    return root.toString();
+  }
+
+  @Override
+  public void close() {}
+}

@@ -1,0 +1,93 @@
+package io.sealift.agent.store.s3;
+
+import io.sealift.config.ByteSize;
+import io.sealift.config.ConfigCheck;
+import io.sealift.config.ConfigKey;
+import io.sealift.config.ConfigType;
+import io.sealift.config.ConfigValues;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** The settings of a store in a bucket. */
+public final class BucketConfig {
+  public static final ConfigKey<BucketUrl> URL =
+      ConfigKey.optional(
+          "s3.url",
+          new ConfigType<>("s3://BUCKET/PREFIX", BucketUrl::parse),
+          "Puts the region's store into this bucket, which must exist.");
+  public static final ConfigKey<URI> ENDPOINT =
+      ConfigKey.optional(
+          "s3.endpoint",
+          new ConfigType<>("URL", BucketConfig::endpoint),
+          "Address of the S3 server. Default: AWS_ENDPOINT_URL, or else Amazon S3.");
+  public static final ConfigKey<String> REGION =
+      ConfigKey.optional(
+          "s3.region",
+          ConfigType.TEXT,
+          "The S3 server's name for its region. Default: AWS_REGION, the AWS profile, or"
+              + " us-east-1.");
+  public static final ConfigKey<Path> CREDENTIALS =
+      ConfigKey.optional(
+          "s3.credentials-file",
+          ConfigType.PATH,
+          "An AWS credentials file with the profile default. It is read again when it changes."
+              + " Default: the usual sources of the AWS SDK.");
+  private static final ConfigKey<BucketSettings.Addressing> ADDRESSING =
+      ConfigKey.withDefault(
+          "s3.addressing",
+          ConfigType.oneOf(BucketSettings.Addressing.class),
+          "auto",
+          "Where requests name the bucket. auto means path, except for Amazon S3.");
+  private static final ConfigKey<Path> AUTHORITY =
+      ConfigKey.optional(
+          "s3.ca",
+          ConfigType.PATH,
+          "Authority of the S3 server's certificate, in PEM. Default: those that Java trusts.");
+  private static final ConfigKey<ByteSize> SCRATCH =
+      ConfigKey.withDefault(
+          "s3.scratch-limit",
+          ConfigType.size(ByteSize.parse("128MiB"), ByteSize.parse("1TiB")),
+          "4GiB",
+          "Local space for segments before their upload. Further segments wait.");
+
+  public static final List<ConfigKey<?>> KEYS =
+      List.of(URL, ENDPOINT, REGION, ADDRESSING, AUTHORITY, CREDENTIALS, SCRATCH);
+
+  private BucketConfig() {}
+
+  /** Empty if the store is a directory. */
+  public static Optional<BucketSettings> of(ConfigValues values) {
+    return values
+        .find(URL)
+        .map(
+            url ->
+                new BucketSettings(
+                    url,
+                    values.find(ENDPOINT),
+                    values.find(REGION),
+                    values.get(ADDRESSING),
+                    values.find(AUTHORITY),
+                    values.find(CREDENTIALS),
+                    values.get(SCRATCH).bytes()));
+  }
+
+  /** Refuses a URL as the name of a directory, where it would become a local path. */
+  public static ConfigCheck notIn(ConfigKey<Path> directory) {
+    return values ->
+        values.find(directory).filter(path -> path.startsWith("s3:")).stream()
+            .map(
+                path ->
+                    "%s: must be a directory; a bucket belongs in %s"
+                        .formatted(directory.name(), URL.name()))
+            .toList();
+  }
+
+  static URI endpoint(String text) {
+    if (!text.matches("https?://([A-Za-z0-9.-]+|\\[[0-9a-fA-F:]+])(:\\d{1,5})?(/[\\w./-]*)?")) {
+      throw new IllegalArgumentException("must be an address such as https://s3.example:9000");
+    }
+    return URI.create(text);
+  }
+}

@@ -1,0 +1,65 @@
+package io.sealift.agent.store.s3;
+
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
+import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.profiles.ProfileFile;
+
+/**
+ * Finds the credentials for each request. Its errors have one line, and quote no file. Thread-safe.
+ */
+final class BucketCredentials implements AwsCredentialsProvider, AutoCloseable {
+  private final Optional<Path> file;
+  private final DefaultCredentialsProvider usual = DefaultCredentialsProvider.builder().build();
+
+  /** The message says what to do. */
+  static final class MissingException extends RuntimeException {
+    MissingException(String message) {
+      super(message);
+    }
+  }
+
+  BucketCredentials(Optional<Path> file) {
+    this.file = file;
+  }
+
+  @Override
+  public AwsCredentials resolveCredentials() {
+    try {
+      return file.map(BucketCredentials::read).orElseGet(usual::resolveCredentials);
+    } catch (SdkException
+        | IllegalArgumentException
+        | IllegalStateException
+        | UncheckedIOException e) {
+      String reason =
+          file.isPresent()
+              ? "s3.credentials-file must be a readable file with [default], aws_access_key_id and"
+                  + " aws_secret_access_key"
+              : "there are no credentials; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or"
+                  + " s3.credentials-file";
+      throw SdkClientException.create(reason, new MissingException(reason));
+    }
+  }
+
+  private static AwsCredentials read(Path file) {
+    try (ProfileCredentialsProvider profile =
+        ProfileCredentialsProvider.builder()
+            .profileName("default")
+            .profileFile(
+                ProfileFile.builder().type(ProfileFile.Type.CREDENTIALS).content(file).build())
+            .build()) {
+      return profile.resolveCredentials();
+    }
+  }
+
+  @Override
+  public void close() {
+    usual.close();
+  }
+}

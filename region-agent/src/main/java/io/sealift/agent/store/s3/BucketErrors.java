@@ -1,0 +1,90 @@
+package io.sealift.agent.store.s3;
+
+import io.sealift.agent.store.StoreException;
+import io.sealift.copy.FailureCode;
+import io.sealift.protocol.ForeignText;
+import java.net.UnknownHostException;
+import java.security.cert.CertificateException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+
+/** Turns the errors of the SDK into one line. No error of a server or a network is damage. */
+final class BucketErrors {
+  private static final Set<String> FULL = Set.of("QuotaExceeded", "XMinioAdminBucketQuotaExceeded");
+  private static final int INSUFFICIENT_STORAGE = 507;
+
+  private BucketErrors() {}
+
+  /**
+   * Returns {@code NO_SPACE} or {@code STORE_UNAVAILABLE}. Copies also wait for wrong credentials,
+   * because an operator can replace them.
+   */
+  static StoreException of(String verb, BucketUrl url, Exception cause) {
+    boolean isFull =
+        cause instanceof S3Exception refusal
+            && (refusal.statusCode() == INSUFFICIENT_STORAGE || FULL.contains(code(refusal)));
+    String reason =
+        isFull ? "no space left in the bucket" : mistake(cause).orElseGet(() -> outage(cause));
+    return new StoreException(
+        isFull ? FailureCode.NO_SPACE : FailureCode.STORE_UNAVAILABLE,
+        ForeignText.printable("cannot %s %s: %s".formatted(verb, url, reason)),
+        cause);
+  }
+
+  /** Describes an error that waiting does not end. */
+  static Optional<String> mistake(@Nullable Throwable error) {
+    for (Throwable cause = error; cause != null; cause = cause.getCause()) {
+      if (cause instanceof S3Exception refusal) {
+        return refusal.isThrottlingException() || refusal.statusCode() >= 500
+            ? Optional.empty()
+            : Optional.of(refused(refusal));
+      } else if (cause instanceof BucketCredentials.MissingException) {
+        return Optional.ofNullable(cause.getMessage());
+      } else if (cause instanceof CertificateException) {
+        return Optional.of(
+            "the server's certificate is not trusted for this address; check s3.endpoint and"
+                + " s3.ca");
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static String refused(S3Exception refusal) {
+    return switch (code(refusal)) {
+      case "NoSuchBucket" -> "the bucket does not exist; create it, or correct its name";
+      case "RequestTimeTooSkewed" -> "the clocks of the agent and the server differ; set them";
+      case "PermanentRedirect", "AuthorizationHeaderMalformed" ->
+          "the bucket is in another region of the server; set s3.region";
+      default ->
+          (refusal.statusCode() == 401 || refusal.statusCode() == 403
+                  ? "the server refuses the credentials (%s); check the access key and its rights"
+                  : "the server refuses the request (%s); check s3.endpoint and s3.addressing")
+              .formatted(answer(refusal));
+    };
+  }
+
+  private static String outage(Throwable error) {
+    if (error instanceof S3Exception refusal) {
+      return (refusal.isThrottlingException()
+              ? "the server throttles requests (%s)"
+              : "the server has an error (%s)")
+          .formatted(answer(refusal));
+    } else if (error instanceof UnknownHostException) {
+      return "the server's name is unknown (%s)".formatted(error.getMessage());
+    }
+    return error.getCause() != null
+        ? outage(error.getCause())
+        : "the server does not answer (%.120s)".formatted(error.getMessage());
+  }
+
+  private static String answer(S3Exception refusal) {
+    return "%d %.64s".formatted(refusal.statusCode(), code(refusal)).strip();
+  }
+
+  static String code(S3Exception refusal) {
+    return Objects.toString(refusal.awsErrorDetails().errorCode(), "");
+  }
+}

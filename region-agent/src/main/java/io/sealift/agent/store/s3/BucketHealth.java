@@ -1,0 +1,98 @@
+package io.sealift.agent.store.s3;
+
+import io.sealift.agent.store.StoreException;
+import io.sealift.copy.FailureCode;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Knows whether a bucket can be read and written. While it cannot, work fails at once with the
+ * reason, and waits for no timeout. Safe for use by many threads.
+ */
+final class BucketHealth {
+  private static final Logger LOGGER = LoggerFactory.getLogger(BucketHealth.class);
+
+  /** Requests cost money, so a healthy bucket is read only at every such check. */
+  private static final int QUIET_CHECKS = 3;
+
+  private final Bucket bucket;
+  private final String probe = ConditionProbe.newTestObject();
+  private volatile Optional<String> readProblem = Optional.empty();
+  private volatile Optional<String> writeProblem = Optional.empty();
+  private volatile boolean isWriteSuspect;
+  private long checks;
+
+  /** Some requests to the bucket. */
+  @FunctionalInterface
+  interface Requests {
+    void send() throws StoreException;
+  }
+
+  BucketHealth(Bucket bucket) {
+    this.bucket = bucket;
+  }
+
+  /** Tries a read. After a failed write, also tries a write. Called by one thread. */
+  void check(Requests read) {
+    Optional<String> before = problem();
+    if (++checks % QUIET_CHECKS != 0 && before.isEmpty() && !isWriteSuspect) {
+      return;
+    }
+    readProblem = problemOf(read);
+    if (readProblem.isEmpty() && isWriteSuspect) {
+      writeProblem =
+          problemOf(
+              () -> {
+                bucket.write(probe, new byte[1]);
+                bucket.delete(probe);
+              });
+      isWriteSuspect = writeProblem.isPresent();
+    }
+    if (!problem().equals(before)) {
+      problem()
+          .ifPresentOrElse(
+              reason ->
+                  LOGGER.atWarn().addKeyValue("reason", reason).log("the bucket does not work"),
+              () -> LOGGER.atInfo().log("the bucket works again"));
+    }
+  }
+
+  private static Optional<String> problemOf(Requests requests) {
+    try {
+      requests.send();
+      return Optional.empty();
+    } catch (StoreException e) {
+      return Optional.of(String.valueOf(e.getMessage()));
+    }
+  }
+
+  void writing(Requests write) throws StoreException {
+    try {
+      write.send();
+    } catch (StoreException e) {
+      if (e.code().isOutage()) {
+        isWriteSuspect = true;
+      }
+      throw e;
+    }
+  }
+
+  Optional<String> problem() {
+    return readProblem.or(() -> writeProblem);
+  }
+
+  void requireReadable() throws StoreException {
+    requireNone(readProblem);
+  }
+
+  void requireWritable() throws StoreException {
+    requireNone(problem());
+  }
+
+  private static void requireNone(Optional<String> problem) throws StoreException {
+    if (problem.isPresent()) {
+      throw new StoreException(FailureCode.STORE_UNAVAILABLE, problem.get());
+    }
+  }
+}

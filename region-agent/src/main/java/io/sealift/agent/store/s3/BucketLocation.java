@@ -1,0 +1,105 @@
+package io.sealift.agent.store.s3;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.sealift.agent.store.SegmentStore;
+import io.sealift.agent.store.SharedFiles;
+import io.sealift.agent.store.StoreException;
+import io.sealift.agent.store.StoreLayout;
+import io.sealift.agent.store.StoreLocation;
+import io.sealift.copy.AgentId;
+import io.sealift.copy.FailureCode;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.sync.RequestBody;
+
+/** A bucket that holds a store, or will hold one. */
+public final class BucketLocation implements StoreLocation {
+  private final BucketSettings settings;
+  private final Path scratch;
+  private final Bucket bucket;
+  private @Nullable Boolean hasConditions;
+
+  /**
+   * Sends no request yet.
+   *
+   * @param scratch the agent's directory for segments before their upload
+   */
+  public BucketLocation(BucketSettings settings, Path scratch, MeterRegistry meters)
+      throws StoreException {
+    this.settings = settings;
+    this.scratch = scratch;
+    this.bucket = new Bucket(settings, meters);
+  }
+
+  @Override
+  public void check(AgentId agentId) throws StoreException {
+    try {
+      // A list comes first, because some servers create a missing bucket at the first write.
+      boolean unusedEmpty = isEmpty();
+      boolean unusedConditions = hasConditions();
+    } catch (StoreException e) {
+      if (e.code().isOutage() && BucketErrors.mistake(e).isPresent()) {
+        throw new StoreException(FailureCode.STORE_FAILED, String.valueOf(e.getMessage()), e);
+      }
+      throw e;
+    }
+  }
+
+  private synchronized boolean hasConditions() throws StoreException {
+    if (hasConditions == null) {
+      hasConditions = ConditionProbe.holds(bucket);
+    }
+    return hasConditions;
+  }
+
+  @Override
+  public Optional<SharedFiles> sharedFiles() throws StoreException {
+    return hasConditions() ? Optional.of(bucket) : Optional.empty();
+  }
+
+  @Override
+  public boolean isEmpty() throws StoreException {
+    return !bucket.hasAny(ObjectNames.SNAPSHOTS, name -> ObjectNames.snapshotOf(name).isPresent());
+  }
+
+  @Override
+  public Optional<byte[]> readMarker(int maxBytes) throws StoreException {
+    return bucket.read(StoreLayout.MARKER, maxBytes).map(SharedFiles.Content::bytes);
+  }
+
+  @Override
+  public void createMarker(byte[] content) throws StoreException {
+    boolean unused =
+        bucket.create(StoreLayout.MARKER, RequestBody.fromBytes(content), hasConditions());
+  }
+
+  @Override
+  public void replaceMarker(byte[] content) throws StoreException {
+    bucket.write(StoreLayout.MARKER, content);
+  }
+
+  @Override
+  public SegmentStore open(long reserveBytes) throws StoreException {
+    return new BucketStore(
+        this,
+        bucket,
+        hasConditions(),
+        new ScratchSpace(scratch, settings.scratchBytes(), reserveBytes));
+  }
+
+  @Override
+  public String advice() {
+    return "name the region's bucket and prefix in s3.url";
+  }
+
+  @Override
+  public String toString() {
+    return settings.url().toString();
+  }
+
+  @Override
+  public void close() {
+    bucket.close();
+  }
+}

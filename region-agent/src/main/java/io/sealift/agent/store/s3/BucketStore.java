@@ -1,0 +1,268 @@
+package io.sealift.agent.store.s3;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.sealift.agent.store.AttemptFile;
+import io.sealift.agent.store.SegmentStore;
+import io.sealift.agent.store.SharedFiles;
+import io.sealift.agent.store.StoreException;
+import io.sealift.agent.store.StoreLayout;
+import io.sealift.agent.store.StoreLocation;
+import io.sealift.agent.store.StoreSpace;
+import io.sealift.agent.store.StoredFile;
+import io.sealift.agent.store.SweepRules;
+import io.sealift.copy.AttemptId;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.SnapshotId;
+import io.sealift.copy.StoreId;
+import io.sealift.http.ByteRange;
+import io.sealift.protocol.SegmentFileName;
+import io.sealift.protocol.StoreIdentity;
+import io.sealift.protocol.StoreStatus;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import software.amazon.awssdk.core.sync.RequestBody;
+
+/**
+ * A store in a bucket, with the layout of {@link StoreLayout}.
+ *
+ * <p>S3 cannot refuse a write to a deleted snapshot. So a deletion first removes the object {@code
+ * prepared}. Each writer looks for it after its write, and deletes its own object if it is gone.
+ */
+final class BucketStore implements SegmentStore {
+  /** Contains the head of a usual segment. */
+  private static final ByteRange HEAD = new ByteRange(0, 8 << 10);
+
+  private static final int MAX_OPEN = 10_000;
+
+  private final StoreLocation location;
+  private final Bucket bucket;
+  private final ScratchSpace scratch;
+  private final boolean isConditional;
+  private final Optional<StoreId> storeId;
+  private final BucketHealth health;
+
+  /** Snapshots that were seen prepared and unfinished. This saves requests before each segment. */
+  private final Cache<SnapshotId, Boolean> open =
+      Caffeine.newBuilder()
+          .maximumSize(MAX_OPEN)
+          .expireAfterAccess(Duration.ofMinutes(10))
+          .executor(Runnable::run)
+          .build();
+
+  BucketStore(StoreLocation location, Bucket bucket, boolean isConditional, ScratchSpace scratch)
+      throws StoreException {
+    this.location = location;
+    this.bucket = bucket;
+    this.scratch = scratch;
+    this.isConditional = isConditional;
+    this.storeId = location.identity().map(StoreIdentity::storeId);
+    this.health = new BucketHealth(bucket);
+  }
+
+  @Override
+  public boolean isMounted() throws StoreException {
+    return location.identity().map(StoreIdentity::storeId).equals(storeId);
+  }
+
+  @Override
+  public void requireMounted() throws StoreException {
+    if (!isMounted()) {
+      throw new StoreException(
+          FailureCode.STORE_UNAVAILABLE,
+          "%s is empty or holds another store now".formatted(location));
+    }
+  }
+
+  /** Never reports the store as lost: a server that starts may lack its objects for a while. */
+  @Override
+  public boolean checkHealth() {
+    health.check(this::requireMounted);
+    return true;
+  }
+
+  @Override
+  public Optional<String> problem() {
+    return health.problem();
+  }
+
+  @Override
+  public void requireWorking(StoreException problem) throws StoreException {
+    if (problem.code().isOutage()) {
+      throw problem;
+    }
+  }
+
+  @Override
+  public StoreSpace space() {
+    return new StoreSpace(StoreStatus.UNLIMITED_BYTES, StoreStatus.UNLIMITED_BYTES);
+  }
+
+  @Override
+  public List<SnapshotId> snapshots() throws StoreException {
+    // Without a delimiter: some servers list folders that have no objects any more.
+    Set<SnapshotId> found = new LinkedHashSet<>();
+    bucket.list(
+        ObjectNames.SNAPSHOTS, entry -> ObjectNames.snapshotOf(entry.name()).ifPresent(found::add));
+    requireMounted();
+    return List.copyOf(found);
+  }
+
+  @Override
+  public void prepare(SnapshotId snapshot) throws StoreException {
+    requireMounted();
+    health.writing(() -> bucket.write(ObjectNames.prepared(snapshot), new byte[0]));
+  }
+
+  @Override
+  public void requireUnfinished(SnapshotId snapshot) throws StoreException {
+    if (open.getIfPresent(snapshot) == null) {
+      SegmentStore.super.requireUnfinished(snapshot);
+    }
+  }
+
+  @Override
+  public AttemptFile create(SnapshotId snapshot, int segment, AttemptId attempt)
+      throws StoreException {
+    // Otherwise the segment would cross a slow link in vain.
+    health.requireWritable();
+    if (open.getIfPresent(snapshot) == null) {
+      requirePrepared(snapshot);
+      open.put(snapshot, true);
+    }
+    String name = ObjectNames.segment(snapshot, new SegmentFileName(segment, attempt));
+    return new SegmentUpload(
+        scratch,
+        (file, isRepeated) -> {
+          health.writing(
+              () -> {
+                if (!bucket.create(name, file, isConditional && !isRepeated)) {
+                  throw new StoreException(
+                      FailureCode.STORE_FAILED, "cannot write %s: it exists".formatted(name));
+                }
+              });
+          keepIfPrepared(snapshot, name);
+        });
+  }
+
+  private void requirePrepared(SnapshotId snapshot) throws StoreException {
+    if (!has(ObjectNames.prepared(snapshot))) {
+      throw StoreException.notPrepared(snapshot);
+    }
+  }
+
+  private void keepIfPrepared(SnapshotId snapshot, String written) throws StoreException {
+    if (!has(ObjectNames.prepared(snapshot))) {
+      open.invalidate(snapshot);
+      bucket.delete(written);
+      throw StoreException.notPrepared(snapshot);
+    }
+  }
+
+  /** Uses GET, because the answer to HEAD does not tell a missing object from a missing bucket. */
+  private boolean has(String name) throws StoreException {
+    return find(() -> bucket.read(name, 1)).isPresent();
+  }
+
+  @FunctionalInterface
+  private interface Lookup<T> {
+    Optional<T> get() throws StoreException;
+  }
+
+  /** An object is missing only if the bucket still holds the store. */
+  private <T> Optional<T> find(Lookup<T> lookup) throws StoreException {
+    health.requireReadable();
+    Optional<T> found = lookup.get();
+    if (found.isEmpty()) {
+      requireMounted();
+    }
+    return found;
+  }
+
+  @Override
+  public StoredFile open(SnapshotId snapshot, SegmentFileName file) throws StoreException {
+    return open(snapshot, file, HEAD);
+  }
+
+  @Override
+  public StoredFile open(SnapshotId snapshot, SegmentFileName file, ByteRange first)
+      throws StoreException {
+    String segment = "segment %d of snapshot %s".formatted(file.segment(), snapshot);
+    return new ObjectReader(
+        bucket.url(),
+        segment,
+        range ->
+            find(() -> bucket.read(ObjectNames.segment(snapshot, file), range))
+                .orElseThrow(
+                    () ->
+                        new StoreException(
+                            FailureCode.SOURCE_CORRUPT,
+                            segment + " is missing from the region's store, or too short")),
+        first);
+  }
+
+  @Override
+  public List<SegmentFileName> files(SnapshotId snapshot, int segment) throws StoreException {
+    return bucket.names(ObjectNames.folder(snapshot) + StoreLayout.prefixOf(segment)).stream()
+        .flatMap(name -> StoreLayout.segment(ObjectNames.fileOf(name)).stream())
+        .toList();
+  }
+
+  /** Without conditions, the region has one agent. Its lock then keeps the first manifest. */
+  @Override
+  public synchronized byte[] commit(SnapshotId snapshot, byte[] manifest) throws StoreException {
+    open.invalidate(snapshot);
+    Optional<byte[]> earlier = manifest(snapshot);
+    if (earlier.isPresent()) {
+      return earlier.get();
+    }
+    requirePrepared(snapshot);
+    String name = ObjectNames.manifest(snapshot);
+    boolean isFirst = bucket.create(name, RequestBody.fromBytes(manifest), isConditional);
+    keepIfPrepared(snapshot, name);
+    return isFirst
+        ? manifest
+        : manifest(snapshot).orElseThrow(() -> StoreException.notPrepared(snapshot));
+  }
+
+  @Override
+  public Optional<byte[]> manifest(SnapshotId snapshot) throws StoreException {
+    return find(() -> bucket.read(ObjectNames.manifest(snapshot), StoreLayout.MAX_MANIFEST_BYTES))
+        .map(SharedFiles.Content::bytes);
+  }
+
+  @Override
+  public boolean isCommitted(SnapshotId snapshot) throws StoreException {
+    return has(ObjectNames.manifest(snapshot));
+  }
+
+  @Override
+  public void retain(SnapshotId snapshot, Set<SegmentFileName> files) throws StoreException {
+    for (String name : bucket.names(ObjectNames.folder(snapshot))) {
+      if (StoreLayout.isStray(ObjectNames.fileOf(name), files)) {
+        bucket.delete(name);
+      }
+    }
+  }
+
+  @Override
+  public void delete(SnapshotId snapshot, Runnable progress) throws StoreException {
+    requireMounted();
+    open.invalidate(snapshot);
+    bucket.delete(ObjectNames.prepared(snapshot));
+    bucket.delete(ObjectNames.manifest(snapshot));
+    for (String name : bucket.names(ObjectNames.folder(snapshot))) {
+      bucket.delete(name);
+      progress.run();
+    }
+    requireMounted();
+  }
+
+  @Override
+  public Runnable sweeper(SweepRules rules) {
+    return new BucketSweeper(this, bucket, rules);
+  }
+}

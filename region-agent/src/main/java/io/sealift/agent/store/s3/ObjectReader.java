@@ -1,0 +1,136 @@
+package io.sealift.agent.store.s3;
+
+import io.sealift.agent.store.StoreException;
+import io.sealift.agent.store.StoredFile;
+import io.sealift.http.ByteRange;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import software.amazon.awssdk.core.ResponseInputStream;
+import software.amazon.awssdk.core.exception.SdkException;
+
+/**
+ * A segment file in a bucket. A single read requests only its bytes. While reads follow each other,
+ * each request is larger than the one before. Holds no buffer. Safe for use by many threads.
+ */
+final class ObjectReader implements StoredFile {
+  private static final Logger LOGGER = LoggerFactory.getLogger(ObjectReader.class);
+
+  /** A request is this many times as long as all that was read in a row before it. */
+  private static final int GROWTH = 16;
+
+  /** Reading this much in vain is cheaper than a new connection. */
+  private static final int DRAIN_BYTES = 64 << 10;
+
+  /** Requests a range of the object. Fails if the object is missing. */
+  @FunctionalInterface
+  interface Ranges {
+    Bucket.Part get(ByteRange range) throws StoreException;
+  }
+
+  private final BucketUrl url;
+  private final String name;
+  private final Ranges ranges;
+  private final long lengthBytes;
+
+  /** Delivers the bytes from {@link #next} to {@link #end}. */
+  private ResponseInputStream<?> body;
+
+  private long next;
+  private long end;
+  private long rowStart;
+
+  /** Requests the first range. {@code name} is the segment's name for users. */
+  ObjectReader(BucketUrl url, String name, Ranges ranges, ByteRange first) throws StoreException {
+    Bucket.Part part = ranges.get(first);
+    this.url = url;
+    this.name = name;
+    this.ranges = ranges;
+    this.lengthBytes = part.objectBytes();
+    this.body = part.bytes();
+    this.next = first.first();
+    this.rowStart = next;
+    this.end = Math.min(first.end(), lengthBytes);
+  }
+
+  @Override
+  public long lengthBytes() {
+    return lengthBytes;
+  }
+
+  @Override
+  public synchronized void read(ByteBuffer target, long position) throws StoreException {
+    if (position + target.remaining() > lengthBytes) {
+      throw StoreException.ofSegment(
+          name, new EOFException("the file ends at byte " + lengthBytes));
+    }
+    if (position != next) {
+      close();
+      next = position;
+      end = position;
+      rowStart = position;
+    }
+    for (boolean isNew = false; target.hasRemaining(); ) {
+      if (next == end) {
+        request(Math.max(target.remaining(), GROWTH * (next - rowStart)));
+        isNew = true;
+      }
+      try {
+        receive(target);
+      } catch (IOException | UncheckedIOException | SdkException e) {
+        abort();
+        // Servers close a connection whose reader pauses.
+        if (isNew) {
+          throw BucketErrors.of("read", url, e);
+        }
+      }
+    }
+  }
+
+  private void request(long bytes) throws StoreException {
+    close();
+    ByteRange range = new ByteRange(next, Math.min(next + bytes, lengthBytes));
+    body = ranges.get(range).bytes();
+    end = range.end();
+  }
+
+  private void receive(ByteBuffer target) throws IOException {
+    int wanted = (int) Math.min(target.remaining(), end - next);
+    int count = body.read(target.array(), target.arrayOffset() + target.position(), wanted);
+    if (count < 0) {
+      throw new EOFException("its answer ended early");
+    }
+    target.position(target.position() + count);
+    next += count;
+  }
+
+  @Override
+  public Optional<Path> localFile() {
+    return Optional.empty();
+  }
+
+  private void abort() {
+    body.abort();
+    end = next;
+  }
+
+  @Override
+  public synchronized void close() {
+    if (end - next > DRAIN_BYTES) {
+      abort();
+      return;
+    }
+    try (InputStream rest = body) {
+      rest.skipNBytes(end - next);
+    } catch (IOException | UncheckedIOException | SdkException e) {
+      LOGGER.atDebug().setCause(e).log("the connection to the S3 server is not used again");
+    }
+    end = next;
+  }
+}

@@ -1,0 +1,130 @@
+package io.sealift.agent.store.s3;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.sealift.agent.store.StoreException;
+import io.sealift.copy.FailureCode;
+import io.sealift.telemetry.MetricNames;
+import io.sealift.tls.Pem;
+import io.sealift.tls.TrustedAuthorities;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.net.ssl.TrustManager;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.core.interceptor.Context;
+import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
+import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
+import software.amazon.awssdk.core.interceptor.SdkExecutionAttribute;
+import software.amazon.awssdk.core.retry.RetryMode;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.regions.providers.AwsProfileRegionProvider;
+import software.amazon.awssdk.regions.providers.AwsRegionProviderChain;
+import software.amazon.awssdk.regions.providers.SystemSettingsRegionProvider;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3ClientBuilder;
+
+/** Configures the client of the AWS SDK. */
+public final class S3Clients {
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+
+  /** With the SDK's three tries, a silent server is noticed before an attempt counts as hung. */
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(20);
+
+  private S3Clients() {}
+
+  /** Returns a client that counts its requests. Sends nothing yet. The caller must close it. */
+  public static S3Client create(BucketSettings settings, MeterRegistry meters)
+      throws StoreException {
+    Optional<URI> endpoint = endpoint(settings);
+    S3ClientBuilder builder =
+        S3Client.builder()
+            .httpClientBuilder(http(settings))
+            .region(region(settings))
+            // With this header, the JDK's client loses the reason of a refusal.
+            .serviceConfiguration(s3 -> s3.expectContinueEnabled(false))
+            .credentialsProvider(new BucketCredentials(settings.credentialsFile()))
+            .forcePathStyle(
+                switch (settings.addressing()) {
+                  case AUTO -> endpoint.isPresent();
+                  case PATH -> true;
+                  case VIRTUAL_HOST -> false;
+                })
+            // Other servers than Amazon's refuse the default checksums. The request's signature, or
+            // TLS, protects an upload.
+            .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+            .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+            .overrideConfiguration(
+                all ->
+                    all.retryStrategy(RetryMode.STANDARD)
+                        .addExecutionInterceptor(new RequestCounter(meters)));
+    endpoint.ifPresent(builder::endpointOverride);
+    return builder.build();
+  }
+
+  private static Optional<URI> endpoint(BucketSettings settings) throws StoreException {
+    try {
+      return settings
+          .endpoint()
+          .or(
+              () ->
+                  Stream.of("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL")
+                      .map(System::getenv)
+                      .filter(text -> text != null && !text.isBlank())
+                      .findFirst()
+                      .map(BucketConfig::endpoint));
+    } catch (IllegalArgumentException e) {
+      throw new StoreException(FailureCode.STORE_FAILED, "AWS_ENDPOINT_URL " + e.getMessage(), e);
+    }
+  }
+
+  private static UrlConnectionHttpClient.Builder http(BucketSettings settings)
+      throws StoreException {
+    UrlConnectionHttpClient.Builder http =
+        UrlConnectionHttpClient.builder()
+            .connectionTimeout(CONNECT_TIMEOUT)
+            .socketTimeout(READ_TIMEOUT);
+    if (settings.authority().isEmpty()) {
+      return http;
+    }
+    try {
+      TrustManager[] trust =
+          TrustedAuthorities.managers(Pem.certificates(settings.authority().get()));
+      return http.tlsTrustManagersProvider(() -> trust);
+    } catch (IOException e) {
+      throw StoreException.of("use s3.ca", e);
+    }
+  }
+
+  /** The SDK's own search would wait for the metadata service of EC2, which most sites lack. */
+  private static Region region(BucketSettings settings) {
+    try {
+      return settings
+          .region()
+          .map(Region::of)
+          .orElseGet(
+              new AwsRegionProviderChain(
+                      new SystemSettingsRegionProvider(), new AwsProfileRegionProvider())
+                  ::getRegion);
+    } catch (SdkClientException e) {
+      return Region.US_EAST_1;
+    }
+  }
+
+  private record RequestCounter(MeterRegistry meters) implements ExecutionInterceptor {
+    @Override
+    public void beforeTransmission(
+        Context.BeforeTransmission context, ExecutionAttributes attributes) {
+      meters
+          .counter(
+              MetricNames.S3_REQUESTS,
+              "operation",
+              attributes.getAttribute(SdkExecutionAttribute.OPERATION_NAME))
+          .increment();
+    }
+  }
+}

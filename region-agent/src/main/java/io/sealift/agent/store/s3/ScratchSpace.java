@@ -1,0 +1,93 @@
+package io.sealift.agent.store.s3;
+
+import io.sealift.agent.store.StoreException;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.FailureException;
+import io.sealift.copy.StopSignal;
+import io.sealift.file.Directories;
+import io.sealift.file.DiskReserve;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+/** The local space for segments before their upload. Safe for use by many threads. */
+final class ScratchSpace {
+  private final Path directory;
+  private final long limitBytes;
+  private final DiskReserve disk;
+  private long takenBytes;
+
+  ScratchSpace(Path directory, long limitBytes, long reserveBytes) throws StoreException {
+    this.directory = directory;
+    this.limitBytes = limitBytes;
+    try {
+      Directories.create(directory);
+      this.disk = new DiskReserve(directory, reserveBytes);
+    } catch (IOException e) {
+      throw StoreException.of("use %s for scratch files".formatted(directory), e);
+    }
+  }
+
+  /** Opens a file that has no name, so that a killed agent leaves nothing behind. */
+  FileChannel newFile() throws StoreException {
+    try {
+      return FileChannel.open(
+          Files.createTempFile(directory, "segment-", ".tmp"),
+          StandardOpenOption.READ,
+          StandardOpenOption.WRITE,
+          StandardOpenOption.DELETE_ON_CLOSE);
+    } catch (IOException e) {
+      throw failed(e);
+    }
+  }
+
+  /** Waits until the bytes fit into the limit and onto the disk. */
+  void take(long bytes, StopSignal stop) throws FailureException {
+    if (bytes > limitBytes) {
+      throw new StoreException(
+          FailureCode.NO_SPACE,
+          "a segment needs %d MiB of scratch space: raise s3.scratch-limit"
+              .formatted((bytes >> 20) + 1));
+    }
+    try {
+      while (!tryTake(bytes)) {
+        stop.check();
+      }
+    } catch (IOException e) {
+      throw failed(e);
+    } catch (InterruptedException e) {
+      throw StoreException.interrupted(e);
+    }
+  }
+
+  private synchronized boolean tryTake(long bytes) throws IOException, InterruptedException {
+    for (boolean waited = false;
+        takenBytes + bytes > Math.min(limitBytes, disk.freeBytes());
+        waited = true) {
+      if (takenBytes == 0) {
+        throw new IOException("its disk is full");
+      }
+      if (waited) {
+        return false;
+      }
+      wait(StopSignal.CHECK_MILLIS);
+    }
+    takenBytes += bytes;
+    return true;
+  }
+
+  synchronized void free(long bytes) {
+    takenBytes -= bytes;
+    notifyAll();
+  }
+
+  /** The copy waits, because another agent may have space, and deleting images would not help. */
+  static StoreException failed(IOException cause) {
+    return new StoreException(
+        FailureCode.STORE_UNAVAILABLE,
+        "cannot write to the agent's scratch directory: " + StoreException.reason(cause),
+        cause);
+  }
+}

@@ -1,0 +1,137 @@
+package io.sealift.agent.store.s3;
+
+import io.sealift.agent.store.AttemptFile;
+import io.sealift.agent.store.StoreException;
+import io.sealift.copy.FailureException;
+import io.sealift.copy.StopSignal;
+import io.sealift.schedule.Backoff;
+import io.sealift.schedule.Retries;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import software.amazon.awssdk.core.exception.AbortedException;
+import software.amazon.awssdk.core.sync.RequestBody;
+
+/** Collects a segment in a scratch file, because its head is written last. Then uploads it. */
+final class SegmentUpload implements AttemptFile {
+  private static final Logger LOGGER = LoggerFactory.getLogger(SegmentUpload.class);
+  private static final int BUFFER_BYTES = 128 << 10;
+  private static final Duration MAX_PATIENCE = Duration.ofMinutes(1);
+
+  /** Stores the complete file. */
+  @FunctionalInterface
+  interface Destination {
+    /** With {@code isRepeated}, an earlier call may have stored the file already. */
+    void put(RequestBody file, boolean isRepeated) throws StoreException;
+  }
+
+  private final ScratchSpace space;
+  private final Destination destination;
+  private final FileChannel file;
+  private final long startNanos = System.nanoTime();
+  private StopSignal stop = StopSignal.NONE;
+  private long reservedBytes;
+  private long lengthBytes;
+
+  SegmentUpload(ScratchSpace space, Destination destination) throws StoreException {
+    this.space = space;
+    this.destination = destination;
+    this.file = space.newFile();
+  }
+
+  @Override
+  public void reserve(long maxBytes, StopSignal signal) throws FailureException {
+    space.take(maxBytes, signal);
+    reservedBytes += maxBytes;
+    stop = signal;
+  }
+
+  @Override
+  public void write(ByteBuffer bytes, long position) throws StoreException {
+    long end = position + bytes.remaining();
+    try {
+      while (bytes.hasRemaining()) {
+        file.write(bytes, end - bytes.remaining());
+      }
+    } catch (IOException e) {
+      throw ScratchSpace.failed(e);
+    }
+    lengthBytes = Math.max(lengthBytes, end);
+  }
+
+  /**
+   * In an outage, tries as long as it took to get the segment. So a slow link rarely carries it
+   * twice.
+   */
+  @Override
+  public void complete() throws StoreException {
+    Retries retries =
+        new Retries(
+            Backoff.CONNECTION,
+            Duration.ofNanos(Math.min(System.nanoTime() - startNanos, MAX_PATIENCE.toNanos())));
+    RequestBody body =
+        RequestBody.fromContentProvider(
+            () -> new BufferedInputStream(new FileBytes(), BUFFER_BYTES),
+            lengthBytes,
+            "application/octet-stream");
+    for (boolean isRepeated = false; ; isRepeated = true) {
+      try {
+        destination.put(body, isRepeated);
+        return;
+      } catch (StoreException e) {
+        check();
+        e.awaitRetry(retries);
+      }
+    }
+  }
+
+  private void check() throws StoreException {
+    try {
+      stop.check();
+    } catch (FailureException e) {
+      throw new StoreException(e.code(), String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /**
+   * Checks the signal for each piece. So a slow upload does not count as hung, and a cancel ends
+   * it.
+   */
+  private final class FileBytes extends InputStream {
+    private long position;
+
+    @Override
+    public int read(byte[] into, int offset, int length) throws IOException {
+      try {
+        stop.check();
+      } catch (FailureException e) {
+        throw AbortedException.create("the upload was stopped", e);
+      }
+      int count = file.read(ByteBuffer.wrap(into, offset, length), position);
+      position += Math.max(0, count);
+      return count;
+    }
+
+    @Override
+    public int read() throws IOException {
+      byte[] one = new byte[1];
+      return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+    }
+  }
+
+  @Override
+  public void close() {
+    try {
+      file.close();
+    } catch (IOException e) {
+      LOGGER.atWarn().setCause(e).log("a scratch file cannot be closed");
+    }
+    space.free(reservedBytes);
+    reservedBytes = 0;
+  }
+}

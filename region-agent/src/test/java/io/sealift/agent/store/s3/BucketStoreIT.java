@@ -1,0 +1,244 @@
+package io.sealift.agent.store.s3;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.sealift.agent.store.AttemptFile;
+import io.sealift.agent.store.NamedFiles;
+import io.sealift.agent.store.SegmentStore;
+import io.sealift.agent.store.SegmentStoreContract;
+import io.sealift.agent.store.StoreException;
+import io.sealift.agent.store.StoreLayout;
+import io.sealift.agent.store.StoreLocation;
+import io.sealift.agent.store.StoredFile;
+import io.sealift.agent.store.SweepRules;
+import io.sealift.agent.testing.S3Server;
+import io.sealift.copy.AgentId;
+import io.sealift.copy.AttemptId;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.SnapshotId;
+import io.sealift.copy.StopSignal;
+import io.sealift.protocol.SegmentFileName;
+import io.sealift.telemetry.MetricNames;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicReference;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.services.s3.S3Client;
+
+/** The store's contract, and what is special about a bucket, against SeaweedFS. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class BucketStoreIT extends SegmentStoreContract {
+  private static final AgentId AGENT = new AgentId("north-1");
+  private static final SegmentFileName FILE = new SegmentFileName(0, ATTEMPT);
+
+  private final MeterRegistry meters = new SimpleMeterRegistry();
+  private final List<StoreLocation> locations = new ArrayList<>();
+  private final Path directory;
+  @AutoClose private final S3Server server;
+  private int test;
+
+  BucketStoreIT(@TempDir Path directory) throws Exception {
+    this.directory = directory;
+    this.server = S3Server.seaweed(directory.resolve("server"));
+  }
+
+  @AfterEach
+  void useAnotherPrefix() {
+    locations.forEach(StoreLocation::close);
+    locations.clear();
+    test++;
+  }
+
+  private BucketSettings settings() {
+    return server.bucket("tests/" + test);
+  }
+
+  private StoreLocation location(BucketSettings settings) throws StoreException {
+    StoreLocation location = new BucketLocation(settings, directory.resolve("scratch"), meters);
+    locations.add(location);
+    return location;
+  }
+
+  @Override
+  protected SegmentStore open() throws StoreException {
+    // Without the test of conditions, which takes seconds.
+    StoreLocation location = location(settings());
+    location.replaceMarker(
+        "{\"region\":\"north\",\"storeId\":\"st-1\"}".getBytes(StandardCharsets.UTF_8));
+    return new BucketStore(
+        location,
+        new Bucket(settings(), meters),
+        true,
+        new ScratchSpace(directory.resolve("scratch"), settings().scratchBytes(), 0));
+  }
+
+  private static void write(SegmentStore store, AttemptId attempt, byte[] bytes)
+      throws StoreException {
+    store.prepare(SNAPSHOT);
+    try (AttemptFile file = store.create(SNAPSHOT, 0, attempt)) {
+      file.write(ByteBuffer.wrap(bytes), 0);
+      file.complete();
+    }
+  }
+
+  private double requests(String operation) {
+    return meters.counter(MetricNames.S3_REQUESTS, "operation", operation).count();
+  }
+
+  private static void assertFails(ThrowingCallable call, FailureCode code, String words) {
+    assertThatThrownBy(call)
+        .hasMessageContaining(words)
+        .hasMessageNotContaining("\n")
+        .isInstanceOfSatisfying(StoreException.class, e -> assertThat(e.code()).isEqualTo(code));
+  }
+
+  @Test
+  void onlyAServerThatKeepsConditionsSharesFiles() throws Exception {
+    assertThat(location(settings()).sharedFiles()).isPresent();
+    try (S3Server garage = S3Server.garage(directory.resolve("garage"))) {
+      assertThat(location(garage.bucket("north")).sharedFiles()).isEmpty();
+
+      SegmentStore store = location(garage.bucket("north")).open(0);
+      write(store, ATTEMPT, new byte[1]);
+      store.commit(SNAPSHOT, new byte[] {1});
+      assertThat(store.commit(SNAPSHOT, new byte[] {2})).containsExactly(1);
+    }
+  }
+
+  @Test
+  void aMistakeInTheSettingsGivesOneLineAndCreatesNothing() throws Exception {
+    Path file = directory.resolve("own-credentials");
+    StoreLocation misspelt =
+        location(S3Server.bucket(new BucketUrl("imgaes", ""), server.endpoint(), file));
+
+    assertFails(
+        () -> misspelt.check(AGENT), FailureCode.STORE_FAILED, "s3.credentials-file must be");
+    Files.writeString(file, S3Server.credentials("wrong"));
+    assertFails(() -> misspelt.check(AGENT), FailureCode.STORE_FAILED, "refuses the credentials");
+    Files.writeString(file, S3Server.credentials(S3Server.SECRET_KEY));
+    assertFails(() -> misspelt.check(AGENT), FailureCode.STORE_FAILED, "the bucket does not exist");
+    try (S3Client client = server.client()) {
+      assertThat(client.listBuckets().buckets()).hasSize(1);
+    }
+  }
+
+  @Test
+  void anEmptiedBucketReportsNothingAsMissingOrDeleted() throws Exception {
+    SegmentStore store = open();
+    try (Bucket bucket = new Bucket(settings(), meters)) {
+      bucket.delete(StoreLayout.MARKER);
+    }
+
+    for (ThrowingCallable call :
+        List.<ThrowingCallable>of(
+            store::snapshots,
+            () -> store.manifest(SNAPSHOT),
+            () -> store.open(SNAPSHOT, FILE),
+            () -> store.prepare(SNAPSHOT),
+            () -> store.delete(SNAPSHOT))) {
+      assertFails(call, FailureCode.STORE_UNAVAILABLE, "is empty or holds another store");
+    }
+  }
+
+  @Test
+  void readsInARowShareRequestsAndOthersFindTheirBytes() throws Exception {
+    byte[] content = new byte[4 << 20];
+    SplittableRandom random = new SplittableRandom(1);
+    random.nextBytes(content);
+    SegmentStore store = open();
+    write(store, ATTEMPT, content);
+    ByteBuffer piece = ByteBuffer.allocate(32 << 10);
+    double before = requests("GetObject");
+
+    try (StoredFile file = store.open(SNAPSHOT, FILE)) {
+      for (int at = 0; at < content.length; at += piece.capacity()) {
+        file.read(piece.clear(), at);
+        assertThat(piece.flip()).isEqualTo(ByteBuffer.wrap(content, at, piece.capacity()));
+      }
+      assertThat(requests("GetObject") - before).isEqualTo(4);
+      for (int i = 0, at = 0; i < 40; i++) {
+        at = i % 3 == 0 ? random.nextInt(content.length / 2) : at + piece.capacity();
+        file.read(piece.clear(), at);
+        assertThat(piece.flip()).isEqualTo(ByteBuffer.wrap(content, at, piece.capacity()));
+      }
+    }
+  }
+
+  @Test
+  void aSegmentWaitsForScratchSpaceAndLeavesNoFile() throws Exception {
+    SegmentStore store = open();
+    store.prepare(SNAPSHOT);
+    long limit = settings().scratchBytes();
+    StopSignal impatient =
+        () -> {
+          throw new StoreException(FailureCode.CANCELLED, "it had to wait");
+        };
+
+    try (AttemptFile second = store.create(SNAPSHOT, 1, ATTEMPT)) {
+      try (AttemptFile first = store.create(SNAPSHOT, 0, ATTEMPT)) {
+        first.reserve(limit, impatient);
+        assertFails(() -> second.reserve(1, impatient), FailureCode.CANCELLED, "had to wait");
+        assertThat(directory.resolve("scratch")).isEmptyDirectory();
+      }
+      assertFails(
+          () -> second.reserve(limit + 1, impatient), FailureCode.NO_SPACE, "s3.scratch-limit");
+      second.reserve(limit, impatient);
+      second.write(ByteBuffer.allocate(1), 0);
+      assertFails(second::complete, FailureCode.CANCELLED, "had to wait");
+    }
+    assertThat(store.files(SNAPSHOT, 1)).isEmpty();
+  }
+
+  @Test
+  void aSweepListsOnceAnHourAndDeletesOnlyOldStrays() throws Exception {
+    SegmentStore store = open();
+    write(store, ATTEMPT, new byte[1]);
+    write(store, new AttemptId("a-2"), new byte[1]);
+    store.commit(SNAPSHOT, new byte[1]);
+    store.prepare(new SnapshotId("s-2"));
+    NamedFiles named =
+        new NamedFiles() {
+          @Override
+          public Set<SegmentFileName> in(byte[] manifest) {
+            return Set.of(FILE);
+          }
+
+          @Override
+          public boolean areCertain(SnapshotId snapshot) {
+            return true;
+          }
+        };
+    List<SnapshotId> reported = new ArrayList<>();
+    AtomicReference<Instant> now = new AtomicReference<>(Instant.now());
+    Runnable sweeper =
+        store.sweeper(new SweepRules(named, reported::addAll, Duration.ofMinutes(10), now::get));
+    double before = requests("ListObjectsV2");
+
+    for (int sweep = 0; sweep < 180; sweep++) {
+      sweeper.run();
+      now.updateAndGet(time -> time.plusSeconds(20));
+    }
+
+    assertThat(requests("ListObjectsV2") - before).isEqualTo(1);
+    assertThat(reported).containsExactly(new SnapshotId("s-2"));
+    assertThat(store.files(SNAPSHOT, 0)).hasSize(2);
+    sweeper.run();
+    assertThat(store.files(SNAPSHOT, 0)).containsExactly(FILE);
+  }
+}
