@@ -224,6 +224,33 @@ groups:
             A key of region {{ $labels.region }} will be deleted in
             {{ $value | humanizeDuration }}, and its images can then never be decrypted
           runbook: docs/operations/alerts.md#sealiftkeysoondeleted
+      - alert: SealiftStoreUnavailable
+        expr: max by (region) (sealift_store_problem) > 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            An agent of region {{ $labels.region }} cannot use its store
+          runbook: docs/operations/alerts.md#sealiftstoreunavailable
+      - alert: SealiftKeyProtectionUnavailable
+        expr: max by (region) (sealift_key_protection_problem) > 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            An agent of region {{ $labels.region }} cannot use Vault or its password source
+          runbook: docs/operations/alerts.md#sealiftkeyprotectionunavailable
+      - alert: SealiftImagesUnprotected
+        expr: max by (region) (sealift_snapshots_unprotected) > 0
+        for: 1d
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            Region {{ $labels.region }} has older disks that Vault does not protect
+          runbook: docs/operations/alerts.md#sealiftimagesunprotected
       - alert: SealiftStoreNearlyFull
         expr: min by (region) (sealift_store_free_bytes / sealift_store_size_bytes) < 0.1
         for: 5m

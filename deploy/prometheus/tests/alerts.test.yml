@@ -566,6 +566,75 @@ tests:
     alert_rule_test:
       - eval_time: 5m
         alertname: SealiftKeySoonDeleted
+  - name: SealiftStoreUnavailable
+    interval: 1m
+    input_series:
+      - series: 'sealift_store_problem{region="west"}'
+        values: '1x40'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: SealiftStoreUnavailable
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+              region: "west"
+            exp_annotations:
+              summary: "An agent of region west cannot use its store"
+              runbook: "docs/operations/alerts.md#sealiftstoreunavailable"
+  - name: SealiftStoreUnavailable is quiet
+    interval: 1m
+    input_series:
+      - series: 'sealift_store_problem{region="west"}'
+        values: '0x40'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: SealiftStoreUnavailable
+  - name: SealiftKeyProtectionUnavailable
+    interval: 1m
+    input_series:
+      - series: 'sealift_key_protection_problem{region="west"}'
+        values: '1x40'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: SealiftKeyProtectionUnavailable
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+              region: "west"
+            exp_annotations:
+              summary: "An agent of region west cannot use Vault or its password source"
+              runbook: "docs/operations/alerts.md#sealiftkeyprotectionunavailable"
+  - name: SealiftKeyProtectionUnavailable is quiet
+    interval: 1m
+    input_series:
+      - series: 'sealift_key_protection_problem{region="west"}'
+        values: '0x40'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: SealiftKeyProtectionUnavailable
+  - name: SealiftImagesUnprotected
+    interval: 1m
+    input_series:
+      - series: 'sealift_snapshots_unprotected{region="west"}'
+        values: '1x1500'
+    alert_rule_test:
+      - eval_time: 25h
+        alertname: SealiftImagesUnprotected
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              region: "west"
+            exp_annotations:
+              summary: "Region west has older disks that Vault does not protect"
+              runbook: "docs/operations/alerts.md#sealiftimagesunprotected"
+  - name: SealiftImagesUnprotected is quiet
+    interval: 1m
+    input_series:
+      - series: 'sealift_snapshots_unprotected{region="west"}'
+        values: '0x1500'
+    alert_rule_test:
+      - eval_time: 25h
+        alertname: SealiftImagesUnprotected
   - name: SealiftStoreNearlyFull
     interval: 1m
     input_series:

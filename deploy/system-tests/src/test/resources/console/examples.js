@@ -88,8 +88,11 @@
     scrub: { everySeconds: agents ? 30 * 86400 : 0, bytesPerSecond: 50 * MIB, running: agents === 1, lastEndedAt: ago(9 * 86400), nextAt: agents ? ago(-20 * 86400) : undefined, uncheckedSnapshots: agents === 3 ? 2 : 0 },
     keyRingBackup: agents ? { lastAt: agents === 1 ? undefined : ago(1500), unsavedKeys: agents === 2 ? 0 : 2 } : undefined,
     calendar: { zone: 'Asia/Tokyo', windows: name === OSAKA ? [{ hours: 'mon-fri 08:00-18:00', bytesPerSecond: 2 * MIB }] : [] }, via: name === SINGAPORE ? OSAKA : undefined,
+    store: agents ? { kind: name === VIRGINIA ? 'S3' : 'DIRECTORY', location: name === VIRGINIA ? 's3://images/virginia' : '/var/lib/sealift/store' } : undefined,
+    keyProtection: name === VIRGINIA ? { kind: 'VAULT', problem: 'Vault is sealed', unprotectedImages: 1, unprotectedSnapshots: 2, examples: [{ imageId: 'm-1', name: 'web:3', owner: 'admin' }] }
+      : agents ? { kind: agents === 3 ? 'CREDENTIAL' : 'PASSWORD_FILE', unprotectedImages: 0, unprotectedSnapshots: 0, examples: [] } : undefined,
     running: busy, waiting: agents ? 0 : 1, bytesPerSecond: rate * MIB });
-  const regions = [region(FRANKFURT, 3, 5120, 12288, 0, 0), region(DUBLIN, 2, 2100, 8192, 1, 118), region(OSAKA, 2, 3800, 8192, 1, 64), region(SINGAPORE, 1, 41.2, 4096, 1, 0), region(VIRGINIA, 2, 1900, 8192, 2, 238), region(ZURICH, 0, 0, 0, 0, 0)];
+  const regions = [region(FRANKFURT, 3, 5120, 12288, 0, 0), region(DUBLIN, 2, 2100, 8192, 1, 118), region(OSAKA, 2, 3800, 8192, 1, 64), region(SINGAPORE, 1, 41.2, 4096, 1, 0), region(VIRGINIA, 2, 2 ** 20, 2 ** 20, 2, 238), region(ZURICH, 0, 0, 0, 0, 0)];
   const agents = regions.flatMap((each) => Array.from({ length: each.agents }, (agent, i) => ({ agentId: `${each.region}-${i + 1}`, region: each.region, softwareVersion: '1.2.0', slots: 8, freeSlots: 8 - 2 * each.running,
     sealEngine: 'AES-GCM', sealBytesPerSecond: 4200 * MIB, at: ago(2 + 500 * i), alive: i === 0 })));
   const account = (accountId, role, age, enabled) => ({ accountId, role, createdAt: ago(age), accessKeys: enabled.map((each) => ({ accessKeyId: id('a').slice(2).toUpperCase(), enabled: true, ...each })) });

@@ -14,7 +14,7 @@ public record KeyProtection(Kind kind, Optional<String> problem) {
   public static final KeyProtection DEFAULT =
       new KeyProtection(Kind.PASSWORD_FILE, Optional.empty());
 
-  /** The source of the key ring's password, or Vault as an outer key. */
+  /** The source of the key ring's password, or Vault as an outer key. The weakest is first. */
   public enum Kind {
     PASSWORD_FILE,
     CREDENTIAL,

@@ -92,13 +92,13 @@ public final class MetricNames {
   @Metric(
       kind = GAUGE,
       unit = "bytes",
-      meaning = "Free space in the region's store, measured by this agent.")
+      meaning = "Free space in the region's store; 1 PiB for a bucket, which means no limit.")
   public static final String STORE_FREE = "sealift.store.free";
 
   @Metric(
       kind = GAUGE,
       unit = "bytes",
-      meaning = "Size of the file system that contains the region's store.")
+      meaning = "Size of the store's file system; 1 PiB for a bucket.")
   public static final String STORE_SIZE = "sealift.store.size";
 
   @Metric(
@@ -211,6 +211,24 @@ public final class MetricNames {
       tags = "region, problem",
       meaning = "1 while the key ring of the region is `outdated` or `missing`, otherwise 0.")
   public static final String KEY_RING_PROBLEM = "sealift.key.ring.problem";
+
+  @Metric(
+      kind = GAUGE,
+      tags = "region, kind",
+      meaning = "1 while an agent cannot use the store (`directory` or `s3`), otherwise 0.")
+  public static final String STORE_PROBLEM = "sealift.store.problem";
+
+  @Metric(
+      kind = GAUGE,
+      tags = "region, kind",
+      meaning = "1 while an agent cannot use the key protection, such as `vault`, otherwise 0.")
+  public static final String KEY_PROTECTION_PROBLEM = "sealift.key.protection.problem";
+
+  @Metric(
+      kind = GAUGE,
+      tags = "region",
+      meaning = "In a region with Vault: older disks that the key ring alone decrypts.")
+  public static final String SNAPSHOTS_UNPROTECTED = "sealift.snapshots.unprotected";
 
   @Metric(
       kind = GAUGE,

@@ -57,4 +57,30 @@ public final class TestAgents {
         KeyProtection.DEFAULT,
         at);
   }
+
+  /** An agent with a bucket without a limit, and with Vault. */
+  public static AgentRegistered withVault(
+      String id, RegionId region, Optional<String> problem, Instant at) {
+    AgentRegistered plain = agent(id, region, 1, 1, at);
+    return new AgentRegistered(
+        plain.agentId(),
+        region,
+        plain.store(),
+        plain.softwareVersion(),
+        plain.blockEndpoint(),
+        plain.controlEndpoint(),
+        plain.certificateSha256(),
+        plain.grantPublicKey(),
+        plain.signingPublicKey(),
+        1,
+        1,
+        StoreStatus.UNLIMITED_BYTES,
+        StoreStatus.UNLIMITED_BYTES,
+        plain.sealEngine(),
+        1,
+        new StoreStatus(
+            StoreStatus.Kind.S3, "s3://images/east", Optional.empty(), Optional.empty()),
+        new KeyProtection(KeyProtection.Kind.VAULT, problem),
+        at);
+  }
 }

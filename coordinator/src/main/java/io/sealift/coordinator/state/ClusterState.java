@@ -37,6 +37,7 @@ public final class ClusterState {
   private final ShareIndex shares = new ShareIndex(this);
   private final ImageIndex images = new ImageIndex(this);
   private final HealthIndex health = new HealthIndex(this);
+  private final ProtectionIndex protection = new ProtectionIndex(this);
   private final FamilyIndex families = new FamilyIndex();
   private final JobIndex jobs = new JobIndex();
   private final StateCounts counts = new StateCounts();
@@ -62,6 +63,7 @@ public final class ClusterState {
     snapshots.changed(before, entity);
     images.changed(before, entity);
     health.changed(before, entity);
+    protection.changed(before, entity);
     families.changed(before, entity);
     jobs.changed(before, entity);
     counts.changed(before, entity);
@@ -232,6 +234,10 @@ public final class ClusterState {
 
   public HealthIndex health() {
     return health;
+  }
+
+  public ProtectionIndex protection() {
+    return protection;
   }
 
   public FamilyIndex families() {

@@ -316,10 +316,10 @@ public final class ImageIndex {
   }
 
   /**
-   * Returns the images in a region that these accounts own, if they are lost or damaged. Do not
-   * keep the list after the read.
+   * Returns the images in a region that these accounts own, of one stage, oldest first. Do not keep
+   * the list after the read.
    */
-  public List<Image> broken(Predicate<AccountId> owners, RegionId region, Stage stage) {
+  public List<Image> ownedBy(Predicate<AccountId> owners, RegionId region, Stage stage) {
     return new MergedList<>(
         shelvesIn(region).entrySet().stream()
             .filter(

@@ -5,6 +5,9 @@ import io.sealift.copy.RegionId;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.Endpoint;
 import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 
 /** An agent as users see it: the data that it registered with, without its public keys. */
 public record AgentJson(
@@ -22,7 +25,7 @@ public record AgentJson(
     long sealBytesPerSecond,
     Instant at,
     boolean alive) {
-  static AgentJson of(AgentRegistered agent, boolean alive) {
+  public static AgentJson of(AgentRegistered agent, boolean alive) {
     return new AgentJson(
         agent.agentId(),
         agent.region(),
@@ -38,5 +41,21 @@ public record AgentJson(
         agent.sealBytesPerSecond(),
         agent.at(),
         alive);
+  }
+
+  /**
+   * Returns the first problem of the agents. Names the agent, unless all of them have a problem.
+   */
+  static Optional<String> firstProblem(
+      List<AgentRegistered> agents, Function<AgentRegistered, Optional<String>> problem) {
+    boolean isCommon = agents.stream().map(problem).allMatch(Optional::isPresent);
+    return agents.stream()
+        .flatMap(
+            agent ->
+                problem
+                    .apply(agent)
+                    .map(text -> isCommon ? text : "agent %s: %s".formatted(agent.agentId(), text))
+                    .stream())
+        .findFirst();
   }
 }

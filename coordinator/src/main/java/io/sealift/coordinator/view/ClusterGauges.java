@@ -31,6 +31,7 @@ public final class ClusterGauges {
   private final HealthGauges healthGauges;
   private final RuleGauges ruleGauges;
   private final LinkGauges linkGauges;
+  private final StoreAndKeyGauges storeAndKeyGauges;
   private final UsageGauges usageGauges;
   private final AccessKeyGauges accessKeyGauges;
   private final TargetGauges targetGauges;
@@ -48,6 +49,7 @@ public final class ClusterGauges {
     this.healthGauges = new HealthGauges(registry);
     this.ruleGauges = new RuleGauges(registry);
     this.linkGauges = new LinkGauges(agents, registry);
+    this.storeAndKeyGauges = new StoreAndKeyGauges(agents, registry);
     this.usageGauges = new UsageGauges(registry);
     this.accessKeyGauges = new AccessKeyGauges(registry);
     this.targetGauges = new TargetGauges(progress, registry);
@@ -86,6 +88,7 @@ public final class ClusterGauges {
     healthGauges.refresh(view, now);
     ruleGauges.refresh(view, now);
     linkGauges.refresh(view, now);
+    storeAndKeyGauges.refresh(view, now);
     usageGauges.refresh(view);
     accessKeyGauges.refresh(view, now);
     regionGauges.refreshKeyRings(view);

@@ -14,6 +14,9 @@ import java.util.Optional;
  * A region as users see it.
  *
  * @param agents number of running agents
+ * @param store absent while no agent runs
+ * @param keyProtection absent while no agent runs
+ * @param storeFreeBytes exactly 1 PiB for a bucket without a limit
  * @param storeMissing whether the agents cannot find the region's store, so that no image in the
  *     region can be used
  * @param storeUnknown whether the store has snapshots of a lost journal, until a rebuild
@@ -32,6 +35,8 @@ import java.util.Optional;
 public record RegionJson(
     RegionId region,
     int agents,
+    Optional<StoreJson> store,
+    Optional<KeyProtectionJson> keyProtection,
     long storeFreeBytes,
     long storeTotalBytes,
     boolean storeMissing,

@@ -33,13 +33,14 @@ public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
    * Returns all regions, sorted by id. Only targets and damage of the {@code counted} accounts
    * count.
    */
-  public List<RegionJson> regions(ClusterState state, Predicate<AccountId> counted, Instant now) {
+  public List<RegionJson> regions(
+      ClusterState state, Predicate<AccountId> counted, boolean isAdministrator, Instant now) {
     Collection<TargetCopy> targets =
         state.work().openTargets().stream()
             .filter(target -> counted.test(target.account()))
             .toList();
     return state.regions().stream()
-        .map(region -> json(state, region, targets, counted, now))
+        .map(region -> json(state, region, targets, counted, isAdministrator, now))
         .toList();
   }
 
@@ -48,6 +49,7 @@ public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
       RegionId region,
       Collection<TargetCopy> targets,
       Predicate<AccountId> counted,
+      boolean isAdministrator,
       Instant now) {
     List<TargetCopy> here =
         targets.stream().filter(target -> target.region().equals(region)).toList();
@@ -58,6 +60,8 @@ public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
     return new RegionJson(
         region,
         alive.size(),
+        StoreJson.of(alive, isAdministrator),
+        KeyProtectionJson.of(state, alive, counted),
         latest.map(AgentRegistered::storeFreeBytes).orElse(0L),
         latest.map(AgentRegistered::storeTotalBytes).orElse(0L),
         RegionStore.isMissing(state, region),
@@ -75,7 +79,7 @@ public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
             .map(Snapshot::account)
             .filter(counted)
             .count(),
-        state.images().broken(counted, region, ImageIndex.Stage.LOST).size(),
+        state.images().ownedBy(counted, region, ImageIndex.Stage.LOST).size(),
         broken(state, region, counted),
         ScrubJson.of(state, region),
         settings.via(),
@@ -88,7 +92,7 @@ public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
     return Stream.of(ImageIndex.Stage.DAMAGED, ImageIndex.Stage.LOST)
         .flatMap(
             stage ->
-                state.images().broken(counted, region, stage).stream()
+                state.images().ownedBy(counted, region, stage).stream()
                     .limit(MAX_BROKEN)
                     .map(
                         image ->

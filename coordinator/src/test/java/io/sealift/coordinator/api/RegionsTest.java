@@ -8,17 +8,26 @@ import static io.sealift.coordinator.api.TestCluster.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.AgentName;
 import io.sealift.copy.AttemptId;
 import io.sealift.copy.CopyJobId;
+import io.sealift.copy.KeyId;
+import io.sealift.copy.KeyReference;
+import io.sealift.copy.SealId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.TaskId;
+import io.sealift.protocol.PreparedSnapshot;
 import io.sealift.protocol.ReportMessage.SegmentSealed;
 import io.sealift.protocol.SegmentReceipt;
 import io.sealift.protocol.TaskHead;
+import io.sealift.protocol.WrappedKey;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Which regions there are, and how they do. */
@@ -78,5 +87,43 @@ final class RegionsTest extends WithApi {
     assertThat(others)
         .hasSize(2)
         .allMatch(other -> other.path("bytesPerSecond").asText().equals("0"));
+  }
+
+  @Test
+  void theProblemOfOneAgentNamesItAndOnlyAdministratorsSeeTheLocation() throws Exception {
+    api.agents.heard(TestAgents.withVault("east-1", EAST, Optional.empty(), NOW), NOW);
+    api.agents.heard(TestAgents.withVault("east-2", EAST, Optional.of("no token"), NOW), NOW);
+
+    JsonNode region = api.get("/v1/regions").json().at("/regions/0");
+
+    assertThat(region.at("/keyProtection/problem").asText()).isEqualTo("agent east-2: no token");
+    assertThat(region.path("store")).hasToString("{\"kind\":\"S3\"}");
+    assertThat(api.get(ApiFixture.ADMIN_KEY, "/v1/regions").json().findValuesAsText("location"))
+        .containsExactly("s3://images/east");
+  }
+
+  @Test
+  void aRegionWithVaultCountsOnesOwnOlderImages() throws Exception {
+    api.cluster.image("old", ALICE, Image.Status.AVAILABLE, KeyReference.STORAGE);
+    api.cluster.image("new", ALICE, Image.Status.AVAILABLE, KeyReference.STORAGE);
+    api.cluster.image("bobs", BOB, Image.Status.AVAILABLE, KeyReference.STORAGE);
+    Snapshot disk =
+        api.cluster.snapshot("s-new", ALICE, KeyReference.STORAGE, Snapshot.Status.AVAILABLE);
+    api.cluster.put(
+        disk.prepared(
+            new PreparedSnapshot(
+                disk.snapshotId(),
+                new SealId("c-1"),
+                new WrappedKey(new KeyId("key-1"), 1, "vault:v1:AAAA"))));
+    api.agents.heard(TestCluster.agent("east-1", EAST, 2), NOW);
+    assertThat(api.get("/v1/regions").json().findValuesAsText("unprotectedImages"))
+        .containsExactly("0");
+
+    api.agents.heard(TestAgents.withVault("east-1", EAST, Optional.empty(), NOW), NOW);
+
+    JsonNode keys = api.get("/v1/regions").json().at("/regions/0/keyProtection");
+    assertThat(keys.path("unprotectedImages").asInt()).isEqualTo(1);
+    assertThat(keys.path("unprotectedSnapshots").asInt()).isEqualTo(1);
+    assertThat(keys.findValuesAsText("imageId")).containsExactly("m-old");
   }
 }

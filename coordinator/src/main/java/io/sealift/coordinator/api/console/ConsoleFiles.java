@@ -92,6 +92,7 @@ final class ConsoleFiles {
           "regions/links.js",
           "regions/regions.js",
           "regions/scrub.js",
+          "regions/stores.js",
           "regions/settings.js",
           "regions/usage.js",
           "snapshots/createimage.js",

@@ -18,12 +18,15 @@ import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.view.AgentJson;
 import io.sealift.coordinator.view.ClusterView;
+import io.sealift.coordinator.view.KeyProtectionJson;
 import io.sealift.coordinator.view.LinkJson;
 import io.sealift.coordinator.view.RegionReader;
+import io.sealift.coordinator.view.StoreJson;
 import io.sealift.copy.KeyRingId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.StoreId;
 import io.sealift.kafka.Principals;
+import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.signature.Hashes;
 import io.sealift.tls.Pem;
 import java.io.IOException;
@@ -66,6 +69,8 @@ public record JoinResource(
       String kafka,
       Optional<StoreId> storeId,
       Optional<KeyRingId> keyRingId,
+      Optional<StoreJson> store,
+      Optional<KeyProtectionJson> keyProtection,
       List<AgentJson> agents,
       List<LinkJson> links) {}
 
@@ -85,10 +90,8 @@ public record JoinResource(
   private CompletionStage<Response> getJoinStatus(Call call) {
     RegionId region = admit(call).region();
     Instant now = clock.instant();
-    List<AgentJson> agents =
-        regions.agents(now).stream()
-            .filter(agent -> agent.alive() && agent.region().equals(region))
-            .toList();
+    List<AgentRegistered> alive = regions.agents().aliveIn(region, now);
+    List<AgentJson> agents = alive.stream().map(agent -> AgentJson.of(agent, true)).toList();
     return CompletableFuture.completedFuture(
         Response.ok(
             view.read(
@@ -100,6 +103,8 @@ public record JoinResource(
                             .find(RegionStore.class, RegionStore.KIND + region)
                             .map(RegionStore::storeId),
                         KeyRingRecord.of(state, region).ringId(),
+                        StoreJson.of(alive, true),
+                        KeyProtectionJson.of(state, alive, account -> false),
                         agents,
                         LinkJson.all(state, regions.agents(), now).stream()
                             .filter(link -> List.of(link.source(), link.target()).contains(region))

@@ -5,6 +5,7 @@ import { bytes } from '../format.js';
 import { t } from '../i18n.js';
 import { KeyOptions } from '../keys/names.js';
 import { Icon } from '../parts/basics.js';
+import { isUnlimited } from '../regions/stores.js';
 import { keyFor, mayKeepKey, SERVICE } from './request.js';
 
 export function Targets({ sources, wish, found, check, onWish }) {
@@ -35,7 +36,7 @@ function Target({ region, place, isSource, most, sources, wish, keys, line, onWi
   const isFull = !chosen && wish.regions.length >= most;
   const id = 'target-' + region;
   const toggle = () => onWish({ regions: chosen ? wish.regions.filter((each) => each !== region) : [...wish.regions, region] });
-  const hint = isFull ? t('copy.why.most', { n: most }) : isSource ? t('copy.why.same') : place.agents > 0 ? t('plan.free', { bytes: bytes(place.storeFreeBytes) }) : t('plan.noagent');
+  const hint = isFull ? t('copy.why.most', { n: most }) : isSource ? t('copy.why.same') : place.agents > 0 ? t(isUnlimited(place) ? 'stores.unlimited' : 'plan.free', { bytes: bytes(place.storeFreeBytes) }) : t('plan.noagent');
   return html`<div class="target" data-target=${region}>
     <label><input type="checkbox" checked=${chosen} disabled=${isFull} aria-describedby=${id + '-check'} onChange=${toggle} /> <span>${region}</span></label>
     <span class="check" id=${id + '-check'} data-tone=${chosen && line ? line.tone : null}>${chosen

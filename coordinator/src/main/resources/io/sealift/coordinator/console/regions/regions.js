@@ -13,6 +13,7 @@ import { AddRegion } from './add.js';
 import { CertificateWarnings } from './certificates.js';
 import { Links } from './links.js';
 import { Scrubs } from './scrub.js';
+import { isUnlimited, Stores } from './stores.js';
 import { Usage } from './usage.js';
 
 const PAUSE = 3000;
@@ -37,6 +38,7 @@ export function Regions({ view, narrow, session }) {
     ${!found.value && !found.failure && html`<${Loading} />`}
     ${shown && shown.length === 0 && html`<${Empty} title=${t('regions.none', { region: chosen || t('region.all') })}><p>${t('regions.none.next')}</p><//>`}
     ${shown && shown.length > 0 && html`<div class="section"><${RegionTable} regions=${shown} /></div>`}
+    ${shown && html`<${Stores} regions=${shown} />`}
     ${shown && shown.length > 0 && html`<${Links} regions=${shown} all=${found.value.regions} links=${found.value.links} mayChange=${session.role === 'ADMINISTRATOR'} onChanged=${found.again} />`}
     ${shown && shown.length > 0 && html`<${Usage} regions=${shown.map(({ region }) => region)} mayChange=${session.role === 'ADMINISTRATOR'} />`}
     ${agents && agents.length > 0 && html`<section class="section"><h2>${t('regions.agents')}</h2>
@@ -51,6 +53,8 @@ export const isScarce = ({ storeFreeBytes, storeTotalBytes }) => storeFreeBytes 
 /** The problems of a region. May be empty. */
 export function troubleOf(region) {
   if (region.storeMissing) return t('regions.nostore');
+  if (region.store?.problem) return t('stores.problem', region.store);
+  if (region.keyProtection?.problem) return t(region.keyProtection.kind === 'VAULT' ? 'stores.vault.problem' : 'stores.keys.problem', region.keyProtection);
   if (region.keyRing !== 'IN_ORDER') return t('keyRing.' + region.keyRing, region);
   if (region.agents === 0) return t('regions.noagent');
   if (region.storeUnknown) return t('regions.unknown');
@@ -79,6 +83,7 @@ function Backup({ lastAt, unsavedKeys }) {
 
 function Store({ of: region }) {
   const { storeFreeBytes: free, storeTotalBytes: total } = region;
+  if (isUnlimited(region)) return t('stores.unlimited');
   const isFull = isScarce(region);
   return html`<span class="progress"><${Bar} max=${total} value=${total - free} tone=${isFull ? 'bad' : 'still'} label=${t('regions.store')} />
   <span class=${isFull ? 'number bad' : 'number'}>${t('regions.free', { free: bytes(free), total: bytes(total) })}</span></span>`;

@@ -8,6 +8,7 @@ import io.sealift.cli.terminal.Amounts;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
+import io.sealift.protocol.StoreStatus;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -126,9 +127,7 @@ public final class CopyCommand extends FollowingCommand {
                 ? "about %s to send, at most %s"
                     .formatted(Amounts.bytes(expected), Amounts.bytes(size))
                 : "at most %s to send".formatted(Amounts.bytes(size)),
-            target.has("storeFreeBytes")
-                ? " of %s free".formatted(Amounts.bytes(target.path("storeFreeBytes").asLong()))
-                : "",
+            room(target.path("storeFreeBytes")),
             target
                 .path("waitingReason")
                 .asText(place == 0 ? "starts now" : "waits at place " + place),
@@ -139,6 +138,13 @@ public final class CopyCommand extends FollowingCommand {
                 : target.has("storeFreeBytes")
                     ? " is checked at the start"
                     : " not checked: no agent answers there");
+  }
+
+  private static String room(JsonNode free) {
+    if (free.asLong() == StoreStatus.UNLIMITED_BYTES) {
+      return ", the store has no limit";
+    }
+    return free.isNumber() ? " of %s free".formatted(Amounts.bytes(free.asLong())) : "";
   }
 
   private static String time(JsonNode target) {

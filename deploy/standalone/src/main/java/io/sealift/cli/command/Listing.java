@@ -123,16 +123,10 @@ public record Listing(String field, List<Filter> filters, List<Column> columns) 
               field("AGENTS", "agents"),
               field("RUNNING", "running"),
               field("WAITING", "waiting"),
-              new Column(
-                  "STORAGE", region -> region.path("storeMissing").asBoolean() ? "missing" : "ok"),
-              new Column(
-                  "KEY RING",
-                  region ->
-                      region.path("keyRing").asText().equals("IN_ORDER")
-                          ? "ok"
-                          : Wording.constant(region.path("keyRing").asText())),
-              new Column("FREE", region -> Amounts.bytes(region.path("storeFreeBytes").asLong())),
-              new Column("TOTAL", region -> Amounts.bytes(region.path("storeTotalBytes").asLong())),
+              new Column("STORAGE", StoreAndKeys::store),
+              new Column("KEYS", StoreAndKeys::keys),
+              new Column("FREE", region -> StoreAndKeys.space(region.path("storeFreeBytes"))),
+              new Column("TOTAL", region -> StoreAndKeys.space(region.path("storeTotalBytes"))),
               new Column("VIA", region -> region.path("via").asText("-")),
               new Column("LIMIT", region -> RegionSet.limit(region.path("limitBytesPerSecond"))),
               new Column("SCRUB", region -> scrub(region.path("scrub")))));

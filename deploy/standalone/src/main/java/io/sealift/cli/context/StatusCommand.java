@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.LinkTable;
+import io.sealift.cli.command.StoreAndKeys;
 import io.sealift.cli.terminal.Amounts;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
@@ -87,11 +88,11 @@ public final class StatusCommand extends ClientCommand {
               region.path("region").asText(),
               region.path("agents").asText(),
               region.path("running").asText(),
-              region.path("storeMissing").asBoolean()
-                  ? "storage missing"
-                  : Amounts.bytes(region.path("storeFreeBytes").asLong())));
+              StoreAndKeys.store(region),
+              StoreAndKeys.keys(region),
+              StoreAndKeys.space(region.path("storeFreeBytes"))));
     }
-    printout.table(List.of("REGION", "AGENTS", "COPIES", "FREE"), rows);
+    printout.table(List.of("REGION", "AGENTS", "COPIES", "STORAGE", "KEYS", "FREE"), rows);
     LinkTable.print(result.path("links"), printout);
     for (JsonNode region : regions) {
       printWarnings(region, printout);
@@ -160,6 +161,7 @@ public final class StatusCommand extends ClientCommand {
     if (region.path("agents").asInt() == 0) {
       printout.line("Warning: region %s has no running agent.".formatted(name));
     }
+    StoreAndKeys.printWarnings(region, spec().root().name(), printout);
     keyRingWarning(region).ifPresent(printout::line);
     String repair = "%s image repair NAME --region %s".formatted(spec().root().name(), name);
     int damaged = region.path("damagedSnapshots").asInt();
