@@ -44,11 +44,25 @@ public final class Relay implements AutoCloseable {
 
   /** Listens on a port that is free on both addresses. */
   Relay() throws IOException {
-    try (ServerSocket free = new ServerSocket(0)) {
-      port = free.getLocalPort();
-    }
+    this(freePort());
+  }
+
+  /** Stands before a server that listens on this port of the loopback address. */
+  Relay(int port) throws IOException {
+    this.port = port;
     server.bind(new InetSocketAddress(HOST, port));
     start(this::accept);
+  }
+
+  private static int freePort() throws IOException {
+    try (ServerSocket free = new ServerSocket(0)) {
+      return free.getLocalPort();
+    }
+  }
+
+  /** Breaks the open connections. */
+  void disconnect() {
+    sockets.forEach(Relay::close);
   }
 
   int port() {
@@ -155,6 +169,6 @@ public final class Relay implements AutoCloseable {
   @Override
   public void close() {
     close(server);
-    sockets.forEach(Relay::close);
+    disconnect();
   }
 }

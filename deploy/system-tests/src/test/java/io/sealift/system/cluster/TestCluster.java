@@ -4,6 +4,7 @@ import io.sealift.agent.RegionAgent;
 import io.sealift.agent.RegionAgentSettings;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.store.StoreException;
+import io.sealift.agent.store.s3.BucketSettings;
 import io.sealift.audit.AuditSettings;
 import io.sealift.cli.client.ClientSettings;
 import io.sealift.config.ByteSize;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeoutException;
 
@@ -71,6 +73,9 @@ public final class TestCluster implements AutoCloseable {
   /** For agents that start from now on. */
   Duration stallTimeout = RegionAgentSettings.Limits.DEFAULT.stallTimeout();
 
+  /** The regions whose agents use a bucket from their next start on. */
+  final Map<String, BucketSettings> buckets = new ConcurrentHashMap<>();
+
   private TestCluster(
       TestKafka kafka, Path directory, int runningPerRegion, CatalogPolicy catalog) {
     this.kafka = kafka;
@@ -100,6 +105,15 @@ public final class TestCluster implements AutoCloseable {
       throws IOException, InterruptedException, TimeoutException {
     return start(
         new TestCluster(ownKafka(directory), directory, MAX_TARGETS, CatalogPolicy.DEFAULTS));
+  }
+
+  /** The same, in which these regions have their stores in buckets. */
+  static TestCluster startInBuckets(Path directory, Map<String, BucketSettings> buckets)
+      throws IOException, InterruptedException, TimeoutException {
+    TestCluster cluster =
+        new TestCluster(ownKafka(directory), directory, MAX_TARGETS, CatalogPolicy.DEFAULTS);
+    cluster.buckets.putAll(buckets);
+    return start(cluster);
   }
 
   /** The same, with another limit on the targets that run at once in a region. */
@@ -225,7 +239,7 @@ public final class TestCluster implements AutoCloseable {
             new RegionId(region),
             kafka.clientOf(Principals.agent(new RegionId(region))),
             Files.createDirectories(store(region)),
-            Optional.empty(),
+            Optional.ofNullable(buckets.get(region)),
             Files.createDirectories(keyRing(region)),
             HOST,
             advertisedHost,

@@ -1,0 +1,96 @@
+package io.sealift.system.cluster;
+
+import static io.sealift.system.cluster.TestCluster.NORTH;
+import static io.sealift.system.cluster.TestCluster.SOUTH;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.agent.testing.S3Server;
+import io.sealift.standalone.AllAtOnce;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.S3Object;
+
+/**
+ * Compares a copy between two buckets with plain GET and PUT of the same objects. See docs/s3.md.
+ */
+@EnabledIfSystemProperty(
+    named = "sealift.long",
+    matches = "true",
+    disabledReason = "runs with -Dsealift.long=true")
+class BucketSpeedIT {
+  private static final TestDisk DISK = new TestDisk(1, 24, 128);
+  private static final int ROUNDS = 3;
+
+  /** As many as an agent with two slots runs. */
+  private static final int THREADS = 3;
+
+  /** Preparing, committing, and the checks of health meanwhile. */
+  private static final int OTHER_REQUESTS = 60;
+
+  @Test
+  void aFullCopyNeedsFourRequestsForEachSegment(@TempDir Path work) throws Exception {
+    try (S3Server server = S3Server.seaweed(work.resolve("server"));
+        S3Client s3 = server.client();
+        TestCluster cluster =
+            TestCluster.startInBuckets(
+                work, Map.of(NORTH, server.bucket(NORTH), SOUTH, server.bucket(SOUTH)))) {
+      ClusterClient client = cluster.client();
+      String image = client.importImage(NORTH, "web", DISK.write(work.resolve("disk.raw")));
+      for (int round = 1; round <= ROUNDS; round++) {
+        long start = System.nanoTime();
+        getAndPut(s3);
+        long between = System.nanoTime();
+        double before = requests(cluster);
+        client.awaitSucceeded(
+            client.submit(ClusterClient.newCopy(image, NORTH, SOUTH).put("transfer", "FULL")));
+        double plain = rate(between - start);
+        double sealift = rate(System.nanoTime() - between);
+        double requests = requests(cluster) - before;
+
+        System.out.printf(
+            "figure: round %d: GET and PUT %.0f MiB/s, Sealift %.0f MiB/s (%.2f), %.0f requests for"
+                + " %d segments%n",
+            round, plain, sealift, sealift / plain, requests, DISK.segments());
+        assertThat(requests).isLessThanOrEqualTo(4 * DISK.segments() + OTHER_REQUESTS);
+      }
+    }
+  }
+
+  private static double rate(long nanos) {
+    return (DISK.dataBytes() >> 20) * 1e9 / nanos;
+  }
+
+  private static double requests(TestCluster cluster) {
+    return Stream.of(NORTH, SOUTH)
+        .mapToDouble(region -> cluster.metrics(region, 1).value("sealift_s3_requests_total"))
+        .sum();
+  }
+
+  /** Streams each object from its GET into a PUT. */
+  private static void getAndPut(S3Client s3) {
+    Queue<S3Object> left =
+        new ConcurrentLinkedQueue<>(
+            s3.listObjectsV2(list -> list.bucket(S3Server.BUCKET).prefix("north/snapshots/"))
+                .contents());
+    Runnable worker =
+        () -> {
+          for (S3Object next = left.poll(); next != null; next = left.poll()) {
+            String key = next.key();
+            s3.putObject(
+                put -> put.bucket(S3Server.BUCKET).key("plain/" + key),
+                RequestBody.fromInputStream(
+                    s3.getObject(get -> get.bucket(S3Server.BUCKET).key(key)), next.size()));
+          }
+        };
+    AllAtOnce.run(Collections.nCopies(THREADS, worker));
+  }
+}
