@@ -263,6 +263,17 @@ class ArchitectureTest {
   }
 
   @Test
+  void onlyTheBucketStoreUsesTheAwsSdk() {
+    holds(
+        noClasses()
+            .that()
+            .resideOutsideOfPackage("io.sealift.agent.store.s3")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("software.amazon.."));
+  }
+
+  @Test
   void onlyTheFileStoreKnowsThePathsOfAStore() {
     // The agent's own package chooses the store. The exchange directory has scratch files there.
     String[] users = {

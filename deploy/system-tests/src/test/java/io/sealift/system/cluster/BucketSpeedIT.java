@@ -51,7 +51,7 @@ class BucketSpeedIT {
         long between = System.nanoTime();
         double before = requests(cluster);
         client.awaitSucceeded(
-            client.submit(ClusterClient.newCopy(image, NORTH, SOUTH).put("transfer", "FULL")));
+            client.submit(ClusterClient.newCopy(image, NORTH, SOUTH).put("transfer", "full")));
         double plain = rate(between - start);
         double sealift = rate(System.nanoTime() - between);
         double requests = requests(cluster) - before;
