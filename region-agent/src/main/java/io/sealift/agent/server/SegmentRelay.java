@@ -23,7 +23,6 @@ import org.slf4j.LoggerFactory;
 final class SegmentRelay {
   private static final Logger LOGGER = LoggerFactory.getLogger(SegmentRelay.class);
 
-  // Long links ask for many small ranges at once, so these get small pieces.
   private static final int PIECES = 32;
   private static final int MIN_PIECE_BYTES = 64 << 10;
   private static final int MAX_PIECE_BYTES = 512 << 10;
@@ -42,7 +41,7 @@ final class SegmentRelay {
   /** Takes over the file. The result must be run on the event loop, and sends the range. */
   Runnable prepare(HttpServerRequest request, StoredFile file, ByteRange range)
       throws HttpRefusalException {
-    int bytes = (int) Math.max(MIN_PIECE_BYTES, Math.min(MAX_PIECE_BYTES, range.length() / PIECES));
+    int bytes = pieceBytes(range.length());
     if (!memory.tryAcquire(bytes)) {
       file.close();
       throw new HttpRefusalException(503, "agent is sending too many other blocks");
@@ -52,6 +51,17 @@ final class SegmentRelay {
       request.response().putHeader(HttpHeaders.CONTENT_LENGTH, Long.toString(range.length()));
       send(answer, range.first());
     };
+  }
+
+  /**
+   * A single block goes at once, because its reader measures the link with it. Long links ask for
+   * many short ranges at the same time, so these get small pieces.
+   */
+  private static int pieceBytes(long rangeBytes) {
+    return (int)
+        (rangeBytes <= MAX_PIECE_BYTES
+            ? rangeBytes
+            : Math.max(MIN_PIECE_BYTES, Math.min(MAX_PIECE_BYTES, rangeBytes / PIECES)));
   }
 
   private record Answer(HttpServerRequest request, StoredFile file, ByteBuffer piece, long end) {}

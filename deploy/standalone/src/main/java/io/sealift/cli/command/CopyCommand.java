@@ -118,6 +118,7 @@ public final class CopyCommand extends FollowingCommand {
       return "up to date";
     }
     int place = target.path("queuePlace").asInt();
+    String start = target.has("storeFreeBytes") ? "starts now" : "waits for an agent";
     long size = target.path("bytes").asLong();
     long expected = target.path("estimatedTransferBytes").asLong(size);
     return "%s (%s)%s, %s%s, %s key%s"
@@ -128,9 +129,7 @@ public final class CopyCommand extends FollowingCommand {
                     .formatted(Amounts.bytes(expected), Amounts.bytes(size))
                 : "at most %s to send".formatted(Amounts.bytes(size)),
             room(target.path("storeFreeBytes")),
-            target
-                .path("waitingReason")
-                .asText(place == 0 ? "starts now" : "waits at place " + place),
+            target.path("waitingReason").asText(place == 0 ? start : "waits at place " + place),
             time(target),
             target.path("keyName").asText("default"),
             target.path("keyCheck").asText().equals("WORKS")

@@ -11,6 +11,7 @@ import io.sealift.kafka.Principals;
 import io.sealift.protocol.StrictJson;
 import io.sealift.tls.Expiry;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -95,6 +96,13 @@ public final class InitCertificates implements Callable<Integer> {
   public Integer call() throws IOException, CommandFailure {
     Counts.requireUpTo(MAX_BROKERS, "--brokers", brokers);
     Counts.requireUpTo(MAX_DAYS, "--days", days);
+    if (Files.isDirectory(directory.resolve("agent"))
+        && (forget || rotate.contains(CertificateDirectory.AUTHORITY))) {
+      throw new CommandFailure(
+          ExitCode.REFUSED,
+          "%s is from server init; replace its authority with: sealift server init --new-authority"
+              .formatted(directory));
+    }
     List<String> names = names();
     Map<String, Set<String>> given = HostOptions.read(hosts, names);
     for (String name : rotate) {

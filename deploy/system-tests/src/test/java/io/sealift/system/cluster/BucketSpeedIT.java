@@ -50,8 +50,8 @@ class BucketSpeedIT {
         getAndPut(s3);
         long between = System.nanoTime();
         double before = requests(cluster);
-        client.awaitSucceeded(
-            client.submit(ClusterClient.newCopy(image, NORTH, SOUTH).put("transfer", "full")));
+        String job = client.submit(ClusterClient.copy(image, NORTH, SOUTH));
+        client.awaitSucceeded(job);
         double plain = rate(between - start);
         double sealift = rate(System.nanoTime() - between);
         double requests = requests(cluster) - before;
@@ -61,6 +61,8 @@ class BucketSpeedIT {
                 + " %d segments%n",
             round, plain, sealift, sealift / plain, requests, DISK.segments());
         assertThat(requests).isLessThanOrEqualTo(4 * DISK.segments() + OTHER_REQUESTS);
+        // Otherwise the next copy would have an older version.
+        client.delete("/v1/images/" + client.imageOf(job, SOUTH), Map.of());
       }
     }
   }
