@@ -26,7 +26,9 @@ public record ConfigKey<T>(
   private static final String FILE_SUFFIX = ".file";
 
   public ConfigKey {
-    if (!FORM.matcher(name).matches() || name.endsWith(FILE_SUFFIX)) {
+    // Only a secret that may change at any time is declared by its file.
+    if (!FORM.matcher(name).matches()
+        || (name.endsWith(FILE_SUFFIX) && !type.equals(ConfigType.PATH))) {
       throw new IllegalArgumentException("not a name for a setting: " + name);
     }
     // Parse the default now, so that an invalid one is found when the class is loaded, not by a

@@ -90,6 +90,11 @@ public enum FailureCode {
     return cure == Cure.TIME;
   }
 
+  /** Whether a region's S3 server or key service is away. All kinds of work wait for it. */
+  public boolean isServiceOutage() {
+    return this == STORE_UNAVAILABLE || this == KEY_SERVICE_UNAVAILABLE;
+  }
+
   /**
    * Whether damage to the snapshot that was read can cause it. An altered manifest may name a key
    * that does not exist.

@@ -144,9 +144,9 @@ public final class OlderVersion implements AutoCloseable {
     return disk().geometry();
   }
 
-  /** Waiting for a store is cheaper than sending everything over a slow link. */
+  /** Waiting for a store or a key is cheaper than sending everything over a slow link. */
   private static void requireNoOutage(FailureException cause) throws FailureException {
-    if (cause.code() == FailureCode.STORE_UNAVAILABLE) {
+    if (cause.code().isServiceOutage()) {
       throw cause;
     }
   }

@@ -8,7 +8,7 @@ import io.sealift.copy.KeyId;
  *
  * @param keyId the wrapping key
  * @param keyVersion the version of the wrapping key, from 1
- * @param blob the wrapped key in base64, or Vault's ciphertext of it; at most 4096 characters
+ * @param blob the wrapped key, or Vault's ciphertext of it, in base64; at most 4096 characters
  */
 public record WrappedKey(KeyId keyId, int keyVersion, String blob) {
   private static final int MAX_BLOB_CHARACTERS = 4096;
@@ -25,6 +25,7 @@ public record WrappedKey(KeyId keyId, int keyVersion, String blob) {
 
   /** Whether Vault has wrapped the key once more, so that the key ring alone cannot unwrap it. */
   public boolean needsVault() {
-    return blob.startsWith("vault:v");
+    // "vault:" in base64.
+    return blob.startsWith("dmF1bHQ6");
   }
 }

@@ -55,6 +55,12 @@ public final class MetricNames {
   @Metric(kind = TIMER, tags = "operation; outcome", meaning = "Calls to the key service.")
   public static final String KMS_CALLS = "sealift.kms.calls";
 
+  @Metric(
+      kind = TIMER,
+      tags = "operation; outcome",
+      meaning = "Requests to Vault. The outcome is ok, refused or unavailable.")
+  public static final String VAULT_CALLS = "sealift.vault.calls";
+
   @Metric(kind = COUNTER, tags = "code", meaning = "Failed attempts by failure code.")
   public static final String ATTEMPT_FAILURES = "sealift.attempt.failures";
 

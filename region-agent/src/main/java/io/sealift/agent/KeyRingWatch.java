@@ -7,8 +7,11 @@ import io.sealift.copy.FailureCode;
 import io.sealift.copy.RandomIdSource;
 import io.sealift.protocol.BackupCoverage;
 import io.sealift.protocol.DirectiveMessage.KeyRingAccepted;
+import io.sealift.protocol.KeyProtection;
 import io.sealift.protocol.KeyRingFindings;
 import io.sealift.protocol.ReportMessage.KeyRingChecked;
+import io.sealift.schedule.Backoff;
+import io.sealift.schedule.Retries;
 import io.sealift.schedule.Schedule;
 import java.time.Duration;
 import java.util.Optional;
@@ -20,9 +23,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Compares the agent's key ring with the journal, at the start and then every two seconds, and
  * reports the differences. An agent without its region's ring does not start. A running agent waits
- * until the ring is back.
+ * until the ring is back. An outage of Vault or of the bucket says nothing about the ring: the
+ * agent waits, also at its start.
  *
- * <p>Used by the starting thread, and then by its own.
+ * <p>Used by the starting thread, and then by its own. Any thread may call {@link #protection}.
  */
 final class KeyRingWatch implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(KeyRingWatch.class);
@@ -43,6 +47,7 @@ final class KeyRingWatch implements AutoCloseable {
   private Optional<String> logged = Optional.empty();
   private Optional<BackupCoverage> reportedBackup = Optional.empty();
   private long checks;
+  private volatile Optional<String> outage = Optional.empty();
 
   KeyRingWatch(
       RegionAgentSettings settings,
@@ -66,7 +71,7 @@ final class KeyRingWatch implements AutoCloseable {
   void start() throws KmsException, InterruptedException {
     while (true) {
       boolean decided = known.ring().ringId().isPresent();
-      KeyRingChecked report = check(true);
+      KeyRingChecked report = checkPatiently();
       reporter.accept(report);
       if (report.problem().isPresent()) {
         throw new KmsException(FailureCode.KEY_SERVICE_UNAVAILABLE, report.problem().get());
@@ -79,8 +84,52 @@ final class KeyRingWatch implements AutoCloseable {
     timer.repeat(PERIOD, PERIOD, this::watch);
   }
 
+  private KeyRingChecked checkPatiently() throws InterruptedException {
+    for (Retries retries = new Retries(Backoff.KEY_SERVICE); ; retries.pause()) {
+      try {
+        KeyRingChecked report = check(true);
+        note(Optional.empty());
+        return report;
+      } catch (KmsException e) {
+        note(Optional.ofNullable(e.getMessage()));
+      }
+    }
+  }
+
+  /** Never waits. */
+  KeyProtection protection() {
+    return new KeyProtection(settings.keys().kind(), outage);
+  }
+
+  private void note(Optional<String> newest) {
+    if (!newest.equals(outage)) {
+      newest.ifPresentOrElse(
+          reason ->
+              LOGGER
+                  .atWarn()
+                  .addKeyValue("region", settings.region())
+                  .addKeyValue("reason", reason)
+                  .log("waiting for the region's keys"),
+          () ->
+              LOGGER
+                  .atInfo()
+                  .addKeyValue("region", settings.region())
+                  .log("the wait for the region's keys has ended"));
+      outage = newest;
+    }
+  }
+
   private void watch() {
-    KeyRingChecked report = check(false);
+    note(ring.outerProblem());
+    try {
+      report(check(false));
+    } catch (KmsException e) {
+      // The status of the store or of Vault shows the outage.
+      LOGGER.atDebug().addKeyValue("reason", e.getMessage()).log("key ring cannot be checked");
+    }
+  }
+
+  private void report(KeyRingChecked report) {
     KeyRingAccepted accepted = known.ring();
     Optional<String> problem =
         report
@@ -123,12 +172,16 @@ final class KeyRingWatch implements AutoCloseable {
     }
   }
 
-  private KeyRingChecked check(boolean starting) {
+  /** Throws only in an outage. */
+  private KeyRingChecked check(boolean starting) throws KmsException {
     KeyRingAccepted accepted = known.ring();
     Optional<KeyRingFindings> found = Optional.empty();
     Optional<String> problem = Optional.empty();
     Optional<BackupCoverage> backup = Optional.empty();
     try {
+      if (starting) {
+        ring.moveIn();
+      }
       if (!ring.isThere() && mayCreate(accepted)) {
         ring.create(new RandomIdSource());
       }
@@ -136,15 +189,16 @@ final class KeyRingWatch implements AutoCloseable {
         KeyRingFindings findings = ring.check();
         found = Optional.of(findings);
         backup = Optional.of(ring.backup());
-        problem =
-            accepted
-                .ringId()
-                .filter(id -> !id.equals(findings.ringId()))
-                .map(id -> advice("%s holds another key ring than region %s's"));
+        if (accepted.ringId().filter(id -> !id.equals(findings.ringId())).isPresent()) {
+          problem = Optional.of(advice("%s holds another key ring than region %s's"));
+        }
       } else {
         problem = Optional.of(advice("there is no key ring in %s, but region %s needs its keys"));
       }
     } catch (KmsException e) {
+      if (e.isOutage()) {
+        throw e;
+      }
       problem = Optional.of(String.valueOf(e.getMessage()));
     }
     return new KeyRingChecked(
@@ -164,9 +218,10 @@ final class KeyRingWatch implements AutoCloseable {
         && (accepted.givenUpAt().isPresent() || storeIsEmpty.getAsBoolean());
   }
 
-  private String advice(String problem) {
-    return problem.formatted(settings.keyRingDirectory(), settings.region())
-        + ": mount the region's key ring there, or run sealift restore; if it is lost:"
+  private String advice(String problem) throws KmsException {
+    return problem.formatted(ring.place(), settings.region())
+        + (ring.place().isInBucket() ? ": put" : ": mount")
+        + " the region's key ring there, or run sealift restore; if it is lost:"
         + " sealift region accept-key-ring "
         + settings.region();
   }

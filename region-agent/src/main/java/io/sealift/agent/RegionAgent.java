@@ -10,8 +10,8 @@ import io.sealift.agent.intake.TaskConsumer;
 import io.sealift.agent.kms.Kms;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.MonitoredKms;
+import io.sealift.agent.kms.local.KeyRingPlace;
 import io.sealift.agent.kms.local.KnownKeys;
-import io.sealift.agent.kms.local.LocalKms;
 import io.sealift.agent.kms.local.RegionKeyRing;
 import io.sealift.agent.link.LinkProbes;
 import io.sealift.agent.store.StoreException;
@@ -106,7 +106,15 @@ public final class RegionAgent implements AutoCloseable {
     this.knownKeys = new KnownKeys(settings.region());
     this.keyRing =
         new RegionKeyRing(
-            settings.keyRingDirectory(), knownKeys, time::now, time::certain, new SecureRandom());
+            new KeyRingPlace(
+                settings.keys(),
+                entry.location()::sharedFiles,
+                telemetry.registry(),
+                new SteadyClock()),
+            knownKeys,
+            time::now,
+            time::certain,
+            new SecureRandom());
     this.keyRingWatch =
         new KeyRingWatch(settings, keyRing, knownKeys, reporter::hint, entry::isEmpty);
     this.services = servicesOrClose(settings, telemetry);
@@ -137,7 +145,7 @@ public final class RegionAgent implements AutoCloseable {
   }
 
   private AgentRegistered registration() {
-    KeyProtection keys = KeyProtection.DEFAULT;
+    KeyProtection keys = keyRingWatch.protection();
     return services.registration(tasks.freeSlots(), entry.status(keys), keys);
   }
 
@@ -160,9 +168,8 @@ public final class RegionAgent implements AutoCloseable {
   }
 
   private Kms keyService(RegionAgentSettings settings, Telemetry telemetry) {
-    Kms local = new LocalKms(keyRing, time::now, new SecureRandom());
     return new MonitoredKms(
-        local,
+        keyRing.keyService(),
         settings.region(),
         audit,
         telemetry.registry(),

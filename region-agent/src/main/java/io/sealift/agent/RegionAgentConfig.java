@@ -49,7 +49,8 @@ public final class RegionAgentConfig {
       ConfigKey.required(
           "agent.key-ring-directory",
           ConfigType.PATH,
-          "Directory of the region's key ring. All agents of the region share it.");
+          "Directory of the region's key ring. All agents of the region share it, unless the ring"
+              + " is in a bucket.");
   private static final ConfigKey<Path> EXCHANGE =
       ConfigKey.optional(
           "exchange.directory",
@@ -195,7 +196,9 @@ public final class RegionAgentConfig {
 
   /** All settings, for the reference page. */
   public static final List<ConfigKey<?>> KEYS =
-      Stream.of(OWN_KEYS, BucketConfig.KEYS, AuditSettings.KEYS).flatMap(List::stream).toList();
+      Stream.of(OWN_KEYS, BucketConfig.KEYS, KeyConfig.KEYS, AuditSettings.KEYS)
+          .flatMap(List::stream)
+          .toList();
 
   private static final CertificateSettings MANAGEMENT_TLS =
       new CertificateSettings(MANAGEMENT_CERTIFICATE, MANAGEMENT_KEY);
@@ -208,6 +211,7 @@ public final class RegionAgentConfig {
           new ExposedPort(
               List.of(MANAGEMENT_BIND, BIND), MANAGEMENT_CERTIFICATE, MANAGEMENT_CLEAR_TEXT),
           BucketConfig.notIn(STORE),
+          KeyConfig::problems,
           KafkaSettings.exposure(BOOTSTRAP));
 
   private RegionAgentConfig() {}
@@ -230,7 +234,7 @@ public final class RegionAgentConfig {
         new KafkaSettings(values.get(BOOTSTRAP), values.open()),
         values.get(STORE),
         BucketConfig.of(values),
-        values.get(KEY_RING),
+        KeyConfig.of(values.get(KEY_RING), values),
         values.get(BIND),
         values.find(ADVERTISED).orElse(values.get(BIND)),
         new RegionAgentSettings.Ports(

@@ -2,6 +2,7 @@ package io.sealift.agent;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.sealift.agent.kms.local.KeySettings;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoreLocation;
 import io.sealift.agent.store.file.DirectoryLocation;
@@ -23,7 +24,7 @@ import java.util.Optional;
  * @param storeDirectory the region's store, shared by its agents. With a bucket, only this agent's
  *     scratch files
  * @param bucket holds the region's store instead of the directory
- * @param keyRingDirectory the region's key ring, shared by its agents
+ * @param keys the region's key ring, shared by its agents
  * @param advertisedHost name or address at which users and other agents reach this agent
  * @param exchange directory for image files to import and export
  * @param management where metrics and health are served
@@ -35,7 +36,7 @@ public record RegionAgentSettings(
     KafkaSettings kafka,
     Path storeDirectory,
     Optional<BucketSettings> bucket,
-    Path keyRingDirectory,
+    KeySettings keys,
     String bindHost,
     String advertisedHost,
     Ports ports,
@@ -46,6 +47,18 @@ public record RegionAgentSettings(
 
   /** Returns the place of the region's store, and counts its requests. The caller must close it. */
   public StoreLocation storeLocation(MeterRegistry meters) throws StoreException {
+    return storeLocation(storeDirectory, bucket, meters);
+  }
+
+  /** The same for a command that has only these settings. */
+  public static StoreLocation storeLocation(Path storeDirectory, Optional<BucketSettings> bucket)
+      throws StoreException {
+    return storeLocation(storeDirectory, bucket, new SimpleMeterRegistry());
+  }
+
+  private static StoreLocation storeLocation(
+      Path storeDirectory, Optional<BucketSettings> bucket, MeterRegistry meters)
+      throws StoreException {
     return bucket.isPresent()
         ? new BucketLocation(bucket.get(), storeDirectory, meters)
         : new DirectoryLocation(storeDirectory);

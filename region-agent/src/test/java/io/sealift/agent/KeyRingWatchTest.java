@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.kms.local.KeyRingPlace;
+import io.sealift.agent.kms.local.KeySettings;
 import io.sealift.agent.kms.local.KnownKeys;
 import io.sealift.agent.kms.local.RegionKeyRing;
 import io.sealift.audit.AuditSettings;
@@ -36,7 +38,7 @@ class KeyRingWatchTest {
             NOWHERE,
             store,
             Optional.empty(),
-            keyRing,
+            KeySettings.in(keyRing),
             "127.0.0.1",
             "127.0.0.1",
             RegionAgentSettings.Ports.ANY,
@@ -46,7 +48,12 @@ class KeyRingWatchTest {
             AuditSettings.IN_LOG);
     KnownKeys known = new KnownKeys(NORTH);
     RegionKeyRing ring =
-        new RegionKeyRing(keyRing, known, Clock.systemUTC(), Clock.systemUTC(), new SecureRandom());
+        new RegionKeyRing(
+            KeyRingPlace.in(keyRing),
+            known,
+            Clock.systemUTC(),
+            Clock.systemUTC(),
+            new SecureRandom());
     try (KeyRingWatch watch = new KeyRingWatch(settings, ring, known, report -> {}, () -> false)) {
       assertThatThrownBy(watch::start)
           .isInstanceOf(KmsException.class)

@@ -78,8 +78,12 @@ final class TestCluster implements AutoCloseable {
   private int keys;
 
   TestCluster(Path root) throws Exception {
-    north = new TestRegion("north", root);
-    south = new TestRegion("south", root);
+    this(new TestRegion("north", root), new TestRegion("south", root));
+  }
+
+  TestCluster(TestRegion north, TestRegion south) {
+    this.north = north;
+    this.south = south;
     for (TestRegion region : List.of(north, south)) {
       region.services.tickets().trust(signer.announcement(), Duration.ZERO);
       region.meet(north.registration());

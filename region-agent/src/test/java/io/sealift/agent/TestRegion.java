@@ -5,6 +5,8 @@ import io.sealift.agent.attempt.ReportFailedException;
 import io.sealift.agent.kms.Kms;
 import io.sealift.agent.kms.LoneKms;
 import io.sealift.agent.kms.MonitoredKms;
+import io.sealift.agent.kms.local.KeyRingPlace;
+import io.sealift.agent.kms.local.KeySettings;
 import io.sealift.agent.transfer.SentBytes;
 import io.sealift.audit.AuditSettings;
 import io.sealift.audit.AuditTrail;
@@ -26,7 +28,6 @@ import java.io.IOException;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
@@ -50,15 +51,13 @@ final class TestRegion implements AutoCloseable {
   final HttpClient client;
 
   TestRegion(String name, Path root) throws Exception {
+    this(name, root, KeyRingPlace.in(root.resolve(name).resolve("keys")));
+  }
+
+  TestRegion(String name, Path root, KeyRingPlace place) throws Exception {
     this.region = new RegionId(name);
     this.directory = root.resolve(name);
-    Kms local =
-        LoneKms.open(
-            directory.resolve("keys"),
-            region,
-            Clock.systemUTC(),
-            new RandomIdSource(),
-            new SecureRandom());
+    Kms local = LoneKms.ring(place, region, Clock.systemUTC()).keyService();
     this.audit =
         AuditTrail.open(
             AuditSettings.IN_LOG,
@@ -74,7 +73,7 @@ final class TestRegion implements AutoCloseable {
             KafkaSettings.of("unused:9092"),
             directory.resolve("store"),
             Optional.empty(),
-            directory.resolve("keys"),
+            KeySettings.in(directory.resolve("keys")),
             "127.0.0.1",
             "127.0.0.1",
             RegionAgentSettings.Ports.ANY,

@@ -315,8 +315,8 @@ final class ReportDecider {
 
   /**
    * Handles a failed attempt: the task is tried again after a pause, or its target fails. During an
-   * outage, copies keep waiting, however often the attempt fails. Imports fail at once, because
-   * their user is waiting.
+   * outage, copies keep waiting, however often the attempt fails. Imports and operations wait only
+   * for a store or a key service, because their user is waiting.
    */
   void attemptFailed(CopyTask task, FailureCode code, String reason) {
     CopyTask failed = task.afterFailure(liveness.bytesDone(task.taskId()));
@@ -335,7 +335,9 @@ final class ReportDecider {
       return;
     }
     if (task.work() instanceof CopyTask.Operate) {
-      operateFailed(failed, again, reason);
+      if (!waits().holdsOperation(task, code, reason)) {
+        operateFailed(failed, again, reason);
+      }
       return;
     }
     Optional<TargetCopy> target = state().target(task.targetId());
@@ -345,7 +347,7 @@ final class ReportDecider {
     }
     TargetCopy counted = target.get().withFailedAttempt();
     changes.put(counted);
-    if (code.isOutage() && counted.mode() != CopyMode.IMPORTED) {
+    if (code.isServiceOutage() || (code.isOutage() && counted.mode() != CopyMode.IMPORTED)) {
       waits().heldUp(task, counted, code, reason);
     } else if (again && code == FailureCode.STALLED) {
       waits().heldUp(failed, counted, code, reason);

@@ -1,6 +1,7 @@
 package io.sealift.coordinator.job;
 
 import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionRate;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.copy.FailureCode;
@@ -30,6 +31,24 @@ record TaskWaits(Changes changes, TargetLifecycle lifecycle) {
   }
 
   void heldUp(CopyTask task, TargetCopy target, FailureCode code, String reason) {
+    if (!holds(task, code, reason)) {
+      lifecycle.fail(target, code, reason);
+    }
+  }
+
+  /** Parks an operation that waits for a service. A key must not change long after its request. */
+  boolean holdsOperation(CopyTask task, FailureCode code, String reason) {
+    return code.isServiceOutage()
+        && changes
+            .state()
+            .operation(task.jobId())
+            .filter(operation -> !(operation.kind() instanceof Operation.KeyChange))
+            .isPresent()
+        && holds(task, code, reason);
+  }
+
+  /** Returns false if the outage has lasted too long. */
+  private boolean holds(CopyTask task, FailureCode code, String reason) {
     // While the calendar is off, the link may be down on purpose.
     boolean isOff = RegionRate.of(changes.state(), task.region()).isOff();
     Instant since =
@@ -37,8 +56,8 @@ record TaskWaits(Changes changes, TargetLifecycle lifecycle) {
     if (since.plus(Policy.OUTAGE_PATIENCE).isAfter(changes.time())) {
       CopyTask.Outage outage = new CopyTask.Outage(code, reason, since);
       changes.put(task.heldUp(outage, changes.time().plus(Backoff.TASK.after(task.dispatch()))));
-    } else {
-      lifecycle.fail(target, code, reason);
+      return true;
     }
+    return false;
   }
 }

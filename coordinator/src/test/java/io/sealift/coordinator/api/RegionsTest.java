@@ -114,7 +114,7 @@ final class RegionsTest extends WithApi {
             new PreparedSnapshot(
                 disk.snapshotId(),
                 new SealId("c-1"),
-                new WrappedKey(new KeyId("key-1"), 1, "vault:v1:AAAA"))));
+                new WrappedKey(new KeyId("key-1"), 1, "dmF1bHQ6djE6AAAA"))));
     api.agents.heard(TestCluster.agent("east-1", EAST, 2), NOW);
     assertThat(api.get("/v1/regions").json().findValuesAsText("unprotectedImages"))
         .containsExactly("0");

@@ -143,14 +143,17 @@ class OutageTest {
   }
 
   @Test
-  void anImportFailsForItsUserStandsBy() {
+  void anImportWaitsOnlyForAService() {
     CopyJobId job =
         cluster.accepted(
             ACME,
             new Command.SubmitImport(
                 cluster.importRequest("t", Optional.empty(), Optional.empty())));
 
-    outage(FailureCode.KEY_SERVICE_UNAVAILABLE, Duration.ofMinutes(1));
+    outage(FailureCode.KEY_SERVICE_UNAVAILABLE, Duration.ofMinutes(10));
+    assertThat(cluster.target(job, NORTH).state().isEnd()).isFalse();
+
+    outage(FailureCode.TICKET_REFUSED, Duration.ofMinutes(1));
 
     assertThat(cluster.target(job, NORTH).state()).isInstanceOf(TargetState.CreateFailed.class);
   }

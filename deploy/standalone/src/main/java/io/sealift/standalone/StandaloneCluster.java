@@ -3,6 +3,7 @@ package io.sealift.standalone;
 import io.sealift.agent.RegionAgent;
 import io.sealift.agent.RegionAgentSettings;
 import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.kms.local.KeySettings;
 import io.sealift.agent.store.StoreException;
 import io.sealift.audit.AuditSettings;
 import io.sealift.coordinator.Coordinator;
@@ -181,7 +182,7 @@ public final class StandaloneCluster implements AutoCloseable {
             kafka,
             files.store(region),
             Optional.empty(),
-            files.keyRing(region),
+            KeySettings.in(files.keyRing(region)),
             HOST,
             HOST,
             RegionAgentSettings.Ports.ANY,

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.local.KeyRingCopy;
+import io.sealift.agent.kms.local.KeyRingPlace;
 import io.sealift.agent.kms.local.KnownKeys;
 import io.sealift.agent.kms.local.RegionKeyRing;
 import io.sealift.copy.RandomIdSource;
@@ -38,7 +39,7 @@ class BackupCommandTest {
   private void createRing() throws IOException, KmsException {
     Directories.delete(keys);
     new RegionKeyRing(
-            keys,
+            KeyRingPlace.in(keys),
             new KnownKeys(new RegionId("south")),
             Clock.systemUTC(),
             Clock.systemUTC(),
@@ -67,7 +68,7 @@ class BackupCommandTest {
 
   @Test
   void aLostKeyRingComesBackOnlyWithThePassphrase() throws Exception {
-    KeyRingCopy ring = KeyRingCopy.read(keys);
+    KeyRingCopy ring = KeyRingCopy.read(KeyRingPlace.in(keys));
     String password = Files.readString(keys.resolve("password")).strip();
     assertThat(run(PASSPHRASE, "backup").out()).startsWith("key-ring-south: saved");
     Directories.delete(keys);
@@ -78,7 +79,7 @@ class BackupCommandTest {
     assertThat(keys).doesNotExist();
 
     assertThat(run(PASSPHRASE, "restore").exitCode()).isZero();
-    assertThat(KeyRingCopy.read(keys).keys()).isEqualTo(ring.keys());
+    assertThat(KeyRingCopy.read(KeyRingPlace.in(keys)).keys()).isEqualTo(ring.keys());
     assertThat(run(PASSPHRASE, "restore").out().lines())
         .containsExactly(
             "key-ring-south: the backups have nothing that it lacks; sealift status shows whether"
@@ -97,13 +98,13 @@ class BackupCommandTest {
   void anotherKeyRingIsNeitherReplacedNorSavedOverTheOldOne() throws Exception {
     run(PASSPHRASE, "backup");
     createRing();
-    KeyRingCopy other = KeyRingCopy.read(keys);
+    KeyRingCopy other = KeyRingCopy.read(KeyRingPlace.in(keys));
 
     CliRun restore = run(PASSPHRASE, "restore");
 
     assertThat(restore.exitCode()).isEqualTo(4);
-    assertThat(restore.err()).contains("holds another key ring");
-    assertThat(KeyRingCopy.read(keys).keys()).isEqualTo(other.keys());
+    assertThat(restore.err()).contains("there is another key ring");
+    assertThat(KeyRingCopy.read(KeyRingPlace.in(keys)).keys()).isEqualTo(other.keys());
     assertThat(run(PASSPHRASE, "backup").err()).contains("belong to another cluster");
   }
 

@@ -67,8 +67,22 @@ public final class CachedKeys implements KeyWrapper {
     Name name = new Name(wrapped, context, user);
     KeyCache.Source<KmsException> source = () -> wrapper.unwrap(wrapped, context);
     // The key service itself refuses, so that the refusal is exact and recorded.
-    return catalog.isUsable(wrapped.keyId(), wrapped.keyVersion())
+    return catalog.isUsable(wrapped.keyId(), wrapped.keyVersion()) && isConfirmed(wrapped, context)
         ? cache.get(name, source)
         : cache.renew(name, source);
+  }
+
+  @Override
+  public void confirm(WrappedKey wrapped, EncryptionContext context) throws KmsException {
+    wrapper.confirm(wrapped, context);
+  }
+
+  private boolean isConfirmed(WrappedKey wrapped, EncryptionContext context) {
+    try {
+      confirm(wrapped, context);
+      return true;
+    } catch (KmsException e) {
+      return false;
+    }
   }
 }

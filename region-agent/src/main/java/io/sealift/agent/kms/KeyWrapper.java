@@ -37,4 +37,10 @@ public interface KeyWrapper {
 
   /** Unwraps a data key. The caller must close it. */
   DataKey unwrap(WrappedKey wrapped, EncryptionContext context) throws KmsException;
+
+  /**
+   * Fails if an outer key no longer opens this wrapped key. Holders of a data key call it before
+   * each read. Cheap, and not recorded.
+   */
+  default void confirm(WrappedKey wrapped, EncryptionContext context) throws KmsException {}
 }

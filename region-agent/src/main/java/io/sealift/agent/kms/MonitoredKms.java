@@ -37,9 +37,9 @@ import org.slf4j.LoggerFactory;
  * Repeats, measures and records the calls of another key service. As safe for threads as that key
  * service.
  *
- * <p>A call is repeated if the key service does not answer, but not if it refuses. Each use and
- * each change of a key has one audit record, written before the caller gets the result. Listing
- * keys is not recorded.
+ * <p>A call is repeated if the key service does not answer, but not if it refuses, or in an outage
+ * of another service. Each use and each change of a key has one audit record, written before the
+ * caller gets the result. Listing keys is not recorded.
  */
 public final class MonitoredKms implements Kms {
   private static final Logger LOGGER = LoggerFactory.getLogger(MonitoredKms.class);
@@ -158,6 +158,11 @@ public final class MonitoredKms implements Kms {
   }
 
   @Override
+  public void confirm(WrappedKey wrapped, EncryptionContext context) throws KmsException {
+    kms.confirm(wrapped, context);
+  }
+
+  @Override
   public boolean isUsable(KeyId keyId, int version) {
     return kms.isUsable(keyId, version);
   }
@@ -187,6 +192,7 @@ public final class MonitoredKms implements Kms {
         return timed(operation, call);
       } catch (KmsException e) {
         if (!e.code().retryable()
+            || e.isOutage()
             || made == MAX_CALLS
             || !waited(Backoff.KEY_SERVICE.after(made).toMillis())) {
           throw e;

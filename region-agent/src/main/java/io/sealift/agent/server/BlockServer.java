@@ -2,6 +2,7 @@ package io.sealift.agent.server;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoredFile;
 import io.sealift.agent.transfer.HttpRefusalException;
@@ -45,6 +46,7 @@ public final class BlockServer extends HttpPort {
   private static final Logger LOGGER = LoggerFactory.getLogger(BlockServer.class);
 
   private static final int DAMAGED = 422;
+  private static final int KEY_AWAY = 424;
   private static final int STORE_AWAY = 502;
 
   /** The blocks cannot be opened here, but may be pulled unchanged. */
@@ -67,7 +69,7 @@ public final class BlockServer extends HttpPort {
      * cannot be read.
      */
     Optional<StoredFile> find(SnapshotId snapshot, int segment, ByteRange range)
-        throws StoreException;
+        throws StoreException, KmsException;
   }
 
   /** Compresses blocks of a committed segment, and seals them for the agent that asked. */
@@ -269,6 +271,8 @@ public final class BlockServer extends HttpPort {
       return segments
           .find(snapshot, segment, range)
           .orElseThrow(() -> new HttpRefusalException(404, "no such committed segment"));
+    } catch (KmsException e) {
+      throw new HttpRefusalException(KEY_AWAY, String.valueOf(e.getMessage()));
     } catch (StoreException e) {
       LOGGER
           .atWarn()

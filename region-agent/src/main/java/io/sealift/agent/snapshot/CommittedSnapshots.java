@@ -83,9 +83,12 @@ public final class CommittedSnapshots implements NamedFiles {
    * because the agent that pulls the segment checks its bytes.
    */
   public Optional<StoredFile> find(SnapshotId snapshot, int segment, ByteRange range)
-      throws StoreException {
+      throws StoreException, KmsException {
     try {
-      Optional<SegmentReceipt> receipt = claims(snapshot).segment(segment);
+      Manifest claims = claims(snapshot);
+      // The other agent has the data key already.
+      keys.confirm(claims.wrappedKey(), EncryptionContext.of(claims));
+      Optional<SegmentReceipt> receipt = claims.segment(segment);
       if (receipt.isEmpty()) {
         return Optional.empty();
       }
@@ -180,6 +183,7 @@ public final class CommittedSnapshots implements NamedFiles {
    */
   public StoredDisk disk(OpenedSnapshot opened, BiConsumer<Integer, StoreException> failures) {
     Manifest manifest = opened.manifest();
+    EncryptionContext context = EncryptionContext.of(manifest);
     return new StoredDisk(
         manifest.geometry(),
         manifest.plainBytes(),
@@ -190,6 +194,11 @@ public final class CommittedSnapshots implements NamedFiles {
             return receipt.isEmpty()
                 ? Optional.empty()
                 : Optional.of(segment(opened, receipt.get()));
+          }
+
+          @Override
+          public void confirmKey() throws KmsException {
+            keys.confirm(manifest.wrappedKey(), context);
           }
 
           @Override

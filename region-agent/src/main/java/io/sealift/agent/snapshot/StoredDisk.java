@@ -1,5 +1,6 @@
 package io.sealift.agent.snapshot;
 
+import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.store.StoreException;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.disk.Blocks;
@@ -14,6 +15,9 @@ public final class StoredDisk implements Disk {
   interface Segments extends AutoCloseable {
     /** Opens a segment. Empty if it holds no data. */
     Optional<StoredSegment> open(int segment) throws StoreException;
+
+    /** Is called before each read. Fails if the data key may no longer be used. */
+    default void confirmKey() throws KmsException {}
 
     /** Is called for each read that fails. */
     default void failed(int segment, StoreException cause) {}
@@ -59,7 +63,8 @@ public final class StoredDisk implements Disk {
   }
 
   @Override
-  public int read(int segment, int block, byte[] into) throws StoreException {
+  public int read(int segment, int block, byte[] into) throws StoreException, KmsException {
+    segments.confirmKey();
     int length = geometry.blockLength(segment, block);
     try {
       Optional<StoredSegment> stored = segment(segment);

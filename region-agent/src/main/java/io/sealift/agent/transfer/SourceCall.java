@@ -82,6 +82,7 @@ record SourceCall(AgentRegistered source, SignedCall call, String signature) {
           case 404 -> FailureCode.SOURCE_GONE;
           case 409 -> FailureCode.UNSUPPORTED;
           case 422 -> FailureCode.SOURCE_CORRUPT;
+          case 424 -> FailureCode.KEY_SERVICE_UNAVAILABLE;
           case 502 -> FailureCode.STORE_UNAVAILABLE;
           default -> FailureCode.SOURCE_UNREACHABLE;
         },

@@ -3,6 +3,8 @@ package io.sealift.benchmark.product;
 import io.sealift.agent.RegionAgent;
 import io.sealift.agent.RegionAgentSettings;
 import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.kms.local.KeyRingPlace;
+import io.sealift.agent.kms.local.KeySettings;
 import io.sealift.agent.kms.local.KnownKeys;
 import io.sealift.agent.kms.local.RegionKeyRing;
 import io.sealift.agent.store.StoreException;
@@ -57,7 +59,7 @@ public final class BenchAgent implements AutoCloseable {
             kafka,
             Files.createDirectories(home.resolve("store")),
             Optional.empty(),
-            Files.createDirectories(home.resolve("keyring")),
+            KeySettings.in(Files.createDirectories(home.resolve("keyring"))),
             HOST,
             HOST,
             RegionAgentSettings.Ports.ANY,
@@ -96,7 +98,7 @@ public final class BenchAgent implements AutoCloseable {
         StoreMarker.open(settings.storeLocation(), region, new RandomIdSource()).identity();
     RegionKeyRing ring =
         new RegionKeyRing(
-            settings.keyRingDirectory(),
+            KeyRingPlace.in(settings.keys().directory()),
             new KnownKeys(region),
             Clock.systemUTC(),
             Clock.systemUTC(),

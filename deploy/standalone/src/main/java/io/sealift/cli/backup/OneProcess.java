@@ -1,5 +1,6 @@
 package io.sealift.cli.backup;
 
+import io.sealift.agent.kms.local.KeySettings;
 import io.sealift.cli.backup.series.Part;
 import io.sealift.cli.init.KafkaOptions;
 import io.sealift.cli.role.KeyRingPart;
@@ -47,7 +48,13 @@ record OneProcess(ClusterFiles files, KafkaOptions options, List<String> savedRe
             (short) 1,
             new ClusterKafka(files, options)));
     regions.forEach(
-        region -> parts.add(new KeyRingPart(region, files.keyRing(region), files.store(region))));
+        region ->
+            parts.add(
+                new KeyRingPart(
+                    region,
+                    KeySettings.in(files.keyRing(region)),
+                    files.store(region),
+                    Optional.empty())));
     return parts;
   }
 

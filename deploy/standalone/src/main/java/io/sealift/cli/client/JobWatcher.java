@@ -37,7 +37,7 @@ public final class JobWatcher {
 
   /** These reasons name an address or a time, which the progress has no room for. */
   private static final Set<String> EXPLAINED =
-      Set.of("SOURCE_UNREACHABLE", "STORE_UNAVAILABLE", "BANDWIDTH_OFF");
+      Set.of("SOURCE_UNREACHABLE", "STORE_UNAVAILABLE", "KEY_SERVICE_UNAVAILABLE", "BANDWIDTH_OFF");
 
   private final RestClient client;
   private final String jobId;

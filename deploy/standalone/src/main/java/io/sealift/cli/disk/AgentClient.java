@@ -30,6 +30,7 @@ import java.net.UnknownHostException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -249,13 +250,16 @@ public final class AgentClient {
     if (status == TOO_MANY) {
       return new AgentBusyException(words);
     }
+    if (Arrays.stream(FailureCode.values())
+        .anyMatch(code -> code.isServiceOutage() && words.endsWith("(%s)".formatted(code)))) {
+      return new ServiceOutageException(words);
+    }
     // After a conflict, a new offer shows whether the job was paused or cancelled.
     boolean passing =
         status == UNAUTHORIZED
             || status == REQUEST_TIMEOUT
             || status == CONFLICT
-            || status >= FIRST_SERVER_ERROR
-            || words.endsWith("(%s)".formatted(FailureCode.KEY_SERVICE_UNAVAILABLE));
+            || status >= FIRST_SERVER_ERROR;
     return passing ? new IOException(words) : new TransferRefusedException(words);
   }
 

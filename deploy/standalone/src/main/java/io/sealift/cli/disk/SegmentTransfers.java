@@ -158,7 +158,8 @@ final class SegmentTransfers {
         // The other transfers may be this command's own.
         retryReason = hasStoodFor(SILENT_BUSY) ? String.valueOf(e.getMessage()) : "";
       } catch (IOException e) {
-        attempt++;
+        attempt =
+            e instanceof ServiceOutageException && !hasStoodFor(BUSY_PATIENCE) ? 0 : attempt + 1;
         // A new offer contains the certificate of a restarted agent. If that one does not match
         // either,
         // retrying does not help. A full store needs a person.

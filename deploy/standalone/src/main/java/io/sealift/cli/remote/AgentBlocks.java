@@ -32,6 +32,11 @@ final class AgentBlocks implements BlockSource, AutoCloseable {
   /** An expired ticket, or a restart of an agent, fails some tries that users need not see. */
   private static final int SILENT_TRIES = 3;
 
+  /**
+   * An agent asks Vault once a minute. So a revoked token stops cached reads within two minutes.
+   */
+  private static final long CACHE_TRUSTED_NANOS = TimeUnit.SECONDS.toNanos(45);
+
   private record Route(
       AgentClient agent, TransferOffer.OfferedDisk disk, Transfer transfer, ReadSession session) {}
 
@@ -41,6 +46,7 @@ final class AgentBlocks implements BlockSource, AutoCloseable {
   private final Lock opening = new ReentrantLock();
   private final Lock routing = new ReentrantLock();
   private final AtomicReference<@Nullable Route> route = new AtomicReference<>();
+  private volatile long answeredAtNanos = System.nanoTime();
   private volatile Optional<RemoteDisk> disk = Optional.empty();
 
   AgentBlocks(ImageAccess image, int number, BlockCache cache) {
@@ -93,6 +99,19 @@ final class AgentBlocks implements BlockSource, AutoCloseable {
       disk.ifPresent(RemoteDisk::forget);
       throw e;
     }
+    if (disk.isPresent() && System.nanoTime() - answeredAtNanos > CACHE_TRUSTED_NANOS) {
+      confirmCache();
+    }
+  }
+
+  /** Drops the cached blocks, unless an agent can still open the disk. */
+  private void confirmCache() throws InterruptedException {
+    try {
+      use(way -> way.agent().blockMap(way.disk(), way.disk().geometry().segmentCount() - 1));
+    } catch (IOException e) {
+      disk.ifPresent(RemoteDisk::forget);
+      answeredAtNanos = System.nanoTime();
+    }
   }
 
   @Override
@@ -115,6 +134,7 @@ final class AgentBlocks implements BlockSource, AutoCloseable {
     Route way = route();
     try {
       work.on(way);
+      answeredAtNanos = System.nanoTime();
       image.agentAnswers();
     } catch (AgentBusyException | TransferRefusedException e) {
       throw e;

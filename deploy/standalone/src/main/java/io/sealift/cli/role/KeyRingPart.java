@@ -3,8 +3,11 @@ package io.sealift.cli.role;
 import io.sealift.agent.RegionAgentConfig;
 import io.sealift.agent.RegionAgentSettings;
 import io.sealift.agent.kms.local.KeyRingCopy;
+import io.sealift.agent.kms.local.KeyRingPlace;
+import io.sealift.agent.kms.local.KeySettings;
 import io.sealift.agent.store.StoreException;
-import io.sealift.agent.store.file.DirectoryLocation;
+import io.sealift.agent.store.StoreLocation;
+import io.sealift.agent.store.s3.BucketSettings;
 import io.sealift.cipher.Passphrase;
 import io.sealift.cli.backup.series.Backup;
 import io.sealift.cli.backup.series.BackupContents;
@@ -20,6 +23,7 @@ import io.sealift.copy.RegionId;
 import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.StoreIdentity;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashMap;
@@ -36,16 +40,30 @@ import java.util.concurrent.TimeoutException;
 /**
  * The key ring of a region, with its passwords.
  *
- * @param store tells the cluster
+ * @param store tells the cluster, unless there is a bucket
  */
-public record KeyRingPart(RegionId region, Path directory, Path store) implements Part {
+public record KeyRingPart(
+    RegionId region, KeySettings keys, Path store, Optional<BucketSettings> bucket)
+    implements Part {
   private static final long STORE_SECONDS = 10;
 
   /** Returns the key ring of the agent that has these settings. */
   public static KeyRingPart ofAgent(Optional<Path> file, Map<String, String> environment)
       throws ConfigException {
     RegionAgentSettings agent = RegionAgentConfig.of(RegionAgentConfig.read(file, environment));
-    return new KeyRingPart(agent.region(), agent.keyRingDirectory(), agent.storeDirectory());
+    return new KeyRingPart(agent.region(), agent.keys(), agent.storeDirectory(), agent.bucket());
+  }
+
+  private StoreLocation location() throws IOException {
+    try {
+      return RegionAgentSettings.storeLocation(store, bucket);
+    } catch (StoreException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  private KeyRingPlace place(StoreLocation location) {
+    return KeyRingPlace.of(keys, location::sharedFiles);
   }
 
   @Override
@@ -56,10 +74,17 @@ public record KeyRingPart(RegionId region, Path directory, Path store) implement
   @Override
   public BackupSeries.Written backUp(BackupSeries series, Passphrase passphrase, Instant now)
       throws IOException, InterruptedException {
-    KeyRingCopy ring = KeyRingCopy.read(directory);
+    try (StoreLocation location = location()) {
+      return backUp(place(location), series, passphrase, now);
+    }
+  }
+
+  private BackupSeries.Written backUp(
+      KeyRingPlace place, BackupSeries series, Passphrase passphrase, Instant now)
+      throws IOException, InterruptedException {
+    KeyRingCopy ring = KeyRingCopy.read(place);
     if (!ring.region().equals(region)) {
-      throw new IOException(
-          "%s holds the key ring of region %s".formatted(directory, ring.region()));
+      throw new IOException("%s holds the key ring of region %s".formatted(place, ring.region()));
     }
     Set<String> marks = new HashSet<>(cluster());
     Map<String, Instant> holds = new HashMap<>();
@@ -76,32 +101,43 @@ public record KeyRingPart(RegionId region, Path directory, Path store) implement
     BackupSeries.Written written =
         series.write(
             new BackupContents(name(), marks, holds, ring.files()), rest -> {}, passphrase, now);
-    ring.noteBackup(directory, written.backup().at());
-    Owners.inheritAll(directory);
+    ring.noteBackup(place, written.backup().at());
+    Owners.inheritAll(keys.directory());
     return written;
   }
 
-  /** Whether the directory holds a readable ring of the region. */
+  /** Whether there is a readable ring of the region. */
   public boolean opens() {
     try {
-      return KeyRingCopy.read(directory).region().equals(region);
+      return ring().isPresent();
     } catch (IOException e) {
       return false;
     }
   }
 
-  /** Whether the directory holds the ring with this id. */
+  /**
+   * Whether there is a ring with this id.
+   *
+   * @throws IOException if a ring does not open, or its bucket does not answer
+   */
   public boolean hasRing(String ringId) throws IOException {
-    return opens() && KeyRingCopy.read(directory).ringId().value().equals(ringId);
+    return ring().filter(ring -> ring.ringId().value().equals(ringId)).isPresent();
+  }
+
+  private Optional<KeyRingCopy> ring() throws IOException {
+    try (StoreLocation location = location()) {
+      return KeyRingCopy.find(place(location)).filter(ring -> ring.region().equals(region));
+    }
   }
 
   /** Whether the store has this id. */
   public boolean hasStore(String storeId) throws IOException {
-    try {
-      return new DirectoryLocation(store)
-          .identity()
-          .filter(found -> found.storeId().value().equals(storeId))
-          .isPresent();
+    return identity().filter(found -> found.storeId().value().equals(storeId)).isPresent();
+  }
+
+  private Optional<StoreIdentity> identity() throws IOException {
+    try (StoreLocation location = location()) {
+      return location.identity();
     } catch (StoreException e) {
       throw new IOException(e.getMessage(), e);
     }
@@ -110,8 +146,7 @@ public record KeyRingPart(RegionId region, Path directory, Path store) implement
   /** A store that is damaged or hangs must not prevent the backup of its keys. */
   private Set<String> cluster() throws InterruptedException {
     FutureTask<Optional<ClusterId>> read =
-        new FutureTask<>(
-            () -> new DirectoryLocation(store).identity().flatMap(StoreIdentity::clusterId));
+        new FutureTask<>(() -> identity().flatMap(StoreIdentity::clusterId));
     Thread reader = new Thread(read, "store-marker");
     reader.setDaemon(true);
     reader.start();
@@ -128,21 +163,30 @@ public record KeyRingPart(RegionId region, Path directory, Path store) implement
   @Override
   public void restore(BackupSeries series, RestoreRun run)
       throws IOException, InterruptedException, CommandFailure {
+    try (StoreLocation location = location()) {
+      restore(location, series, run);
+    }
+  }
+
+  private void restore(StoreLocation location, BackupSeries series, RestoreRun run)
+      throws IOException, InterruptedException, CommandFailure {
+    KeyRingPlace place = place(location);
     Backup chosen = run.chosenOrOldest(series);
     BackupContents contents = series.read(chosen, run.passphrase());
     if (contents.marks().stream().anyMatch(mark -> mark.startsWith(ClusterId.PREFIX))
         && contents.isOfAnotherCluster(new BackupContents(name(), cluster(), Map.of(), Map.of()))) {
       throw new CommandFailure(
           ExitCode.REFUSED,
-          "%s belongs to another cluster than the store in %s".formatted(chosen.file(), store));
+          "%s belongs to another cluster than the store in %s".formatted(chosen.file(), location));
     }
-    Map<Backup, KeyRingCopy> copies = copies(series, chosen, KeyRingCopy.of(contents.files()), run);
-    Owners.createDirectory(directory);
+    Map<Backup, KeyRingCopy> copies =
+        copies(series, chosen, KeyRingCopy.of(contents.files(), place), place, run);
+    Owners.createDirectory(keys.directory());
     boolean isQuiet = true;
     try {
       for (Map.Entry<Backup, KeyRingCopy> copy : copies.entrySet()) {
         Instant at = copy.getKey().at();
-        KeyRingCopy.Restored restored = copy.getValue().restoreTo(directory, run.now());
+        KeyRingCopy.Restored restored = copy.getValue().restoreTo(place, run.now());
         restored
             .changes()
             .forEach(
@@ -151,10 +195,13 @@ public record KeyRingPart(RegionId region, Path directory, Path store) implement
         if (!restored.problems().isEmpty()) {
           throw new CommandFailure(ExitCode.REFUSED, String.join("; ", restored.problems()));
         }
-        copy.getValue().noteFirstBackup(directory, at);
+        copy.getValue().noteFirstBackup(place, at);
       }
     } finally {
-      Owners.inheritAll(directory);
+      Owners.inheritAll(keys.directory());
+      if (Files.exists(keys.passwordFile())) {
+        Owners.inherit(keys.passwordFile());
+      }
     }
     if (isQuiet) {
       run.report()
@@ -170,7 +217,8 @@ public record KeyRingPart(RegionId region, Path directory, Path store) implement
    * The newest is the first, because it knows which keys were destroyed.
    */
   private Map<Backup, KeyRingCopy> copies(
-      BackupSeries series, Backup chosen, KeyRingCopy wanted, RestoreRun run) throws IOException {
+      BackupSeries series, Backup chosen, KeyRingCopy wanted, KeyRingPlace place, RestoreRun run)
+      throws IOException {
     Map<Backup, KeyRingCopy> copies = new LinkedHashMap<>();
     for (Backup backup : series.list()) {
       if (copies.isEmpty() || backup.kept() || backup.equals(chosen)) {
@@ -178,7 +226,7 @@ public record KeyRingPart(RegionId region, Path directory, Path store) implement
           KeyRingCopy copy =
               backup.equals(chosen)
                   ? wanted
-                  : KeyRingCopy.of(backup.verified(run.passphrase()).files());
+                  : KeyRingCopy.of(backup.verified(run.passphrase()).files(), place);
           if (copy.ringId().equals(wanted.ringId())) {
             copies.put(backup, copy);
           }

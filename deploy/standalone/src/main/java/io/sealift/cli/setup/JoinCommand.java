@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -213,16 +214,18 @@ public final class JoinCommand implements Callable<Integer> {
     KeyRingPart own =
         new KeyRingPart(
             new RegionId(agent.get(SetupOptions.REGION)),
-            Path.of(agent.get(SetupOptions.KEY_RING)),
-            Path.of(agent.get(SetupOptions.STORE)));
+            agent.keySettings(),
+            Path.of(agent.get(SetupOptions.STORE)),
+            Optional.empty());
+    boolean isInUse = !status.path("agents").isEmpty();
     Map<String, Path> lost = new LinkedHashMap<>();
     if (status.hasNonNull("storeId") && !own.hasStore(status.get("storeId").asText())) {
       lost.put("store", own.store());
     }
-    if (status.hasNonNull("keyRingId") && !own.hasRing(status.get("keyRingId").asText())) {
-      lost.put("key-ring", own.directory());
+    if (status.hasNonNull("keyRingId")
+        && !hasRing(own, status.get("keyRingId").asText(), isInUse)) {
+      lost.put("key-ring", own.keys().directory());
     }
-    boolean isInUse = !status.path("agents").isEmpty();
     if (!lost.isEmpty() && (!force || isInUse)) {
       throw new CommandFailure(
           ExitCode.REFUSED,
@@ -239,6 +242,18 @@ public final class JoinCommand implements Callable<Integer> {
               .collect(Collectors.joining("\n")));
     }
     return List.copyOf(lost.keySet());
+  }
+
+  /** A ring that does not open counts as lost only with --force. */
+  private boolean hasRing(KeyRingPart own, String ringId, boolean isInUse) throws CommandFailure {
+    try {
+      return own.hasRing(ringId);
+    } catch (IOException e) {
+      if (force && !isInUse) {
+        return false;
+      }
+      throw new CommandFailure(ExitCode.REFUSED, String.valueOf(e.getMessage()), e);
+    }
   }
 
   private void finish(

@@ -58,6 +58,13 @@ public record MachineLayout(Path settings, Path data) {
         Owners.inherit(shared);
       }
     }
+    // An operator may have copied the key ring's password here, as root.
+    Path ofPassword = settings.resolve("key-ring");
+    Owners.createDirectory(ofPassword);
+    if (isPackage()) {
+      Owners.giveToServices(ofPassword, true);
+    }
+    Owners.inheritAll(ofPassword);
     for (Path directory :
         Stream.concat(Stream.of(data.resolve("audit")), ofRoles.stream()).toList()) {
       Directories.create(directory.resolveSibling(""));

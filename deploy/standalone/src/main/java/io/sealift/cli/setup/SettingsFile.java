@@ -1,8 +1,13 @@
 package io.sealift.cli.setup;
 
+import io.sealift.agent.KeyConfig;
+import io.sealift.agent.kms.local.KeySettings;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
+import io.sealift.config.ConfigException;
 import io.sealift.config.ConfigKey;
+import io.sealift.config.ConfigReader;
+import io.sealift.kafka.KafkaSettings;
 import io.sealift.standalone.FreePort;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -101,6 +107,28 @@ final class SettingsFile {
 
   private static String escaped(String value) {
     return value.replace("\\", "\\\\").replace("\n", "\\n").replace("\r", "\\r");
+  }
+
+  /** Returns an agent's settings for its keys. Refuses those that do not fit together. */
+  KeySettings keySettings() throws IOException, CommandFailure {
+    Map<String, String> given = new HashMap<>();
+    for (ConfigKey<?> key : KeyConfig.KEYS) {
+      if (!get(key.name()).isEmpty()) {
+        given.put(key.variable(), get(key.name()));
+      }
+    }
+    try {
+      return KeyConfig.of(
+          Path.of(get(SetupOptions.KEY_RING)),
+          ConfigReader.read(
+              KeyConfig.KEYS,
+              KafkaSettings.CLIENT_KEYS,
+              List.of(KeyConfig::problems),
+              Optional.empty(),
+              given));
+    } catch (ConfigException e) {
+      throw new CommandFailure(ExitCode.USAGE, String.join("\n", e.problems()), e);
+    }
   }
 
   /** The directories that the role writes, except those of certificates. */

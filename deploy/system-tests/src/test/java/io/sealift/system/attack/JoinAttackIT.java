@@ -26,6 +26,7 @@ import io.sealift.tls.TlsCertificate;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.PublicKey;
 import java.time.Duration;
@@ -202,17 +203,18 @@ class JoinAttackIT {
 
   @Test
   @Order(1)
-  void aFurtherAgentNeedsTheStoreAndTheKeyRing() {
+  void aFurtherAgentNeedsTheStoreAndTheKeyRing() throws IOException {
     String command = sites.add("south");
     String withStore = command + " --store " + sites.directory("south").resolve("store");
 
     assertRefused(command + " --force", "is not the store of region south");
     assertRefused(withStore, "is not the key ring of region south");
-    sites
-        .terminal()
-        .here(
-            sites.on(
-                "second", withStore + " --key-ring " + sites.directory("south").resolve("keys")));
+    String withRing = withStore + " --key-ring " + sites.directory("south").resolve("keys");
+    assertRefused(withRing, "password is missing; copy it from another agent");
+    Files.copy(
+        sites.directory("south").resolve("key-ring/password"),
+        Files.createDirectories(sites.directory("second").resolve("key-ring")).resolve("password"));
+    sites.terminal().here(sites.on("second", withRing));
   }
 
   @Test

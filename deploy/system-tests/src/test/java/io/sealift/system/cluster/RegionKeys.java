@@ -1,6 +1,7 @@
 package io.sealift.system.cluster;
 
 import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.kms.local.KeyRingPlace;
 import io.sealift.agent.kms.local.KnownKeys;
 import io.sealift.agent.kms.local.LocalKms;
 import io.sealift.agent.kms.local.RegionKeyRing;
@@ -17,7 +18,8 @@ public final class RegionKeys {
   public static LocalKms open(Path keyRing, RegionId region) throws KmsException {
     KnownKeys known = new KnownKeys(region);
     Clock clock = Clock.systemUTC();
-    RegionKeyRing ring = new RegionKeyRing(keyRing, known, clock, clock, new SecureRandom());
+    RegionKeyRing ring =
+        new RegionKeyRing(KeyRingPlace.in(keyRing), known, clock, clock, new SecureRandom());
     known.heard(ring.createAlone(new RandomIdSource()));
     return new LocalKms(ring, clock, new SecureRandom());
   }

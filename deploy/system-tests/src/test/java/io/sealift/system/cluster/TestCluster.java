@@ -3,6 +3,7 @@ package io.sealift.system.cluster;
 import io.sealift.agent.RegionAgent;
 import io.sealift.agent.RegionAgentSettings;
 import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.kms.local.KeySettings;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.s3.BucketSettings;
 import io.sealift.audit.AuditSettings;
@@ -240,7 +241,7 @@ public final class TestCluster implements AutoCloseable {
             kafka.clientOf(Principals.agent(new RegionId(region))),
             Files.createDirectories(store(region)),
             Optional.ofNullable(buckets.get(region)),
-            Files.createDirectories(keyRing(region)),
+            KeySettings.in(Files.createDirectories(keyRing(region))),
             HOST,
             advertisedHost,
             ports,

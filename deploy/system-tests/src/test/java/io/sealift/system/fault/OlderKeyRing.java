@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.agent.kms.local.KeyRingCopy;
+import io.sealift.agent.kms.local.KeyRingPlace;
 import io.sealift.file.AtomicFile;
 import io.sealift.system.process.ClusterLayout;
 import java.io.IOException;
@@ -44,7 +45,7 @@ record OlderKeyRing(Operator operator, String key, int version, String image) im
   }
 
   private static int versionIn(Path ring, String key) throws IOException {
-    return KeyRingCopy.read(ring.resolveSibling("")).keys().stream()
+    return KeyRingCopy.read(KeyRingPlace.in(ring.resolveSibling(""))).keys().stream()
         .filter(found -> found.keyId().value().equals(key))
         .findAny()
         .orElseThrow()

@@ -130,9 +130,10 @@ class TwoSitesIT {
         List.of(
             "sealift image import /mnt/web.raw --region north --name later",
             "systemctl stop sealift-region-agent sealift-coordinator sealift-kafka",
-            "rm -r /var/lib/sealift/{coordinator,kafka,keys} /etc/sealift/{tls,*.properties}",
+            "rm -r /var/lib/sealift/{coordinator,kafka,keys}"
+                + " /etc/sealift/{tls,key-ring,*.properties}",
             "dpkg --force-confmiss --install sealift_*.deb"));
-    run("south.example", List.of("rm /var/lib/sealift/keys/*"));
+    run("south.example", List.of("rm /var/lib/sealift/keys/* /etc/sealift/key-ring/password"));
     runBlocks(section("Restore two sites"));
     run(
         "north.example",

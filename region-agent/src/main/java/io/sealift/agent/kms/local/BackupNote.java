@@ -1,12 +1,11 @@
 package io.sealift.agent.kms.local;
 
+import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.store.SharedFiles.Content;
 import io.sealift.copy.KeyRingId;
-import io.sealift.file.AtomicFile;
 import io.sealift.protocol.BackupCoverage;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
@@ -35,19 +34,22 @@ record BackupNote(KeyRingId ringId, Instant at, Map<String, Integer> versions) {
   }
 
   /** A note that cannot be read, or is about another ring, counts as no backup. */
-  static Optional<BackupNote> read(Path directory, KeyRing ring) {
+  static Optional<BackupNote> read(RingFiles files, KeyRing ring) throws KmsException {
     try {
+      Optional<Content> file = files.recent(NAME);
+      if (file.isEmpty()) {
+        return Optional.empty();
+      }
       return Optional.ofNullable(
-              StrictJson.mapper()
-                  .readValue(Files.readAllBytes(directory.resolve(NAME)), BackupNote.class))
+              StrictJson.mapper().readValue(file.get().bytes(), BackupNote.class))
           .filter(note -> note.ringId.equals(ring.ringId()));
     } catch (IOException e) {
       return Optional.empty();
     }
   }
 
-  static BackupCoverage coverage(Path directory, KeyRing ring) {
-    Optional<BackupNote> note = read(directory, ring);
+  static BackupCoverage coverage(RingFiles files, KeyRing ring) throws KmsException {
+    Optional<BackupNote> note = read(files, ring);
     Map<String, Integer> saved = note.map(BackupNote::versions).orElse(Map.of());
     long unsaved =
         ring.keys().stream()
@@ -57,7 +59,8 @@ record BackupNote(KeyRingId ringId, Instant at, Map<String, Integer> versions) {
     return new BackupCoverage(note.map(BackupNote::at), (int) unsaved);
   }
 
-  void write(Path directory) throws IOException {
-    AtomicFile.writePrivate(directory.resolve(NAME), StrictJson.mapper().writeValueAsBytes(this));
+  /** If two machines write a note at once, either one is right. */
+  void write(RingFiles files) throws IOException, KmsException {
+    files.replace(NAME, files.read(NAME), StrictJson.mapper().writeValueAsBytes(this));
   }
 }

@@ -1,16 +1,12 @@
 package io.sealift.agent.kms.local;
 
 import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.kms.OuterKey;
+import io.sealift.agent.store.SharedFiles.Content;
 import io.sealift.copy.KeyRingId;
 import io.sealift.copy.RegionId;
-import io.sealift.file.AtomicFile;
-import io.sealift.file.Directories;
 import io.sealift.protocol.KeyDescription;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.time.Instant;
@@ -22,7 +18,7 @@ import java.util.stream.Stream;
 
 /** The files of a key ring at one moment, for a backup. Shows no key material. Immutable. */
 public final class KeyRingCopy {
-  private static final String RING = "keys.sealed";
+  private static final String RING = RingFiles.RING;
   private static final String PASSWORD = "password";
 
   private final byte[] sealed;
@@ -42,48 +38,78 @@ public final class KeyRingCopy {
     }
   }
 
-  private KeyRingCopy(byte[] sealed, List<String> passwords) throws IOException {
+  private KeyRingCopy(byte[] sealed, List<String> passwords, KeyRingPlace place)
+      throws IOException {
     this.sealed = sealed;
     this.passwords = passwords;
-    this.ring =
-        open(sealed, passwords)
-            .orElseThrow(
-                () ->
-                    new IOException(
-                        "the password of the key ring is wrong, or the ring is damaged"));
+    try {
+      this.ring = format(place).open(sealed, passwords);
+    } catch (IOException | GeneralSecurityException | KmsException e) {
+      throw new IOException("cannot open the key ring: " + e.getMessage(), e);
+    }
   }
 
   /**
-   * Reads a ring while its agents work, and changes nothing.
+   * Reads a ring while its agents work, and changes nothing. Also finds a ring that has not moved
+   * into the bucket yet.
    *
-   * @throws IOException also if the ring does not open
+   * @throws IOException if the ring does not open, or its place does not answer
    */
-  public static KeyRingCopy read(Path directory) throws IOException {
-    byte[] sealed = Files.readAllBytes(directory.resolve(RING));
-    return new KeyRingCopy(sealed, lines(Files.readAllBytes(directory.resolve(PASSWORD))));
+  public static Optional<KeyRingCopy> find(KeyRingPlace place) throws IOException {
+    try {
+      Optional<Content> file = place.files().read(RING);
+      if (file.isEmpty()) {
+        return place.isInBucket() ? find(place.local()) : Optional.empty();
+      }
+      byte[] sealed = file.get().bytes();
+      List<String> passwords = passwordsFor(sealed, place);
+      if (!OuterKey.hasSealed(sealed) && passwords.isEmpty()) {
+        throw new IOException(
+            "cannot open the key ring in %s: %s".formatted(place, place.passwords().missing()));
+      }
+      return Optional.of(new KeyRingCopy(sealed, passwords, place));
+    } catch (KmsException e) {
+      throw new IOException(e.getMessage(), e);
+    }
   }
 
-  /** The opposite of {@link #files}. */
-  public static KeyRingCopy of(Map<String, byte[]> files) throws IOException {
+  /** The same for a ring that must exist. */
+  public static KeyRingCopy read(KeyRingPlace place) throws IOException {
+    return find(place).orElseThrow(() -> new IOException("there is no key ring in " + place));
+  }
+
+  /** The opposite of {@link #files}. Uses the place's outer key. */
+  public static KeyRingCopy of(Map<String, byte[]> files, KeyRingPlace place) throws IOException {
     return new KeyRingCopy(
         files.getOrDefault(RING, new byte[0]).clone(),
-        lines(files.getOrDefault(PASSWORD, new byte[0])));
+        RingPasswords.lines(files.getOrDefault(PASSWORD, new byte[0])),
+        place);
   }
 
-  /** The content of the files, by name. Together they give all keys of the region. */
+  /** The content of the files, by name. Without an outer key, they give all keys of the region. */
   public Map<String, byte[]> files() {
-    return Map.of(RING, sealed.clone(), PASSWORD, text(passwords));
+    return passwords.isEmpty()
+        ? Map.of(RING, sealed.clone())
+        : Map.of(RING, sealed.clone(), PASSWORD, RingPasswords.text(passwords));
   }
 
   /** Tells the agents that a backup of this time holds this copy. */
-  public void noteBackup(Path directory, Instant at) throws IOException {
-    BackupNote.of(ring, at).write(directory);
+  public void noteBackup(KeyRingPlace place, Instant at) throws IOException {
+    try {
+      BackupNote.of(ring, at).write(place.files());
+    } catch (KmsException e) {
+      throw new IOException(e.getMessage(), e);
+    }
   }
 
   /** The same, unless the agents know of a backup of this ring. */
-  public void noteFirstBackup(Path directory, Instant at) throws IOException {
-    if (BackupNote.read(directory, ring).isEmpty()) {
-      noteBackup(directory, at);
+  public void noteFirstBackup(KeyRingPlace place, Instant at) throws IOException {
+    try {
+      if (BackupNote.read(place.files(), ring).isEmpty()) {
+        noteBackup(place, at);
+      }
+    } catch (KmsException e) {
+      throw new IOException(e.getMessage(), e);
     }
   }
 
@@ -100,55 +126,73 @@ public final class KeyRingCopy {
   }
 
   /**
-   * Brings back what the ring in the directory lacks, and removes nothing from it. A ring that no
+   * Brings back what the ring in the place lacks, and removes nothing from it. A ring that no
    * password opens is renamed. Agents may run meanwhile.
    */
-  public Restored restoreTo(Path directory, Instant now) throws IOException {
-    Directories.create(directory, PosixFilePermissions.asFileAttribute(Directories.OWNER_ONLY));
-    Path ringFile = directory.resolve(RING);
-    Path passwordFile = directory.resolve(PASSWORD);
-    List<String> own =
-        Files.exists(passwordFile) ? lines(Files.readAllBytes(passwordFile)) : List.of();
+  public Restored restoreTo(KeyRingPlace place, Instant now) throws IOException {
+    try {
+      return restore(place, now);
+    } catch (KmsException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  private Restored restore(KeyRingPlace place, Instant now) throws IOException, KmsException {
+    RingFiles files = place.files();
+    Optional<Content> file = files.read(RING);
+    byte[] present = file.map(Content::bytes).orElse(new byte[0]);
+    List<String> own = passwordsFor(present, place);
     List<String> all =
         Stream.concat(own.stream(), passwords.stream())
             .filter(KeyRingCopy::isPassword)
             .distinct()
             .toList();
-    byte[] present = Files.exists(ringFile) ? Files.readAllBytes(ringFile) : new byte[0];
     List<String> changes = new ArrayList<>();
-    Optional<KeyRing> found = open(present, own);
+    boolean usesFile = place.passwords().areInFile();
+    Optional<KeyRing> found = open(present, own, place);
     if (found.isEmpty()) {
-      AtomicFile.writePrivate(passwordFile, text(all));
-      found = open(present, all);
-      found.ifPresent(unused -> changes.add("restored its password"));
+      found = open(present, all, place);
+      if (usesFile) {
+        place.passwords().write(all);
+        found.ifPresent(unused -> changes.add("restored its password"));
+      } else if (found.isPresent()) {
+        files.write(RING, file, format(place).seal(found.get(), place.passwords()));
+        changes.add("sealed it under its new password");
+      }
     }
     if (found.isEmpty()) {
-      if (Files.exists(ringFile)) {
-        Path aside = directory.resolve(RING + ".unreadable-" + now.getEpochSecond());
-        AtomicFile.writePrivate(aside, present);
-        changes.add("no password opens the ring that was there; it is now " + aside);
+      byte[] restored = usesFile ? sealed : format(place).seal(ring, place.passwords());
+      if (file.isPresent()) {
+        String aside = RING + ".unreadable-" + now.getEpochSecond();
+        files.write(aside, Optional.empty(), present);
+        changes.add(
+            "no password opens the ring that was there; it is now %s/%s".formatted(place, aside));
       }
-      AtomicFile.writePrivate(ringFile, sealed);
+      files.write(RING, file, restored);
       changes.add("restored");
       return new Restored(changes, List.of());
     }
     KeyRingMerge merge = new KeyRingMerge(found.get(), ring);
     if (!merge.added().isEmpty()) {
-      try {
-        new KeyRingDirectory(directory, new SecureRandom())
-            .change(newest -> new KeyRingMerge(newest, ring).result());
-      } catch (KmsException e) {
-        throw new IOException(e.getMessage(), e);
-      }
+      new StoredRing(place, new SecureRandom())
+          .change(newest -> new KeyRingMerge(newest, ring).result());
       changes.add("brought back " + String.join(", ", merge.added()));
     }
     return new Restored(changes, merge.problems());
   }
 
-  private static Optional<KeyRing> open(byte[] sealed, List<String> passwords) throws IOException {
+  private static List<String> passwordsFor(byte[] sealed, KeyRingPlace place) throws IOException {
+    return OuterKey.hasSealed(sealed) ? List.of() : place.passwords().found();
+  }
+
+  private static KeyRingFile format(KeyRingPlace place) {
+    return new KeyRingFile(place.outer(), new SecureRandom());
+  }
+
+  private static Optional<KeyRing> open(byte[] sealed, List<String> passwords, KeyRingPlace place)
+      throws IOException, KmsException {
     try {
-      return Optional.of(
-          new KeyRingFile(Path.of(RING), passwords, new SecureRandom()).parse(sealed));
+      return Optional.of(format(place).open(sealed, passwords));
     } catch (GeneralSecurityException e) {
       return Optional.empty();
     }
@@ -157,17 +201,5 @@ public final class KeyRingCopy {
   /** A damaged file has lines with control characters, or with bytes that are no text. */
   private static boolean isPassword(String line) {
     return line.chars().noneMatch(c -> Character.isISOControl(c) || c == 0xFFFD);
-  }
-
-  private static List<String> lines(byte[] file) {
-    return new String(file, StandardCharsets.UTF_8)
-        .lines()
-        .map(String::strip)
-        .filter(line -> !line.isEmpty())
-        .toList();
-  }
-
-  private static byte[] text(List<String> lines) {
-    return (String.join("\n", lines) + "\n").getBytes(StandardCharsets.UTF_8);
   }
 }

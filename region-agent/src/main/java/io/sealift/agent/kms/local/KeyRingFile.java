@@ -1,12 +1,13 @@
 package io.sealift.agent.kms.local;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.kms.OuterKey;
 import io.sealift.cipher.PasswordSeal;
-import io.sealift.file.AtomicFile;
 import io.sealift.protocol.StrictJson;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Arrays;
@@ -15,47 +16,51 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file of a key ring: JSON, encrypted by a {@link PasswordSeal}. The first of the directory's
- * passwords seals the file. The file may still be under one of the others. For one thread at a
- * time.
+ * The format of a key ring: JSON, encrypted by a {@link PasswordSeal}. With an outer key, the
+ * password is random, and the file starts with a line that holds it, encrypted by that key.
+ *
+ * <p>Remembers the last seal, because deriving it is slow. For one thread at a time, except {@link
+ * #outerProblem}.
  */
 final class KeyRingFile {
   static final int MAX_KEYS = 10_000;
 
-  private static final int MAX_LENGTH = 128 << 20;
+  private static final int MAX_LINE_BYTES = 1024;
+  private static final byte[] CONTEXT = "sealift/1/key-ring".getBytes(StandardCharsets.US_ASCII);
   private static final JsonMapper JSON = StrictJson.mapper();
 
-  private final Path file;
-  private final SecureRandom random;
-  private List<String> passwords;
-  private @Nullable PasswordSeal newest;
+  private record OuterPassword(String line, String password) {}
 
-  KeyRingFile(Path file, List<String> passwords, SecureRandom random) {
-    this.file = file;
-    this.passwords = List.copyOf(passwords);
+  private final Optional<OuterKey> outer;
+  private final SecureRandom random;
+  private @Nullable PasswordSeal newest;
+  private volatile @Nullable OuterPassword outerPassword;
+
+  KeyRingFile(Optional<OuterKey> outer, SecureRandom random) {
+    this.outer = outer;
     this.random = random;
   }
 
-  /** Uses these passwords from now on. The first one seals the next file. */
-  void use(List<String> others) {
-    passwords = List.copyOf(others);
+  /** Whether the last file that was opened or sealed has this password. */
+  boolean isUnder(String password) {
+    return newest != null && newest.isUnder(password);
   }
 
-  /** Whether the file, when it was last read, was sealed under another password than the first. */
-  boolean isUnderOldPassword() {
-    return newest != null && !newest.isUnder(passwords.get(0));
+  /** Returns why the outer key would not open the ring at the next start. */
+  Optional<String> outerProblem() {
+    OuterPassword known = outerPassword;
+    return known == null ? Optional.empty() : outer.orElseThrow().problem(known.line(), CONTEXT);
   }
 
-  KeyRing load() throws IOException, GeneralSecurityException {
-    if (Files.size(file) > MAX_LENGTH) {
-      throw new IOException("key ring is too long");
-    }
-    return parse(Files.readAllBytes(file));
-  }
-
-  /** Opens the content of a key ring's file. */
-  KeyRing parse(byte[] sealed) throws IOException, GeneralSecurityException {
-    byte[] plain = open(sealed);
+  /**
+   * Opens a file. One with an outer key needs no passwords.
+   *
+   * @throws GeneralSecurityException if the file is damaged, or has another password or outer key
+   * @throws KmsException in an outage of the outer key
+   */
+  KeyRing open(byte[] file, List<String> passwords)
+      throws IOException, GeneralSecurityException, KmsException {
+    byte[] plain = OuterKey.hasSealed(file) ? decryptWithOuterKey(file) : decrypt(file, passwords);
     try {
       return JSON.readValue(plain, KeyRing.class);
     } finally {
@@ -63,7 +68,35 @@ final class KeyRingFile {
     }
   }
 
-  private byte[] open(byte[] sealed) throws GeneralSecurityException {
+  private byte[] decryptWithOuterKey(byte[] file)
+      throws IOException, GeneralSecurityException, KmsException {
+    OuterKey key =
+        outer.orElseThrow(
+            () ->
+                new IOException(
+                    "Vault protects it: set keys.outer = vault and the region's keys.vault"
+                        + " settings"));
+    String start =
+        new String(file, 0, Math.min(file.length, MAX_LINE_BYTES), StandardCharsets.US_ASCII);
+    String line = start.substring(0, Math.max(0, start.indexOf('\n')));
+    OuterPassword known = outerPassword;
+    if (known == null || !known.line().equals(line)) {
+      try {
+        known =
+            new OuterPassword(line, new String(key.open(line, CONTEXT), StandardCharsets.US_ASCII));
+      } catch (KmsException e) {
+        if (e.isOutage()) {
+          throw e;
+        }
+        throw new GeneralSecurityException(e.getMessage(), e);
+      }
+      outerPassword = known;
+    }
+    return decrypt(
+        Arrays.copyOfRange(file, line.length() + 1, file.length), List.of(known.password()));
+  }
+
+  private byte[] decrypt(byte[] sealed, List<String> passwords) throws GeneralSecurityException {
     Optional<byte[]> opened =
         newest != null && passwords.stream().anyMatch(newest::isUnder)
             ? newest.open(sealed)
@@ -75,21 +108,39 @@ final class KeyRingFile {
         newest = seal.orElseThrow();
       }
     }
-    return opened.orElseThrow(() -> new GeneralSecurityException("no password opens it"));
+    return opened.orElseThrow(
+        () -> new GeneralSecurityException("the password is wrong, or the file is damaged"));
   }
 
-  /** Replaces the file. The caller must hold the directory's lock. */
-  void save(KeyRing ring) throws IOException {
+  /** Returns the file of a ring, under the outer key or else under the first password. */
+  byte[] seal(KeyRing ring, RingPasswords passwords) throws IOException, KmsException {
+    if (outer.isEmpty()) {
+      return encrypt(ring, passwords.all().get(0));
+    }
+    OuterPassword known = outerPassword;
+    if (known == null) {
+      String password = RingPasswords.draw(random);
+      known =
+          new OuterPassword(
+              outer.get().seal(password.getBytes(StandardCharsets.US_ASCII), CONTEXT), password);
+      outerPassword = known;
+    }
+    ByteArrayOutputStream file = new ByteArrayOutputStream();
+    file.writeBytes(RingPasswords.text(List.of(known.line())));
+    file.writeBytes(encrypt(ring, known.password()));
+    return file.toByteArray();
+  }
+
+  private byte[] encrypt(KeyRing ring, String password) throws IOException {
     if (ring.keys().size() > MAX_KEYS) {
       throw new IOException("key ring is full: %d keys".formatted(MAX_KEYS));
     }
-    PasswordSeal seal = newest;
-    if (seal == null || isUnderOldPassword()) {
-      seal = PasswordSeal.draw(passwords.get(0), random);
+    if (newest == null || !newest.isUnder(password)) {
+      newest = PasswordSeal.draw(password, random);
     }
     byte[] plain = JSON.writeValueAsBytes(ring);
-    AtomicFile.writePrivate(file, seal.seal(plain, random));
+    byte[] sealed = newest.seal(plain, random);
     Arrays.fill(plain, (byte) 0);
-    newest = seal;
+    return sealed;
   }
 }

@@ -16,7 +16,7 @@ final class KeyRingMerge {
     result = ring;
     if (!ring.ringId().equals(backup.ringId())) {
       problems.add(
-          "the directory holds another key ring, which was kept: newer images may need it. Only if"
+          "there is another key ring, which was kept: newer images may need it. Only if"
               + " sealift status shows the ring as missing, move it away and restore again");
       return;
     }

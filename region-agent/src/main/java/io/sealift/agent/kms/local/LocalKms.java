@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The key service of one region, in a directory that all its agents share. Safe for use by many
+ * The key service of one region, with a key ring that all its agents share. Safe for use by many
  * threads, and by many processes on one machine or on a file system with working locks.
  */
 public final class LocalKms implements Kms {
@@ -176,7 +176,7 @@ public final class LocalKms implements Kms {
   @Override
   public boolean isUsable(KeyId keyId, int version) {
     try {
-      KeyRing.Entry entry = keyRing.current().require(keyId);
+      KeyRing.Entry entry = keyRing.recent().require(keyId);
       entry.key().requireEnabled();
       return entry.has(version);
     } catch (KmsException e) {

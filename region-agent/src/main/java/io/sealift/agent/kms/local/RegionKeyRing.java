@@ -1,6 +1,7 @@
 package io.sealift.agent.kms.local;
 
 import io.sealift.agent.envelope.DataKey;
+import io.sealift.agent.kms.Kms;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.IdSource;
@@ -11,13 +12,14 @@ import io.sealift.copy.RegionId;
 import io.sealift.protocol.BackupCoverage;
 import io.sealift.protocol.DirectiveMessage.KeyRingAccepted;
 import io.sealift.protocol.KeyRingFindings;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The key ring of a region, kept in step with the journal. It refuses another ring, takes over the
@@ -27,12 +29,13 @@ import java.util.stream.Stream;
  * <p>Safe for use by many threads and processes.
  */
 public final class RegionKeyRing {
-  private final Path path;
-  private final KeyRingDirectory directory;
+  private final KeyRingPlace place;
+  private final StoredRing stored;
   private final KnownKeys known;
   private final InstantSource clock;
   private final InstantSource certain;
   private final SecureRandom random;
+  private volatile @Nullable ExpectedRing readAfter;
 
   /**
    * Reads and creates nothing yet.
@@ -41,25 +44,44 @@ public final class RegionKeyRing {
    *     destroyed key is lost, with everything that was sealed under it
    */
   public RegionKeyRing(
-      Path directory,
+      KeyRingPlace place,
       KnownKeys known,
       InstantSource clock,
       InstantSource certain,
       SecureRandom random) {
-    this.path = directory;
-    this.directory = new KeyRingDirectory(directory, random);
+    this.place = place;
+    this.stored = new StoredRing(place, random);
     this.known = known;
     this.clock = clock;
     this.certain = certain;
     this.random = random;
   }
 
-  /** Whether the directory contains a ring file. */
-  public boolean isThere() {
-    return KeyRingDirectory.isThere(path);
+  public KeyRingPlace place() {
+    return place;
   }
 
-  /** Creates a ring with a new id and the region's two own keys, unless the directory has one. */
+  /** Returns a key service for this ring, with the outer key if the region has one. */
+  public Kms keyService() {
+    return place.protect(new LocalKms(this, clock, random));
+  }
+
+  /** Whether the place contains a ring file. */
+  public boolean isThere() throws KmsException {
+    return stored.isThere();
+  }
+
+  /** Moves the region's ring from the directory into the bucket, if that is its place. */
+  public void moveIn() throws KmsException {
+    stored.moveIn(region(), known.ring().ringId());
+  }
+
+  /** Returns why the outer key does not work. Calls it at most once a minute while it does. */
+  public Optional<String> outerProblem() {
+    return stored.outerProblem();
+  }
+
+  /** Creates a ring with a new id and the region's two own keys, unless there is one. */
   public void create(IdSource ids) throws KmsException {
     List<KeyRing.Entry> own =
         Stream.of(KeyReference.STORAGE, KeyReference.SERVICE)
@@ -68,7 +90,7 @@ public final class RegionKeyRing {
                     LocalKey.ofRegion(new KeyId(KeyId.PREFIX + ids.next()), alias, clock.instant()))
             .map(key -> new KeyRing.Entry(key, List.of(newMaterial())))
             .toList();
-    directory.create(
+    stored.create(
         new KeyRing(new KeyRingId(KeyRingId.PREFIX + ids.next()), region(), own, List.of()));
   }
 
@@ -81,8 +103,8 @@ public final class RegionKeyRing {
    */
   public KeyRingFindings check() throws KmsException {
     ExpectedRing expected = known.expected();
-    KeyRing ring = ofRegion(directory.read());
-    return expected.findings(expected.accepts(ring) ? current() : ring);
+    KeyRing ring = ofRegion(readAfter(expected));
+    return expected.findings(expected.accepts(ring) ? settled(expected, ring) : ring);
   }
 
   /**
@@ -91,22 +113,38 @@ public final class RegionKeyRing {
    * @throws KmsException if there is no ring, or no password opens it
    */
   public BackupCoverage backup() throws KmsException {
-    return BackupNote.coverage(path, directory.read());
+    return BackupNote.coverage(place.files(), stored.recent());
   }
 
   /** Returns the region's ring, after the changes that are due. */
   KeyRing current() throws KmsException {
     ExpectedRing expected = known.expected();
-    KeyRing ring = directory.current();
-    return due(expected, ring).equals(ring) ? ring : change(same -> same);
+    return settled(expected, stored.read());
+  }
+
+  /** The same for frequent calls. It may lack changes that the journal does not know yet. */
+  KeyRing recent() throws KmsException {
+    ExpectedRing expected = known.expected();
+    return settled(expected, readAfter(expected));
+  }
+
+  /** A ring that was read before the directives would look outdated. */
+  private KeyRing readAfter(ExpectedRing expected) throws KmsException {
+    KeyRing ring = Objects.equals(expected, readAfter) ? stored.recent() : stored.read();
+    readAfter = expected;
+    return ring;
+  }
+
+  private KeyRing settled(ExpectedRing expected, KeyRing ring) throws KmsException {
+    return due(expected, ring).equals(ring) && !stored.hasOldSeal() ? ring : change(same -> same);
   }
 
   /**
    * Changes the newest ring. On return, the change is durable and all agents of the region see it.
    */
-  KeyRing change(KeyRingDirectory.Change change) throws KmsException {
+  KeyRing change(StoredRing.Change change) throws KmsException {
     ExpectedRing expected = known.expected();
-    return directory.change(
+    return stored.change(
         newest -> {
           KeyRing before = due(expected, newest);
           KeyRing after = change.apply(before);
@@ -130,7 +168,7 @@ public final class RegionKeyRing {
    */
   void requireWhole(KeyId keyId) throws KmsException {
     ExpectedRing expected = known.expected();
-    if (expected.missing(directory.read()).stream().anyMatch(key -> key.keyId().equals(keyId))) {
+    if (expected.missing(readAfter(expected)).stream().anyMatch(key -> key.keyId().equals(keyId))) {
       throw outdated();
     }
   }
@@ -149,7 +187,7 @@ public final class RegionKeyRing {
     if (!expected.accepts(ofRegion(found))) {
       throw new KmsException(
           FailureCode.KEY_SERVICE_UNAVAILABLE,
-          "%s does not hold the key ring of region %s".formatted(path, region()));
+          "%s does not hold the key ring of region %s".formatted(place, region()));
     }
     KeyRing ring = expected.withoutExpired(expected.withStates(found), certain.instant());
     if (!expected.missing(ring).isEmpty() || !expected.accepted().mayRotate()) {
@@ -170,7 +208,7 @@ public final class RegionKeyRing {
       throw new KmsException(
           FailureCode.KEY_SERVICE_UNAVAILABLE,
           "cannot open key ring %s: it belongs to region %s, not %s"
-              .formatted(path, ring.region(), region()));
+              .formatted(place, ring.region(), region()));
     }
     return ring;
   }

@@ -33,11 +33,11 @@ class KeyRingCopyTest {
 
   @TempDir private Path home;
   private final SecureRandom random = new SecureRandom();
-  private KeyRingDirectory directory;
+  private StoredRing directory;
 
   @BeforeEach
   void aRingWithOneKey() throws KmsException {
-    directory = new KeyRingDirectory(home, random);
+    directory = new StoredRing(place(), random);
     directory.create(new KeyRing(new KeyRingId("kr-1"), REGION, List.of(entry(KEY)), List.of()));
   }
 
@@ -62,7 +62,7 @@ class KeyRingCopyTest {
     for (Map.Entry<String, byte[]> file : copy.files().entrySet()) {
       AtomicFile.writePrivate(home.resolve(file.getKey()), file.getValue());
     }
-    directory = new KeyRingDirectory(home, random);
+    directory = new StoredRing(place(), random);
   }
 
   private byte[] file() throws IOException {
@@ -71,21 +71,21 @@ class KeyRingCopyTest {
 
   @Test
   void aNewerRingIsNotTouchedAndADestroyedKeyStaysDestroyed() throws Exception {
-    KeyRingCopy backup = KeyRingCopy.read(home);
+    KeyRingCopy backup = KeyRingCopy.read(place());
     directory.change(ring -> ring.with(entry(LATER)).destroying(KEY));
     byte[] newer = file();
 
-    assertThat(backup.restoreTo(home, NOW))
+    assertThat(backup.restoreTo(place(), NOW))
         .isEqualTo(new KeyRingCopy.Restored(List.of(), List.of()));
     assertThat(file()).isEqualTo(newer);
   }
 
   @Test
   void anOlderRingGetsTheMissingKeysAndVersionsAndKeepsItsOwnChanges() throws Exception {
-    KeyRingCopy older = KeyRingCopy.read(home);
+    KeyRingCopy older = KeyRingCopy.read(place());
     rotate();
     KeyRing newest = directory.change(ring -> ring.with(entry(LATER)));
-    KeyRingCopy backup = KeyRingCopy.read(home);
+    KeyRingCopy backup = KeyRingCopy.read(place());
     putBack(older);
     directory.change(
         ring ->
@@ -94,28 +94,28 @@ class KeyRingCopyTest {
                     ring.require(KEY).key().disabled().changedBy(new TaskId("t-1")),
                     ring.require(KEY).material())));
 
-    assertThat(backup.restoreTo(home, NOW).changes())
+    assertThat(backup.restoreTo(place(), NOW).changes())
         .containsExactly("brought back version 2 of key key-a, key key-b");
 
-    KeyRing restored = new KeyRingDirectory(home, random).read();
+    KeyRing restored = new StoredRing(place(), random).read();
     assertThat(restored.keys())
         .extracting(KeyRing.Entry::material)
         .usingRecursiveComparison()
         .isEqualTo(newest.keys().stream().map(KeyRing.Entry::material).toList());
     assertThat(restored.require(KEY).key().state()).isEqualTo(KeyState.DISABLED);
-    assertThat(backup.restoreTo(home, NOW).changes()).isEmpty();
+    assertThat(backup.restoreTo(place(), NOW).changes()).isEmpty();
   }
 
   @Test
   void aVersionThatDiffersIsKeptAndNamed() throws Exception {
-    KeyRingCopy older = KeyRingCopy.read(home);
+    KeyRingCopy older = KeyRingCopy.read(place());
     rotate();
-    KeyRingCopy backup = KeyRingCopy.read(home);
+    KeyRingCopy backup = KeyRingCopy.read(place());
     putBack(older);
     rotate();
     byte[] forked = file();
 
-    assertThat(backup.restoreTo(home, NOW).problems())
+    assertThat(backup.restoreTo(place(), NOW).problems())
         .singleElement()
         .asString()
         .startsWith("version 2 of key key-a differs");
@@ -124,43 +124,49 @@ class KeyRingCopyTest {
 
   @Test
   void aLostPasswordComesBackForTheNewerRing() throws Exception {
-    KeyRingCopy backup = KeyRingCopy.read(home);
+    KeyRingCopy backup = KeyRingCopy.read(place());
     rotate();
     Files.delete(home.resolve("password"));
 
-    assertThat(backup.restoreTo(home, NOW).changes()).containsExactly("restored its password");
-    assertThat(KeyRingCopy.read(home).keys())
+    assertThat(backup.restoreTo(place(), NOW).changes()).containsExactly("restored its password");
+    assertThat(KeyRingCopy.read(place()).keys())
         .extracting(KeyDescription::version)
         .containsExactly(2);
   }
 
   @Test
   void aRingThatDoesNotOpenIsKeptBesideTheRestoredOne() throws Exception {
-    KeyRingCopy backup = KeyRingCopy.read(home);
+    KeyRingCopy backup = KeyRingCopy.read(place());
     Files.writeString(home.resolve("keys.sealed"), "damaged");
 
-    assertThat(backup.restoreTo(home, NOW).changes()).endsWith("restored");
+    assertThat(backup.restoreTo(place(), NOW).changes()).endsWith("restored");
     assertThat(home.resolve("keys.sealed.unreadable-" + NOW.getEpochSecond()))
         .hasContent("damaged");
-    assertThat(KeyRingCopy.read(home).keys()).isEqualTo(backup.keys());
+    assertThat(KeyRingCopy.read(place()).keys()).isEqualTo(backup.keys());
   }
 
   @Test
   void aNewVersionOrKeyIsUnsavedUntilTheNextBackup() throws Exception {
-    assertThat(BackupNote.coverage(home, directory.read()))
+    assertThat(BackupNote.coverage(place().files(), directory.read()))
         .isEqualTo(new BackupCoverage(Optional.empty(), 1));
-    KeyRingCopy.read(home).noteBackup(home, NOW);
-    assertThat(BackupNote.coverage(home, directory.read()))
+    KeyRingCopy.read(place()).noteBackup(place(), NOW);
+    assertThat(BackupNote.coverage(place().files(), directory.read()))
         .isEqualTo(new BackupCoverage(Optional.of(NOW), 0));
 
     rotate();
     KeyRing ring = directory.change(newest -> newest.with(entry(LATER)));
 
-    assertThat(BackupNote.coverage(home, ring)).isEqualTo(new BackupCoverage(Optional.of(NOW), 2));
+    assertThat(BackupNote.coverage(place().files(), ring))
+        .isEqualTo(new BackupCoverage(Optional.of(NOW), 2));
     assertThat(
             BackupNote.coverage(
-                    home, new KeyRing(new KeyRingId("kr-2"), REGION, ring.keys(), List.of()))
+                    place().files(),
+                    new KeyRing(new KeyRingId("kr-2"), REGION, ring.keys(), List.of()))
                 .lastAt())
         .isEmpty();
+  }
+
+  private KeyRingPlace place() {
+    return KeyRingPlace.in(home);
   }
 }

@@ -62,7 +62,7 @@ class RegionKeyRingTest {
   void aRingWithOneCustomerKey() throws KmsException {
     ring =
         new RegionKeyRing(
-            home,
+            KeyRingPlace.in(home),
             known,
             clock,
             () -> clock.instant().isBefore(latest) ? clock.instant() : latest,
@@ -195,7 +195,8 @@ class RegionKeyRingTest {
   @Test
   void aRingServesNothingBeforeACoordinatorHasNamedIt() {
     RegionKeyRing early =
-        new RegionKeyRing(home, new KnownKeys(REGION), clock, clock, new SecureRandom());
+        new RegionKeyRing(
+            KeyRingPlace.in(home), new KnownKeys(REGION), clock, clock, new SecureRandom());
 
     assertRefused(
         new LocalKms(early, clock, new SecureRandom())::list, "does not hold the key ring");

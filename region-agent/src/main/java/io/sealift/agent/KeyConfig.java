@@ -1,0 +1,152 @@
+package io.sealift.agent;
+
+import io.sealift.agent.kms.local.KeySettings;
+import io.sealift.agent.kms.vault.VaultSettings;
+import io.sealift.config.ConfigKey;
+import io.sealift.config.ConfigType;
+import io.sealift.config.ConfigValues;
+import io.sealift.config.Loopback;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The settings that protect a region's key ring. */
+public final class KeyConfig {
+  private enum Outer {
+    NONE,
+    VAULT
+  }
+
+  private static final String NAME = "\\w[\\w.-]*";
+
+  private static final ConfigKey<Outer> OUTER =
+      ConfigKey.withDefault(
+          "keys.outer",
+          ConfigType.oneOf(Outer.class),
+          "none",
+          "With vault, Vault protects the key ring and each new data key. This cannot be undone.");
+  private static final ConfigKey<URI> URL =
+      ConfigKey.optional(
+          "keys.vault.url", new ConfigType<>("URL", KeyConfig::url), "Address of Vault.");
+  private static final ConfigKey<String> KEY =
+      ConfigKey.optional(
+          "keys.vault.key",
+          matching("MOUNT/NAME", NAME + "(/" + NAME + ")+"),
+          "The region's key in Vault's transit engine, as transit/south.");
+  private static final ConfigKey<Path> TOKEN =
+      ConfigKey.optional(
+          "keys.vault.token.file",
+          ConfigType.PATH,
+          "File with the token for Vault. It is read for each call.");
+  private static final ConfigKey<Path> CA =
+      ConfigKey.optional(
+          "keys.vault.ca",
+          ConfigType.PATH,
+          "Authorities of Vault's certificate, in PEM. Default: those of Java.");
+  private static final ConfigKey<String> NAMESPACE =
+      ConfigKey.optional(
+          "keys.vault.namespace", matching("a name", "[\\w./-]+"), "Namespace in Vault.");
+  private static final ConfigKey<Boolean> CLEAR_TEXT =
+      ConfigKey.withDefault(
+          "keys.vault.clear-text",
+          ConfigType.BOOLEAN,
+          "false",
+          "Allows http to a Vault on another machine. Anyone on that network can read the token.");
+  private static final ConfigKey<Path> FILE =
+      ConfigKey.optional(
+          "keys.password.file",
+          ConfigType.PATH,
+          "File with the key ring's password. It is created with the ring. Default: password in the"
+              + " ring's directory.");
+  private static final ConfigKey<String> CREDENTIAL =
+      ConfigKey.optional(
+          "keys.password.credential",
+          matching("a name", NAME),
+          "A systemd credential with the key ring's password, in place of the file.");
+  private static final ConfigKey<String> COMMAND =
+      ConfigKey.optional(
+          "keys.password.command",
+          ConfigType.TEXT,
+          "A shell command that prints the key ring's password, in place of the file.");
+
+  public static final List<ConfigKey<?>> KEYS =
+      List.of(OUTER, URL, KEY, TOKEN, CA, NAMESPACE, CLEAR_TEXT, FILE, CREDENTIAL, COMMAND);
+
+  private KeyConfig() {}
+
+  /** The {@link ConfigCheck} of these settings. */
+  public static List<String> problems(ConfigValues values) {
+    List<String> problems = new ArrayList<>();
+    Optional<Outer> outer = values.find(OUTER);
+    for (ConfigKey<?> key : List.of(URL, KEY, TOKEN)) {
+      boolean isSet = values.find(key).isPresent();
+      if (outer.equals(Optional.of(isSet ? Outer.NONE : Outer.VAULT))) {
+        problems.add(
+            "%s: %s keys.outer = vault"
+                .formatted(key.name(), isSet ? "needs" : "is required with"));
+      }
+    }
+    if (!values.find(CLEAR_TEXT).orElse(true)
+        && values
+            .find(URL)
+            .filter(url -> url.getScheme().equals("http") && !Loopback.isLoopback(url.getHost()))
+            .isPresent()) {
+      problems.add(
+          "%s: would send the token unencrypted; use https, or set %s = true"
+              .formatted(URL.name(), CLEAR_TEXT.name()));
+    }
+    if (values.find(CREDENTIAL).isPresent() && values.find(COMMAND).isPresent()) {
+      problems.add(
+          "%s: cannot be set together with %s".formatted(COMMAND.name(), CREDENTIAL.name()));
+    }
+    return problems;
+  }
+
+  /**
+   * Returns the settings of the key ring in this directory. The values must have no {@link
+   * #problems}.
+   */
+  public static KeySettings of(Path directory, ConfigValues values) {
+    return new KeySettings(
+        directory,
+        values.find(FILE).orElse(KeySettings.in(directory).passwordFile()),
+        values.find(CREDENTIAL),
+        values.find(COMMAND),
+        values.get(OUTER) == Outer.NONE
+            ? Optional.empty()
+            : Optional.of(
+                new VaultSettings(
+                    values.get(URL),
+                    values.get(KEY),
+                    values.get(TOKEN),
+                    values.find(CA),
+                    values.find(NAMESPACE))));
+  }
+
+  private static ConfigType<String> matching(String form, String pattern) {
+    return new ConfigType<>(
+        form,
+        text -> {
+          if (!text.matches(pattern)) {
+            throw new IllegalArgumentException("must be " + form);
+          }
+          return text;
+        });
+  }
+
+  private static URI url(String text) {
+    String form = "must be like https://vault.example:8200";
+    try {
+      URI url = new URI(text.replaceFirst("/+$", ""));
+      if (!text.matches("https?://[^@?#]+") || url.getHost() == null || url.getPort() > 65_535) {
+        throw new IllegalArgumentException(form);
+      }
+      return url;
+    } catch (URISyntaxException e) {
+      throw new IllegalArgumentException(form, e);
+    }
+  }
+}

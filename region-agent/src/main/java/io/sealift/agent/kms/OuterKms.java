@@ -1,0 +1,161 @@
+package io.sealift.agent.kms;
+
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.LoadingCache;
+import io.sealift.agent.envelope.DataKey;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.KeyId;
+import io.sealift.copy.KeyReference;
+import io.sealift.protocol.KeyDescription;
+import io.sealift.protocol.KeyUse;
+import io.sealift.protocol.TaskMessage;
+import io.sealift.protocol.WrappedKey;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Base64;
+import java.util.List;
+
+/**
+ * Encrypts each result of a key service once more, with an {@link OuterKey}. Blobs from the time
+ * before the outer key still open.
+ *
+ * <p>The inner blob of a data key is kept for a minute. It is no plain key, so a disabled key of
+ * the inner service stops at once. Safe for use by many threads.
+ */
+public final class OuterKms implements Kms {
+  private static final Duration KEPT = Duration.ofMinutes(1);
+  private static final int MAX_BLOBS = 100_000;
+
+  private record Name(String blob, EncryptionContext context) {}
+
+  /** Its lock makes all threads that need one blob share one call. */
+  private final class InnerBlob {
+    private String blob = "";
+    private Instant until = Instant.MIN;
+
+    synchronized void keep(String opened) {
+      blob = opened;
+      until = clock.instant().plus(KEPT);
+    }
+
+    synchronized String get(Name name) throws KmsException {
+      // In an outage, all keys stop together. Else a copy would go on without its older version.
+      if (outer.isAway() || !clock.instant().isBefore(until)) {
+        keep(opened(name.blob(), name.context().canonicalBytes()));
+      }
+      return blob;
+    }
+  }
+
+  private final Kms inner;
+  private final OuterKey outer;
+  private final InstantSource clock;
+  private final LoadingCache<Name, InnerBlob> blobs =
+      Caffeine.newBuilder()
+          .maximumSize(MAX_BLOBS)
+          .expireAfterAccess(KEPT)
+          .executor(Runnable::run)
+          .build(name -> new InnerBlob());
+
+  /** The clock must not jump. */
+  public OuterKms(Kms inner, OuterKey outer, InstantSource clock) {
+    this.inner = inner;
+    this.outer = outer;
+    this.clock = clock;
+  }
+
+  @Override
+  public DataKeyPair generateDataKey(KeyReference key, AccountId caller, EncryptionContext context)
+      throws KmsException {
+    try (DataKeyPair pair = inner.generateDataKey(key, caller, context)) {
+      WrappedKey twice = wrappedAgain(pair.wrapped(), context);
+      return new DataKeyPair(pair.dataKey().copy().orElseThrow(), twice);
+    }
+  }
+
+  @Override
+  public WrappedKey wrap(
+      KeyReference key, AccountId caller, EncryptionContext context, DataKey dataKey)
+      throws KmsException {
+    return wrappedAgain(inner.wrap(key, caller, context, dataKey), context);
+  }
+
+  private WrappedKey wrappedAgain(WrappedKey once, EncryptionContext context) throws KmsException {
+    String blob = sealed(once.blob(), context.canonicalBytes());
+    blobs.get(new Name(blob, context)).keep(once.blob());
+    return new WrappedKey(once.keyId(), once.keyVersion(), blob);
+  }
+
+  @Override
+  public DataKey unwrap(WrappedKey wrapped, EncryptionContext context) throws KmsException {
+    return inner.unwrap(
+        new WrappedKey(wrapped.keyId(), wrapped.keyVersion(), innerBlob(wrapped, context)),
+        context);
+  }
+
+  @Override
+  public void confirm(WrappedKey wrapped, EncryptionContext context) throws KmsException {
+    innerBlob(wrapped, context);
+  }
+
+  private String innerBlob(WrappedKey wrapped, EncryptionContext context) throws KmsException {
+    Name name = new Name(wrapped.blob(), context);
+    return blobs.get(name).get(name);
+  }
+
+  @Override
+  public KeyUse.Sealed seal(KeyId keyId, AccountId caller, byte[] plain, String context)
+      throws KmsException {
+    KeyUse.Sealed once = inner.seal(keyId, caller, plain, context);
+    return new KeyUse.Sealed(
+        once.keyId(), once.keyVersion(), sealed(once.blob(), ofCaller(context)));
+  }
+
+  @Override
+  public byte[] open(KeyUse.Sealed sealed, AccountId caller, String context) throws KmsException {
+    String blob = opened(sealed.blob(), ofCaller(context));
+    return inner.open(
+        new KeyUse.Sealed(sealed.keyId(), sealed.keyVersion(), blob), caller, context);
+  }
+
+  /** A caller's context never equals that of a data key or of the key ring. */
+  private static byte[] ofCaller(String context) {
+    return ("sealift/1/caller\n" + context).getBytes(StandardCharsets.UTF_8);
+  }
+
+  private String sealed(String blob, byte[] context) throws KmsException {
+    String text = outer.seal(Base64.getDecoder().decode(blob), context);
+    return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.US_ASCII));
+  }
+
+  /** Leaves older and malformed blobs to the inner service. */
+  private String opened(String blob, byte[] context) throws KmsException {
+    byte[] text;
+    try {
+      text = Base64.getDecoder().decode(blob);
+    } catch (IllegalArgumentException e) {
+      return blob;
+    }
+    return OuterKey.hasSealed(text)
+        ? Base64.getEncoder()
+            .encodeToString(outer.open(new String(text, StandardCharsets.US_ASCII), context))
+        : blob;
+  }
+
+  @Override
+  public boolean isUsable(KeyId keyId, int version) {
+    return inner.isUsable(keyId, version);
+  }
+
+  @Override
+  public KeyDescription change(TaskMessage.ChangeKey task) throws KmsException {
+    return inner.change(task);
+  }
+
+  @Override
+  public List<KeyDescription> list() throws KmsException {
+    return inner.list();
+  }
+}

@@ -1,0 +1,79 @@
+package io.sealift.agent.kms.local;
+
+import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.store.SharedFiles;
+import io.sealift.agent.store.SharedFiles.Content;
+import io.sealift.agent.store.StoreException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The files of a key ring below {@code keys/} in the region's bucket. This object guards its cache.
+ */
+final class KeyRingBucket implements RingFiles {
+  private static final String PREFIX = "keys/";
+  private static final Duration KEPT = Duration.ofSeconds(30);
+
+  /** Threads that waited for a failed request do not repeat it one after the other. */
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+
+  private record Read(Optional<Content> content, Instant until) {}
+
+  private final SharedFiles files;
+  private final InstantSource clock;
+  private final Map<String, Read> reads = new HashMap<>();
+  private String outage = "";
+  private Instant pausedUntil = Instant.MIN;
+
+  KeyRingBucket(SharedFiles files, InstantSource clock) {
+    this.files = files;
+    this.clock = clock;
+  }
+
+  @Override
+  public synchronized Optional<Content> read(String name) throws KmsException {
+    reads.remove(name);
+    if (clock.instant().isBefore(pausedUntil)) {
+      throw KmsException.outage(outage);
+    }
+    try {
+      Optional<Content> content = files.read(PREFIX + name);
+      reads.put(name, new Read(content, clock.instant().plus(KEPT)));
+      return content;
+    } catch (StoreException e) {
+      throw failed(e);
+    }
+  }
+
+  @Override
+  public synchronized Optional<Content> recent(String name) throws KmsException {
+    Read last = reads.get(name);
+    return last != null && clock.instant().isBefore(last.until()) ? last.content() : read(name);
+  }
+
+  @Override
+  public synchronized boolean replace(String name, Optional<Content> expected, byte[] bytes)
+      throws KmsException {
+    reads.remove(name);
+    try {
+      return files.replace(PREFIX + name, expected.map(Content::version), bytes);
+    } catch (StoreException e) {
+      throw failed(e);
+    }
+  }
+
+  private KmsException failed(StoreException cause) {
+    outage = String.valueOf(cause.getMessage());
+    pausedUntil = clock.instant().plus(PAUSE);
+    return KmsException.outage(outage);
+  }
+
+  @Override
+  public String toString() {
+    return "the bucket's folder keys";
+  }
+}

@@ -1,0 +1,137 @@
+package io.sealift.agent.kms.local;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.sealift.agent.kms.Kms;
+import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.kms.OuterKey;
+import io.sealift.agent.kms.OuterKms;
+import io.sealift.agent.kms.vault.VaultKey;
+import io.sealift.agent.store.SharedFiles;
+import io.sealift.agent.store.StoreException;
+import io.sealift.ticket.SteadyClock;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides where a region's key ring is: in the bucket if the region has both Vault and a bucket
+ * with conditional writes, and else in its directory. Safe for use by many threads.
+ */
+public final class KeyRingPlace {
+  /**
+   * Finds the shared files of the region's store. Empty for a directory, or without conditional
+   * writes.
+   */
+  @FunctionalInterface
+  public interface Store {
+    Optional<SharedFiles> sharedFiles() throws StoreException;
+  }
+
+  private final Store store;
+  private final KeyRingDirectory directory;
+  private final RingPasswords passwords;
+  private final Optional<OuterKey> outer;
+  private final InstantSource clock;
+  private volatile @Nullable RingFiles files;
+
+  /** Reads nothing yet. The clock must not jump. */
+  public KeyRingPlace(
+      KeySettings settings, Store store, MeterRegistry meters, InstantSource clock) {
+    this(
+        store,
+        new KeyRingDirectory(settings.directory()),
+        new RingPasswords(settings),
+        settings.vault().map(vault -> new VaultKey(vault, meters, clock)),
+        clock);
+  }
+
+  private KeyRingPlace(
+      Store store,
+      KeyRingDirectory directory,
+      RingPasswords passwords,
+      Optional<OuterKey> outer,
+      InstantSource clock) {
+    this.store = store;
+    this.directory = directory;
+    this.passwords = passwords;
+    this.outer = outer;
+    this.clock = clock;
+  }
+
+  /** For a command, which has no metrics. */
+  public static KeyRingPlace of(KeySettings settings, Store store) {
+    return new KeyRingPlace(settings, store, new SimpleMeterRegistry(), new SteadyClock());
+  }
+
+  /** A directory that holds the ring and its password. */
+  public static KeyRingPlace in(Path directory) {
+    return of(KeySettings.in(directory), Optional::empty);
+  }
+
+  /**
+   * Whether all agents of the region share the ring through the bucket.
+   *
+   * @throws KmsException in an outage of the bucket
+   */
+  public boolean isInBucket() throws KmsException {
+    return files() instanceof KeyRingBucket;
+  }
+
+  /** Returns the key service with the outer key, if the region has one. */
+  Kms protect(Kms inner) {
+    return outer.<Kms>map(key -> new OuterKms(inner, key, clock)).orElse(inner);
+  }
+
+  synchronized RingFiles files() throws KmsException {
+    RingFiles found = files;
+    if (found == null) {
+      found = find();
+      files = found;
+    }
+    return found;
+  }
+
+  private RingFiles find() throws KmsException {
+    Optional<KeyRingBucket> bucket;
+    try {
+      bucket = store.sharedFiles().map(shared -> new KeyRingBucket(shared, clock));
+    } catch (StoreException e) {
+      throw KmsException.outage(String.valueOf(e.getMessage()));
+    }
+    // An agent that lacks the settings for Vault must be refused, and not use an old local ring.
+    return bucket.isPresent()
+            && (outer.isPresent()
+                || bucket
+                    .get()
+                    .read(RingFiles.RING)
+                    .filter(ring -> OuterKey.hasSealed(ring.bytes()))
+                    .isPresent())
+        ? bucket.get()
+        : directory;
+  }
+
+  /** The ring's place before it moves into the bucket. */
+  KeyRingPlace local() {
+    return new KeyRingPlace(Optional::empty, directory, passwords, outer, clock);
+  }
+
+  KeyRingDirectory directory() {
+    return directory;
+  }
+
+  RingPasswords passwords() {
+    return passwords;
+  }
+
+  Optional<OuterKey> outer() {
+    return outer;
+  }
+
+  @Override
+  public String toString() {
+    return Objects.requireNonNullElse(files, directory).toString();
+  }
+}

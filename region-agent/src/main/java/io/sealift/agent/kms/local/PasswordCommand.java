@@ -1,0 +1,57 @@
+package io.sealift.agent.kms.local;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** Runs a program that prints the key ring's passwords. Its output is never logged. */
+final class PasswordCommand {
+  private static final int PATIENCE_SECONDS = 30;
+
+  private PasswordCommand() {}
+
+  /**
+   * Returns a systemd credential. Outside a service, for example in {@code sudo sealift backup}, it
+   * comes from systemd's own directories.
+   *
+   * @param directory the value of {@code CREDENTIALS_DIRECTORY}
+   */
+  static byte[] credential(String name, Optional<String> directory) throws IOException {
+    Path plain = Path.of(directory.orElse("/etc/credstore"), name);
+    if (Files.isReadable(plain)) {
+      return Files.readAllBytes(plain);
+    }
+    Path encrypted = Path.of("/etc/credstore.encrypted", name);
+    if (Files.isReadable(encrypted)) {
+      return output("systemd-creds", "systemd-creds", "decrypt", encrypted.toString(), "-");
+    }
+    throw new IOException(
+        "the credential %1$s is missing: add LoadCredential=%1$s to the service".formatted(name));
+  }
+
+  /** Returns the standard output, which must fit into a pipe. Errors use the name. */
+  static byte[] output(String name, String... command) throws IOException {
+    Process process =
+        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+    try (InputStream output = process.getInputStream()) {
+      process.getOutputStream().close();
+      if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+        process.descendants().forEach(ProcessHandle::destroyForcibly);
+        throw new IOException("%s did not end within %d s".formatted(name, PATIENCE_SECONDS));
+      }
+      if (process.exitValue() != 0) {
+        throw new IOException("%s ended with exit code %d".formatted(name, process.exitValue()));
+      }
+      // A child of the program may keep the pipe open.
+      return output.readNBytes(output.available());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException(name + " was interrupted", e);
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+}

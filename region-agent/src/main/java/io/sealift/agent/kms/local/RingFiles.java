@@ -1,0 +1,34 @@
+package io.sealift.agent.kms.local;
+
+import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.store.SharedFiles.Content;
+import java.io.IOException;
+import java.util.Optional;
+
+/**
+ * The files of a key ring, in a directory or in a bucket. An outage of the bucket is a {@link
+ * KmsException}. Safe for use by many threads.
+ */
+interface RingFiles {
+  String RING = "keys.sealed";
+
+  /** Returns a file as it is now. The caller must not change the bytes. */
+  Optional<Content> read(String name) throws IOException, KmsException;
+
+  /** The same, but cheap: it may repeat an answer of the last 30 seconds. */
+  default Optional<Content> recent(String name) throws IOException, KmsException {
+    return read(name);
+  }
+
+  /** Writes a file durably. Returns false if it no longer has the expected content. */
+  boolean replace(String name, Optional<Content> expected, byte[] bytes)
+      throws IOException, KmsException;
+
+  /** Replaces a file that has one writer. */
+  default void write(String name, Optional<Content> expected, byte[] bytes)
+      throws IOException, KmsException {
+    if (!replace(name, expected, bytes)) {
+      throw new IOException("another process has changed %s/%s; try again".formatted(this, name));
+    }
+  }
+}

@@ -1,0 +1,209 @@
+package io.sealift.agent.kms.local;
+
+import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.kms.OuterKey;
+import io.sealift.agent.store.SharedFiles.Content;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.KeyRingId;
+import io.sealift.copy.RegionId;
+import io.sealift.schedule.Backoff;
+import io.sealift.schedule.Retries;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads and changes the key ring in its place. Each change starts from the newest ring, and is
+ * repeated if another agent was faster. A ring under an old password is sealed again.
+ *
+ * <p>Safe for use by many threads: this object guards everything that changes.
+ */
+final class StoredRing {
+  private static final Logger LOG = LoggerFactory.getLogger(StoredRing.class);
+  private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+  /** May be called several times for one change. */
+  @FunctionalInterface
+  interface Change {
+    KeyRing apply(KeyRing newest) throws KmsException;
+  }
+
+  private record Opened(Content file, List<String> passwords, KeyRing ring, boolean hasOldSeal) {}
+
+  private final KeyRingPlace place;
+  private final KeyRingFile format;
+  private final SecureRandom random;
+  private @Nullable Opened last;
+
+  /** Reads and creates nothing yet. */
+  StoredRing(KeyRingPlace place, SecureRandom random) {
+    this.place = place;
+    this.format = new KeyRingFile(place.outer(), random);
+    this.random = random;
+  }
+
+  boolean isThere() throws KmsException {
+    try {
+      return place.files().recent(RingFiles.RING).isPresent()
+          || place.files().read(RingFiles.RING).isPresent();
+    } catch (IOException e) {
+      throw unavailable(e);
+    }
+  }
+
+  /** Creates this ring and its password, unless they exist. */
+  synchronized void create(KeyRing first) throws KmsException {
+    try {
+      if (!isThere()) {
+        place.passwords().create(random);
+        place
+            .files()
+            .replace(RingFiles.RING, Optional.empty(), format.seal(first, place.passwords()));
+      }
+    } catch (IOException e) {
+      throw unavailable(e);
+    }
+  }
+
+  /** Returns the ring that is in the file now. Writes nothing. */
+  synchronized KeyRing read() throws KmsException {
+    try {
+      return open(place.files().read(RingFiles.RING)).ring();
+    } catch (IOException e) {
+      throw unavailable(e);
+    }
+  }
+
+  /** The same for frequent calls: see {@link RingFiles#recent}. */
+  synchronized KeyRing recent() throws KmsException {
+    try {
+      return open(place.files().recent(RingFiles.RING)).ring();
+    } catch (IOException e) {
+      throw unavailable(e);
+    }
+  }
+
+  /** Whether the next change will seal the ring under a new password, or under the outer key. */
+  synchronized boolean hasOldSeal() {
+    return last != null && last.hasOldSeal();
+  }
+
+  Optional<String> outerProblem() {
+    return format.outerProblem();
+  }
+
+  /** Changes the ring. On return, the change is durable. */
+  synchronized KeyRing change(Change change) throws KmsException {
+    try {
+      for (Retries retries = new Retries(Backoff.NEARBY, PATIENCE);
+          !retries.isOver();
+          retries.pause()) {
+        Opened newest = open(place.files().read(RingFiles.RING));
+        KeyRing changed = change.apply(newest.ring());
+        if ((changed.equals(newest.ring()) && !newest.hasOldSeal()) || replace(newest, changed)) {
+          return changed;
+        }
+      }
+      throw KmsException.outage("cannot change the key ring: other agents keep changing it");
+    } catch (IOException e) {
+      throw unavailable(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw KmsException.outage("cannot change the key ring: interrupted");
+    }
+  }
+
+  private boolean replace(Opened old, KeyRing changed) throws IOException, KmsException {
+    byte[] sealed = format.seal(changed, place.passwords());
+    if (!place.files().replace(RingFiles.RING, Optional.of(old.file()), sealed)) {
+      return false;
+    }
+    last = new Opened(new Content(sealed, ""), old.passwords(), changed, false);
+    if (old.hasOldSeal()) {
+      place.passwords().retire();
+      LOG.atInfo()
+          .addKeyValue("region", changed.region())
+          .addKeyValue("file", fileName())
+          .log("key ring sealed under its new password");
+    }
+    return true;
+  }
+
+  /**
+   * Moves the directory's ring into the bucket, if that is its place. A ring that is already there
+   * only gains the keys that it lacks.
+   *
+   * @param accepted the region's ring, if it has one. Another ring stays in the directory
+   */
+  synchronized void moveIn(RegionId region, Optional<KeyRingId> accepted) throws KmsException {
+    StoredRing local = new StoredRing(place.local(), random);
+    if (!place.isInBucket() || !local.isThere()) {
+      return;
+    }
+    KeyRing own = local.read();
+    if (!own.region().equals(region) || !own.ringId().equals(accepted.orElse(own.ringId()))) {
+      return;
+    }
+    create(own);
+    change(
+        newest -> {
+          KeyRingMerge merge = new KeyRingMerge(newest, own);
+          if (!merge.problems().isEmpty()) {
+            throw new KmsException(
+                FailureCode.KEY_SERVICE_UNAVAILABLE,
+                "%s and %s hold different key rings: move the wrong one away"
+                    .formatted(place.directory(), place));
+          }
+          return merge.result();
+        });
+    try {
+      place.directory().removeRing();
+      place.passwords().retire();
+    } catch (IOException e) {
+      throw local.unavailable(e);
+    }
+    LOG.atInfo().addKeyValue("region", own.region()).log("key ring moved into the bucket");
+  }
+
+  private Opened open(Optional<Content> found) throws IOException, KmsException {
+    Content file = found.orElseThrow(() -> new IOException("the file is missing"));
+    boolean hasOuterKey = OuterKey.hasSealed(file.bytes());
+    List<String> passwords = hasOuterKey ? List.of() : place.passwords().all();
+    if (last != null
+        && last.passwords().equals(passwords)
+        && Arrays.equals(last.file().bytes(), file.bytes())) {
+      last = new Opened(file, passwords, last.ring(), last.hasOldSeal());
+      return last;
+    }
+    try {
+      KeyRing ring = format.open(file.bytes(), passwords);
+      last =
+          new Opened(
+              file,
+              passwords,
+              ring,
+              !hasOuterKey && (place.outer().isPresent() || !format.isUnder(passwords.get(0))));
+      return last;
+    } catch (GeneralSecurityException e) {
+      throw unavailable(e);
+    }
+  }
+
+  private String fileName() {
+    return place + "/" + RingFiles.RING;
+  }
+
+  private KmsException unavailable(Exception cause) {
+    return new KmsException(
+        FailureCode.KEY_SERVICE_UNAVAILABLE,
+        "cannot open key ring %s: %s".formatted(fileName(), cause.getMessage()),
+        cause);
+  }
+}

@@ -1,0 +1,189 @@
+package io.sealift.agent.kms.vault;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
+import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.store.StoreException;
+import io.sealift.protocol.ForeignText;
+import io.sealift.protocol.LimitedBody;
+import io.sealift.protocol.StrictJson;
+import io.sealift.telemetry.MetricNames;
+import io.sealift.tls.TrustedAuthorities;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends requests to Vault. After an outage, it sends none for five seconds, unless the token
+ * changes. Safe for use by many threads.
+ */
+final class VaultClient {
+  static final Duration PAUSE = Duration.ofSeconds(5);
+
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final int MAX_ANSWER_BYTES = 64 << 10;
+  private static final int MAX_TOKEN_BYTES = 8 << 10;
+
+  /** The data of a success, or Vault's reason for refusing the input. */
+  record Answer(String value, Optional<String> refusal) {}
+
+  private record Outage(String reason, String token, Instant until) {}
+
+  private final VaultSettings settings;
+  private final MeterRegistry meters;
+  private final InstantSource clock;
+  private volatile @Nullable Outage outage;
+  private @Nullable HttpClient client;
+
+  VaultClient(VaultSettings settings, MeterRegistry meters, InstantSource clock) {
+    this.settings = settings;
+    this.meters = meters;
+    this.clock = clock;
+  }
+
+  boolean isAway() {
+    return outage != null;
+  }
+
+  /**
+   * Calls an operation of the key, and returns one field of its answer.
+   *
+   * @throws KmsException always an outage
+   */
+  Answer call(String operation, JsonNode body, String field) throws KmsException {
+    String token = token();
+    Outage last = outage;
+    if (last != null && last.token().equals(token) && clock.instant().isBefore(last.until())) {
+      throw KmsException.outage(last.reason());
+    }
+    Timer.Sample sample = Timer.start(meters);
+    String outcome = "unavailable";
+    try {
+      Answer answer = answer(operation, send(operation, body, token), field);
+      outcome = answer.refusal().isEmpty() ? "ok" : "refused";
+      outage = null;
+      return answer;
+    } catch (IOException e) {
+      throw away("Vault at %s %s".formatted(settings.url(), e.getMessage()), token);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw KmsException.outage("the call to Vault was interrupted");
+    } finally {
+      sample.stop(
+          meters.timer(MetricNames.VAULT_CALLS, "operation", operation, "outcome", outcome));
+    }
+  }
+
+  private KmsException away(String reason, String token) {
+    outage = new Outage(reason, token, clock.instant().plus(PAUSE));
+    return KmsException.outage(reason);
+  }
+
+  private String token() throws KmsException {
+    try (InputStream input = Files.newInputStream(settings.tokenFile())) {
+      String token =
+          new String(input.readNBytes(MAX_TOKEN_BYTES), StandardCharsets.US_ASCII).strip();
+      if (!token.matches("\\p{Graph}+")) {
+        throw new IOException("the file must contain one token");
+      }
+      return token;
+    } catch (IOException e) {
+      throw away(
+          "cannot read the token for Vault (keys.vault.token.file): " + StoreException.reason(e),
+          "");
+    }
+  }
+
+  private HttpResponse<String> send(String operation, JsonNode body, String token)
+      throws IOException, InterruptedException {
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(URI.create(settings.url() + "/v1/" + settings.path(operation)))
+            .header("X-Vault-Token", token)
+            .header("X-Vault-Request", "true")
+            .POST(HttpRequest.BodyPublishers.ofString(body.toString()));
+    settings.namespace().ifPresent(name -> request.header("X-Vault-Namespace", name));
+    CompletableFuture<HttpResponse<String>> response =
+        client().sendAsync(request.build(), LimitedBody.text(MAX_ANSWER_BYTES));
+    try {
+      return response.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    } catch (TimeoutException e) {
+      throw new IOException("does not answer within %d s".formatted(PATIENCE.toSeconds()), e);
+    } catch (ExecutionException e) {
+      throw new IOException(
+          e.getCause() instanceof SSLException
+              ? "shows no trusted certificate for its name: check keys.vault.url and keys.vault.ca"
+              : "cannot be reached",
+          e);
+    } finally {
+      response.cancel(true);
+    }
+  }
+
+  private synchronized HttpClient client() throws IOException {
+    if (client == null) {
+      HttpClient.Builder builder =
+          HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(PATIENCE);
+      if (settings.authorities().isPresent()) {
+        try {
+          builder.sslContext(TrustedAuthorities.context(settings.authorities().get()));
+        } catch (IOException e) {
+          throw new IOException("cannot be checked with keys.vault.ca: " + e.getMessage(), e);
+        }
+      }
+      client = builder.build();
+    }
+    return client;
+  }
+
+  /** A proxy may answer too, so a refusal counts only in Vault's own form. */
+  private Answer answer(String operation, HttpResponse<String> response, String field)
+      throws IOException {
+    JsonNode json = json(response.body());
+    String value = json.path("data").path(field).asText("");
+    String error = ForeignText.printable(json.path("errors").path(0).asText("").strip());
+    int status = response.statusCode();
+    if (status == 200 && !value.isEmpty()) {
+      return new Answer(value, Optional.empty());
+    }
+    if (status == 400 && !error.isEmpty()) {
+      return new Answer("", Optional.of(error));
+    }
+    throw new IOException(
+        switch (status) {
+          case 403 ->
+              "refuses the token: it has expired, was revoked, or may not update "
+                  + settings.path(operation);
+          case 404 ->
+              "has no transit engine for %s: check keys.vault.key".formatted(settings.key());
+          default ->
+              error.contains("is sealed")
+                  ? "is sealed"
+                  : "gives no usable answer (status %d) %s".formatted(status, error).strip();
+        });
+  }
+
+  private static JsonNode json(String body) {
+    try {
+      return StrictJson.mapper().readTree(body);
+    } catch (JsonProcessingException e) {
+      return StrictJson.mapper().missingNode();
+    }
+  }
+}

@@ -1,0 +1,150 @@
+package io.sealift.agent.kms.vault;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.kms.OuterKey;
+import io.sealift.copy.FailureCode;
+import io.sealift.protocol.StrictJson;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** A key of Vault's transit engine. It needs only the rights to encrypt and to decrypt. */
+public final class VaultKey implements OuterKey {
+  private static final Pattern FORM = Pattern.compile("vault:v[1-9]\\d{0,8}:([A-Za-z0-9+/=]{40,})");
+  private static final Duration QUIET_CHECKS = Duration.ofMinutes(1);
+
+  /** Other calls show that Vault works, but not that it still opens an old text. */
+  private static final Duration BUSY_CHECKS = Duration.ofMinutes(10);
+
+  private final VaultSettings settings;
+  private final VaultClient client;
+  private final InstantSource clock;
+  private volatile boolean exists;
+  private volatile Instant usedAt = Instant.MIN;
+  private Instant checkedAt;
+  private Optional<String> problem = Optional.empty();
+
+  /** Calls nothing yet. The clock must not jump. */
+  public VaultKey(VaultSettings settings, MeterRegistry meters, InstantSource clock) {
+    this.settings = settings;
+    this.client = new VaultClient(settings, meters, clock);
+    this.clock = clock;
+    this.checkedAt = clock.instant();
+  }
+
+  @Override
+  public String seal(byte[] plain, byte[] context) throws KmsException {
+    requireKey();
+    VaultClient.Answer answer =
+        client.call("encrypt", body("plaintext", base64(plain), context), "ciphertext");
+    if (!isCiphertext(answer.value())) {
+      throw new KmsException(
+          FailureCode.KEY_SERVICE_UNAVAILABLE,
+          "Vault's key %s does not encrypt: %s"
+              .formatted(settings.key(), answer.refusal().orElse("its answer is malformed")));
+    }
+    usedAt = clock.instant();
+    return answer.value();
+  }
+
+  /**
+   * With a wide policy, encrypting with a misspelt name would create a key. Decrypting never does.
+   */
+  private void requireKey() throws KmsException {
+    if (!exists) {
+      decrypt("vault:v1:" + base64(new byte[32]), new byte[1]);
+    }
+    if (!exists) {
+      throw new KmsException(
+          FailureCode.KEY_NOT_FOUND,
+          "Vault at %s has no key %s: check keys.vault.key"
+              .formatted(settings.url(), settings.key()));
+    }
+  }
+
+  @Override
+  public byte[] open(String sealed, byte[] context) throws KmsException {
+    if (!isCiphertext(sealed)) {
+      throw refused("the ciphertext is malformed");
+    }
+    VaultClient.Answer answer = decrypt(sealed, context);
+    if (answer.refusal().isPresent()) {
+      throw refused(answer.refusal().get());
+    }
+    usedAt = clock.instant();
+    return bytes(answer.value())
+        .orElseThrow(() -> KmsException.outage("Vault's answer is malformed"));
+  }
+
+  private VaultClient.Answer decrypt(String sealed, byte[] context) throws KmsException {
+    VaultClient.Answer answer =
+        client.call("decrypt", body("ciphertext", sealed, context), "plaintext");
+    exists = answer.refusal().filter(reason -> reason.contains("key not found")).isEmpty();
+    return answer;
+  }
+
+  private KmsException refused(String reason) {
+    return new KmsException(
+        FailureCode.KEY_NOT_FOUND,
+        "Vault's key %s does not decrypt: %s".formatted(settings.key(), reason));
+  }
+
+  @Override
+  public boolean isAway() {
+    return client.isAway();
+  }
+
+  @Override
+  public synchronized Optional<String> problem(String sealed, byte[] context) {
+    Instant now = clock.instant();
+    boolean isDue =
+        problem.isPresent()
+            ? !now.isBefore(checkedAt.plus(VaultClient.PAUSE))
+            : isAway()
+                || !now.isBefore(usedAt.plus(QUIET_CHECKS))
+                || !now.isBefore(checkedAt.plus(BUSY_CHECKS));
+    if (isDue) {
+      try {
+        Arrays.fill(open(sealed, context), (byte) 0);
+        problem = Optional.empty();
+      } catch (KmsException e) {
+        problem = Optional.of(String.valueOf(e.getMessage()));
+      }
+      checkedAt = clock.instant();
+    }
+    return problem;
+  }
+
+  /** Vault accepts several spellings of one ciphertext. An altered text must not open. */
+  private static boolean isCiphertext(String text) {
+    Matcher form = FORM.matcher(text);
+    return form.matches() && bytes(form.group(1)).isPresent();
+  }
+
+  private static Optional<byte[]> bytes(String text) {
+    try {
+      return Optional.of(Base64.getDecoder().decode(text))
+          .filter(bytes -> base64(bytes).equals(text));
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static JsonNode body(String field, String value, byte[] context) {
+    return StrictJson.mapper()
+        .createObjectNode()
+        .put(field, value)
+        .put("associated_data", base64(context));
+  }
+
+  private static String base64(byte[] bytes) {
+    return Base64.getEncoder().encodeToString(bytes);
+  }
+}

@@ -1,0 +1,35 @@
+package io.sealift.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.sealift.config.ConfigException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class KeyConfigTest {
+  @ParameterizedTest
+  @CsvSource({
+    "keys.outer=vault,keys.vault.token.file: is required with keys.outer = vault",
+    "keys.vault.key=transit/south,keys.vault.key: needs keys.outer = vault",
+    "keys.vault.key=transit/../sys,keys.vault.key: must be MOUNT/NAME",
+    "keys.vault.url=vault:8200,keys.vault.url: must be like",
+    "keys.vault.url=http://vault:8200,keys.vault.url: would send the token unencrypted",
+    "keys.password.command=x keys.password.credential=y,keys.password.command: cannot be set"
+        + " together"
+  })
+  void aMistakeIsNamed(String settings, String problem, @TempDir Path home) throws IOException {
+    Path file = Files.writeString(home.resolve("agent.properties"), settings.replace(' ', '\n'));
+
+    assertThatThrownBy(() -> RegionAgentConfig.read(Optional.of(file), Map.of()))
+        .isInstanceOfSatisfying(
+            ConfigException.class,
+            refusal -> assertThat(refusal.problems()).anyMatch(line -> line.startsWith(problem)));
+  }
+}

@@ -1,0 +1,126 @@
+package io.sealift.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.sealift.agent.kms.ManualTime;
+import io.sealift.agent.kms.local.KeyRingPlace;
+import io.sealift.agent.kms.local.KeySettings;
+import io.sealift.agent.snapshot.CommittedSnapshots;
+import io.sealift.agent.testing.VaultServer;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.KeyReference;
+import io.sealift.copy.SnapshotGeometry;
+import io.sealift.copy.SnapshotId;
+import io.sealift.disk.Disk;
+import io.sealift.protocol.CopyMode;
+import io.sealift.protocol.PreparedSnapshot;
+import io.sealift.protocol.ReportMessage;
+import io.sealift.protocol.SegmentReceipt;
+import io.sealift.protocol.SnapshotPlan;
+import io.sealift.protocol.SourceSnapshot;
+import io.sealift.protocol.TaskMessage;
+import io.sealift.protocol.Transfer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The work of agents while Vault refuses them. */
+class VaultOutageIT {
+  private static final SnapshotGeometry GEOMETRY = new SnapshotGeometry(8192, 4096, 8192);
+  private static final SnapshotId DISK = new SnapshotId("s-1");
+
+  @AutoClose private static VaultServer vault;
+
+  private final ManualTime clock = new ManualTime(Instant.EPOCH);
+  private final byte[] disk = new byte[8192];
+  @AutoClose private TestCluster cluster;
+  private SourceSnapshot source;
+
+  @BeforeAll
+  static void startVault(@TempDir Path directory) throws Exception {
+    vault = VaultServer.start(directory);
+  }
+
+  @BeforeEach
+  void importDisk(@TempDir Path root) throws Exception {
+    cluster = new TestCluster(region("north", root), region("south", root));
+    new SplittableRandom(1).nextBytes(disk);
+    source = cluster.imported(cluster.north, DISK.value(), GEOMETRY, disk);
+  }
+
+  private TestRegion region(String name, Path root) throws Exception {
+    KeySettings keys = vault.keys(name, root.resolve(name + "-keys"));
+    vault.newToken(name);
+    return new TestRegion(
+        name, root, new KeyRingPlace(keys, Optional::empty, new SimpleMeterRegistry(), clock));
+  }
+
+  private void revoke(String region) throws Exception {
+    vault.revoke(region);
+    clock.advance(Duration.ofMinutes(1));
+  }
+
+  private static void assertWaits(ReportMessage report) {
+    assertThat(report)
+        .isInstanceOfSatisfying(
+            ReportMessage.AttemptFailed.class,
+            failed -> {
+              assertThat(failed.code()).isEqualTo(FailureCode.KEY_SERVICE_UNAVAILABLE);
+              assertThat(failed.reason()).contains("refuses the token");
+            });
+  }
+
+  @ParameterizedTest
+  @CsvSource({"north,VERBATIM,PLAIN", "north,RESEALED,COMPACT", "south,VERBATIM,PLAIN"})
+  void aCopyThatHasItsKeysWaits(String region, CopyMode mode, Transfer transfer) throws Exception {
+    TestRegion south = cluster.south;
+    cluster.transfer = transfer;
+    SnapshotPlan plan = new SnapshotPlan(new SnapshotId("s-copy"), GEOMETRY, Optional.of(source));
+    List<String> grants = List.of(cluster.grantTicket(source, south));
+    PreparedSnapshot prepared = cluster.prepare(south, mode, KeyReference.STORAGE, plan, grants);
+    SegmentReceipt receipt =
+        cluster.north.reporter.published(ReportMessage.SegmentSealed.class).get(0).receipt();
+    TaskMessage copy = cluster.copyTask(south, mode, plan, prepared, receipt);
+
+    revoke(region);
+    assertWaits(south.run(copy));
+    assertWaits(south.run(cluster.prepareTask(south, mode, KeyReference.STORAGE, plan, grants)));
+
+    vault.newToken(region);
+    assertThat(south.run(copy)).isInstanceOf(ReportMessage.SegmentSealed.class);
+  }
+
+  @Test
+  void anOpenDiskStopsAndIsNotSuspected() throws Exception {
+    TestRegion north = cluster.north;
+    List<SnapshotId> suspected = new ArrayList<>();
+    CommittedSnapshots snapshots =
+        new CommittedSnapshots(
+            north.region, north.services.store(), north.kms, (id, segment) -> suspected.add(id));
+    assertThat(cluster.exported(north, DISK, GEOMETRY)).isEqualTo(disk);
+    try (Disk open = snapshots.disk(DISK)) {
+      open.read(0, 0, new byte[4096]);
+
+      revoke("north");
+
+      assertThatThrownBy(() -> open.read(0, 1, new byte[4096]))
+          .hasMessageContaining("refuses the token");
+    }
+    assertThat(cluster.download(north, DISK, 0).statusCode()).isEqualTo(403);
+    assertThat(suspected).isEmpty();
+    assertWaits(north.run(new TaskMessage.ReadManifests(cluster.head(north), Optional.empty())));
+  }
+}

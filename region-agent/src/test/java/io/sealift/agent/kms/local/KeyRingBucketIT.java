@@ -1,0 +1,195 @@
+package io.sealift.agent.kms.local;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.sealift.agent.kms.CachedKeys;
+import io.sealift.agent.kms.KeyWrapper;
+import io.sealift.agent.kms.Kms;
+import io.sealift.agent.kms.KmsContract;
+import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.kms.LoneKms;
+import io.sealift.agent.kms.ManualTime;
+import io.sealift.agent.store.StoreException;
+import io.sealift.agent.store.StoreLocation;
+import io.sealift.agent.store.s3.BucketLocation;
+import io.sealift.agent.testing.S3Server;
+import io.sealift.agent.testing.VaultServer;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.KeyId;
+import io.sealift.copy.KeyReference;
+import io.sealift.copy.RandomIdSource;
+import io.sealift.protocol.DirectiveMessage.KeyKnown;
+import io.sealift.protocol.TaskMessage.KeyAction;
+import io.sealift.protocol.WrappedKey;
+import io.sealift.telemetry.MetricNames;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A key ring in a real bucket, under a real Vault. Agents share nothing else. */
+class KeyRingBucketIT extends KmsContract {
+  @AutoClose private static VaultServer vault;
+  @AutoClose private static S3Server s3;
+
+  @TempDir Path home;
+  private final ManualTime clock = new ManualTime(NOW);
+  private final MeterRegistry requests = new SimpleMeterRegistry();
+  @AutoClose private StoreLocation bucket;
+
+  @BeforeAll
+  static void start(@TempDir Path directory) throws Exception {
+    vault = VaultServer.start(directory.resolve("vault"));
+    s3 = S3Server.seaweed(directory.resolve("s3"));
+  }
+
+  @BeforeEach
+  void openBucket() throws StoreException {
+    bucket = new BucketLocation(s3.bucket(UUID.randomUUID().toString()), home, requests);
+  }
+
+  private KeyRingPlace place(String agent) throws IOException, InterruptedException {
+    return new KeyRingPlace(
+        vault.keys("a", home.resolve(agent)),
+        bucket::sharedFiles,
+        new SimpleMeterRegistry(),
+        clock);
+  }
+
+  private Kms agent(KeyRingPlace place) throws KmsException {
+    return LoneKms.ring(place, REGION, clock).keyService();
+  }
+
+  @Override
+  protected Kms kms() {
+    try {
+      return agent(place("one"));
+    } catch (IOException | InterruptedException | KmsException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  private long requests() {
+    return requests.get(MetricNames.S3_REQUESTS).counters().stream()
+        .mapToLong(counter -> (long) counter.count())
+        .sum();
+  }
+
+  @Test
+  void agentsThatStartAndChangeTheRingAtOnceLoseNoKey() throws Exception {
+    List<FutureTask<Kms>> agents = new ArrayList<>();
+    for (String name : List.of("a", "b", "c")) {
+      KeyRingPlace place = place(name);
+      agents.add(
+          new FutureTask<>(
+              () -> {
+                Kms kms = agent(place);
+                for (int key = 0; key < 5; key++) {
+                  create(kms, new KeyId("key-" + name + key), OWNER);
+                }
+                return kms;
+              }));
+    }
+    agents.forEach(agent -> new Thread(agent).start());
+    for (FutureTask<Kms> agent : agents) {
+      agent.get();
+    }
+
+    assertThat(customerKeys(kms())).hasSize(15);
+    assertThat(home.resolve("a")).doesNotExist();
+  }
+
+  @Test
+  void readsCostNoRequestsAndADirectiveShowsTheChangeOfAnotherAgent() throws Exception {
+    Kms other = kms();
+    create(other, KEY, OWNER);
+    KnownKeys known = new KnownKeys(REGION);
+    RegionKeyRing ring = new RegionKeyRing(place("two"), known, clock, clock, new SecureRandom());
+    known.heard(ring.createAlone(new RandomIdSource()));
+    Kms kms = ring.keyService();
+    KeyWrapper keys = new CachedKeys(kms, kms, clock);
+    WrappedKey wrapped = wrapOnce(other, CUSTOMER, OWNER);
+    keys.unwrap(wrapped, CONTEXT).close();
+    long before = requests();
+    for (int read = 0; read < 100; read++) {
+      keys.unwrap(wrapped, CONTEXT).close();
+      ring.check();
+    }
+    assertThat(requests()).isEqualTo(before);
+
+    change(other, KeyAction.ROTATE, OWNER);
+    known.heard(new KeyKnown(change(other, KeyAction.DISABLE, OWNER), List.of(), Optional.empty()));
+
+    assertThat(ring.check().missing()).isEmpty();
+    assertRefused(FailureCode.KEY_DISABLED, () -> keys.unwrap(wrapped, CONTEXT));
+  }
+
+  @Test
+  void aLocalRingMovesInAndAStaleOneNeverWins() throws Exception {
+    KeyRingPlace local = KeyRingPlace.in(home.resolve("one"));
+    WrappedKey older = wrapOnce(agent(local), KeyReference.STORAGE, OWNER);
+    KeyRingCopy stale = KeyRingCopy.read(place("one"));
+    create(kms(), KEY, OWNER);
+
+    assertThat(home.resolve("one").toFile().list()).containsExactly("lock");
+    agent(place("two")).unwrap(older, CONTEXT).close();
+
+    stale.restoreTo(local, NOW);
+    assertThatThrownBy(
+            () -> agent(KeyRingPlace.of(KeySettings.in(home.resolve("one")), bucket::sharedFiles)))
+        .hasMessageContaining("set keys.outer = vault");
+    assertThat(customerKeys(kms())).hasSize(1);
+
+    agent(local);
+    assertThatThrownBy(() -> agent(place("one"))).hasMessageContaining("hold different key rings");
+    assertThat(home.resolve("one/keys.sealed")).exists();
+  }
+
+  @Test
+  void theBucketsFileOpensInADirectory() throws Exception {
+    WrappedKey wrapped = wrapOnce(kms(), KeyReference.STORAGE, OWNER);
+    Files.write(
+        home.resolve("keys.sealed"),
+        bucket.sharedFiles().orElseThrow().read("keys/keys.sealed").orElseThrow().bytes());
+
+    agent(KeyRingPlace.of(vault.keys("a", home), Optional::empty)).unwrap(wrapped, CONTEXT).close();
+  }
+
+  @Test
+  void aBackupNeedsVaultAndReplacesOnlyADamagedRing() throws Exception {
+    WrappedKey wrapped = wrapOnce(kms(), KeyReference.STORAGE, OWNER);
+    Map<String, byte[]> saved = KeyRingCopy.read(place("one")).files();
+    assertThat(saved).containsOnlyKeys("keys.sealed");
+    assertThatThrownBy(() -> KeyRingCopy.of(saved, KeyRingPlace.in(home)))
+        .hasMessageContaining("Vault protects it");
+    KeyRingCopy backup = KeyRingCopy.of(saved, place("two"));
+
+    vault.seal();
+    try {
+      assertThatThrownBy(() -> backup.restoreTo(place("two"), NOW))
+          .hasMessageEndingWith("is sealed");
+    } finally {
+      vault.unseal();
+    }
+    assertThat(backup.restoreTo(place("two"), NOW).changes()).isEmpty();
+
+    RingFiles files = place("two").files();
+    files.write(RingFiles.RING, files.read(RingFiles.RING), new byte[9]);
+    assertThat(backup.restoreTo(place("two"), NOW).changes()).hasSize(2).endsWith("restored");
+    kms().unwrap(wrapped, CONTEXT).close();
+  }
+}

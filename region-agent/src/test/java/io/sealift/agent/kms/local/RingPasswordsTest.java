@@ -1,0 +1,92 @@
+package io.sealift.agent.kms.local;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.kms.LoneKms;
+import io.sealift.copy.KeyRingId;
+import io.sealift.copy.RegionId;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Passwords that are not beside their ring. */
+class RingPasswordsTest {
+  private static final RegionId REGION = new RegionId("north");
+
+  @TempDir Path home;
+
+  private KeyRingPlace place(Optional<String> command) {
+    return KeyRingPlace.of(
+        new KeySettings(
+            home.resolve("keys"),
+            home.resolve("etc/password"),
+            Optional.empty(),
+            command,
+            Optional.empty()),
+        Optional::empty);
+  }
+
+  private KeyRingId start(Optional<String> command) throws KmsException {
+    return LoneKms.ring(place(command), REGION, Clock.systemUTC()).check().ringId();
+  }
+
+  @Test
+  void aCommandTakesOverFromTheFile() throws Exception {
+    KeyRingId id = start(Optional.empty());
+
+    assertThat(start(Optional.of("echo new"))).isEqualTo(id);
+    assertThatThrownBy(() -> start(Optional.empty())).hasMessageContaining("password is wrong");
+    Files.delete(home.resolve("etc/password"));
+    assertThat(start(Optional.of("echo new"))).isEqualTo(id);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "echo secret; exit 3,ended with exit code 3",
+    "true,is empty",
+    "seq 1000,more than 1024 bytes"
+  })
+  void aBadCommandCreatesNothing(String command, String reason) {
+    assertThatThrownBy(() -> start(Optional.of(command)))
+        .hasMessageEndingWith(reason)
+        .hasMessageNotContaining("secret");
+    assertThat(home).isEmptyDirectory();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true", "false"})
+  void aRestoreUsesTheMachinesNewPasswordAndWritesNone(boolean isRingLost) throws Exception {
+    KeyRingId id = start(Optional.of("echo old"));
+    Map<String, byte[]> saved = KeyRingCopy.read(place(Optional.of("echo old"))).files();
+    if (isRingLost) {
+      Files.delete(home.resolve("keys/keys.sealed"));
+    }
+
+    KeyRingPlace place = place(Optional.of("echo new"));
+    KeyRingCopy.of(saved, place).restoreTo(place, Instant.EPOCH);
+
+    assertThat(start(Optional.of("echo new"))).isEqualTo(id);
+    assertThat(home.toFile().list()).containsExactly("keys");
+    assertThat(home.resolve("keys").toFile().list()).containsOnly("keys.sealed", "lock");
+  }
+
+  @Test
+  void aCredentialComesFromTheDirectoryOfTheService() throws Exception {
+    Optional<String> directory = Optional.of(home.toString());
+    Files.writeString(home.resolve("ring"), "secret");
+
+    assertThat(RingPasswords.lines(PasswordCommand.credential("ring", directory)))
+        .containsExactly("secret");
+    assertThatThrownBy(() -> PasswordCommand.credential("other", directory))
+        .hasMessageContaining("LoadCredential=other");
+  }
+}

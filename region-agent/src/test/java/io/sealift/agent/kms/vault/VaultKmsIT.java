@@ -1,0 +1,163 @@
+package io.sealift.agent.kms.vault;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.sealift.agent.kms.CachedKeys;
+import io.sealift.agent.kms.KeyVersionContract;
+import io.sealift.agent.kms.KeyWrapper;
+import io.sealift.agent.kms.Kms;
+import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.kms.LoneKms;
+import io.sealift.agent.kms.ManualTime;
+import io.sealift.agent.kms.OuterKey;
+import io.sealift.agent.kms.local.KeyRingCopy;
+import io.sealift.agent.kms.local.KeyRingPlace;
+import io.sealift.agent.kms.local.RegionKeyRing;
+import io.sealift.agent.testing.VaultServer;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.KeyReference;
+import io.sealift.protocol.WrappedKey;
+import io.sealift.telemetry.MetricNames;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The contracts of a key service with a real Vault as its outer key, and Vault's faults. */
+class VaultKmsIT extends KeyVersionContract {
+  @AutoClose private static VaultServer vault;
+
+  @TempDir Path home;
+  private final ManualTime clock = new ManualTime(NOW);
+  private final MeterRegistry meters = new SimpleMeterRegistry();
+
+  @BeforeAll
+  static void start(@TempDir Path directory) throws Exception {
+    vault = VaultServer.start(directory);
+  }
+
+  private RegionKeyRing ring(String key) throws IOException, InterruptedException, KmsException {
+    return LoneKms.ring(
+        new KeyRingPlace(vault.keys(key, home), Optional::empty, meters, clock), REGION, clock);
+  }
+
+  private Kms withoutVault() throws KmsException {
+    return LoneKms.ring(KeyRingPlace.in(home), REGION, clock).keyService();
+  }
+
+  @Override
+  protected Kms kms() {
+    try {
+      return ring("contract").keyService();
+    } catch (IOException | InterruptedException | KmsException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  private long calls() {
+    return meters.get(MetricNames.VAULT_CALLS).timers().stream()
+        .mapToLong(timer -> timer.count())
+        .sum();
+  }
+
+  @Test
+  void aDiskCostsOneCallEachMinuteAndSoDoesAnAgentAtRest() throws Exception {
+    RegionKeyRing ring = ring("contract");
+    Kms kms = ring.keyService();
+    KeyWrapper keys = new CachedKeys(kms, kms, clock);
+    long atStart = calls();
+    WrappedKey wrapped = wrapOnce(kms, KeyReference.STORAGE, OWNER);
+    for (int second = 0; second < 600; second++, clock.advance(Duration.ofSeconds(1))) {
+      keys.unwrap(wrapped, CONTEXT).close();
+      keys.uncached().unwrap(wrapped, CONTEXT).close();
+      assertThat(ring.outerProblem()).isEmpty();
+    }
+    assertThat(calls() - atStart).isEqualTo(10);
+
+    for (int second = 0; second < 600; second++, clock.advance(Duration.ofSeconds(1))) {
+      assertThat(ring.outerProblem()).isEmpty();
+    }
+    assertThat(calls() - atStart).isEqualTo(20);
+  }
+
+  @Test
+  void aRevokedTokenStopsACachedKeyUntilTheFileHasANewOne() throws Exception {
+    Kms kms = ring("revoked").keyService();
+    KeyWrapper keys = new CachedKeys(kms, kms, clock);
+    WrappedKey wrapped = wrapOnce(kms, KeyReference.STORAGE, OWNER);
+    keys.unwrap(wrapped, CONTEXT).close();
+
+    vault.revoke("revoked");
+    clock.advance(Duration.ofMinutes(1));
+    long before = calls();
+    for (int read = 0; read < 10; read++) {
+      assertRefused(FailureCode.KEY_SERVICE_UNAVAILABLE, () -> keys.unwrap(wrapped, CONTEXT));
+    }
+    assertThat(calls() - before).isEqualTo(1);
+
+    vault.newToken("revoked");
+    keys.unwrap(wrapped, CONTEXT).close();
+  }
+
+  @Test
+  void olderKeysStillOpenButAnOlderRingOpensNoNewOnes() throws Exception {
+    WrappedKey older = wrapOnce(withoutVault(), KeyReference.STORAGE, OWNER);
+    KeyRingCopy stolen = KeyRingCopy.read(KeyRingPlace.in(home));
+
+    Kms kms = kms();
+    WrappedKey newer = wrapOnce(kms, KeyReference.STORAGE, OWNER);
+
+    kms.unwrap(older, CONTEXT).close();
+    assertThat(older.needsVault()).isFalse();
+    assertThat(newer.needsVault()).isTrue();
+    assertThat(home.resolve("password")).doesNotExist();
+    assertThatThrownBy(this::withoutVault).hasMessageContaining("set keys.outer = vault");
+    KeyRingPlace ofThief = KeyRingPlace.in(home.resolve("thief"));
+    stolen.restoreTo(ofThief, NOW);
+    Kms thief = LoneKms.ring(ofThief, REGION, clock).keyService();
+    assertRefused(FailureCode.KEY_NOT_FOUND, () -> thief.unwrap(newer, CONTEXT));
+  }
+
+  @Test
+  void aMisspeltNameCreatesNoKeyAlsoWithAWidePolicy() throws Exception {
+    Path token = Files.writeString(home.resolve("token"), VaultServer.ROOT_TOKEN);
+    OuterKey key =
+        new VaultKey(
+            new VaultSettings(
+                vault.key("contract").url(),
+                "transit/suoth",
+                token,
+                Optional.empty(),
+                Optional.empty()),
+            meters,
+            clock);
+
+    for (int call = 0; call < 2; call++) {
+      assertThatThrownBy(() -> key.seal(new byte[1], new byte[1]))
+          .hasMessageContaining("has no key transit/suoth");
+    }
+  }
+
+  @Test
+  void aRotationIsHarmlessAndALockedVersionIsShown() throws Exception {
+    RegionKeyRing ring = ring("rotated");
+    WrappedKey wrapped = wrapOnce(ring.keyService(), KeyReference.STORAGE, OWNER);
+    vault.post("transit/keys/rotated/rotate", Map.of());
+    ring.keyService().unwrap(wrapped, CONTEXT).close();
+
+    vault.post("transit/keys/rotated/config", Map.of("min_decryption_version", 2));
+    clock.advance(Duration.ofMinutes(1));
+
+    assertRefused(FailureCode.KEY_NOT_FOUND, () -> ring.keyService().unwrap(wrapped, CONTEXT));
+    assertThat(ring.outerProblem().orElseThrow()).contains("too old");
+  }
+}
