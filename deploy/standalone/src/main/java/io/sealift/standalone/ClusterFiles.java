@@ -32,6 +32,15 @@ public record ClusterFiles(Path root) {
     return region(region).resolve("keyring");
   }
 
+  public SavedRegion saved(RegionId region) {
+    return new SavedRegion(region(region));
+  }
+
+  /** An agent's own files, if the store is a bucket. */
+  Path scratch(RegionId region, int agent) {
+    return region(region).resolve("scratch-" + agent);
+  }
+
   /** The folder for image files to import and export. */
   Path exchange(RegionId region) {
     return region(region).resolve("exchange");

@@ -3,7 +3,6 @@ package io.sealift.standalone;
 import io.sealift.agent.RegionAgent;
 import io.sealift.agent.RegionAgentSettings;
 import io.sealift.agent.kms.KmsException;
-import io.sealift.agent.kms.local.KeySettings;
 import io.sealift.agent.store.StoreException;
 import io.sealift.audit.AuditSettings;
 import io.sealift.coordinator.Coordinator;
@@ -48,13 +47,19 @@ public final class StandaloneCluster implements AutoCloseable {
   private final Consumer<String> notices;
   private final Set<RegionId> stopped = ConcurrentHashMap.newKeySet();
 
-  private StandaloneCluster(ClusterSettings settings, Consumer<String> notices)
+  private StandaloneCluster(
+      ClusterSettings settings, Map<RegionId, StoreChange> changes, Consumer<String> notices)
       throws IOException, InterruptedException, TimeoutException {
     this.notices = notices;
     boolean started = false;
     try {
       directory = opened(ClusterDirectory.open(settings.directory()));
       directory.settle(settings.regions());
+      for (Map.Entry<RegionId, StoreChange> change : changes.entrySet()) {
+        SavedRegion saved = directory.files().saved(change.getKey());
+        saved.save(change.getValue());
+        change.getValue().notice(saved.directory()).ifPresent(notices);
+      }
       kafka =
           settings.kafkaServers().isPresent()
               ? directory.useKafka(settings.kafkaServers().get())
@@ -74,11 +79,13 @@ public final class StandaloneCluster implements AutoCloseable {
    * Starts the cluster, and returns when its API is available. If a region's store or key ring is
    * missing, the region has no agents, and the other regions work without it.
    *
+   * @param changes new settings of regions; the directory remembers them
    * @param notices receives one line when a region has no agents, at the start or later
    */
-  public static StandaloneCluster start(ClusterSettings settings, Consumer<String> notices)
+  public static StandaloneCluster start(
+      ClusterSettings settings, Map<RegionId, StoreChange> changes, Consumer<String> notices)
       throws IOException, InterruptedException, TimeoutException {
-    return new StandaloneCluster(settings, notices);
+    return new StandaloneCluster(settings, changes, notices);
   }
 
   /** The regions that have no agents because their stores or key rings are missing. */
@@ -149,12 +156,20 @@ public final class StandaloneCluster implements AutoCloseable {
 
     List<Runnable> starts = new ArrayList<>();
     for (RegionId region : settings.regions()) {
+      StoreAndKeySettings own = directory.files().saved(region).read();
+      try {
+        // An agent would wait for its servers, and hold up all other regions.
+        own.check(region, settings.agentsPerRegion());
+      } catch (IOException e) {
+        regionStopped(region, e.getMessage() + "; correct this, and start again");
+        continue;
+      }
       for (int number = 1; number <= settings.agentsPerRegion(); number++) {
         int ordinal = number;
         Telemetry telemetry = opened(new Telemetry());
         starts.add(
             () ->
-                startAgent(settings, directory, region, ordinal, telemetry)
+                startAgent(settings, own, region, ordinal, telemetry)
                     .ifPresent(agent -> agents.put(AgentNames.of(region, ordinal), agent)));
       }
     }
@@ -170,7 +185,7 @@ public final class StandaloneCluster implements AutoCloseable {
 
   private Optional<RegionAgent> startAgent(
       ClusterSettings settings,
-      ClusterDirectory directory,
+      StoreAndKeySettings own,
       RegionId region,
       int number,
       Telemetry telemetry) {
@@ -180,9 +195,9 @@ public final class StandaloneCluster implements AutoCloseable {
             AgentNames.of(region, number),
             region,
             kafka,
-            files.store(region),
-            Optional.empty(),
-            KeySettings.in(files.keyRing(region)),
+            own.bucket().isPresent() ? files.scratch(region, number) : files.store(region),
+            own.bucket(),
+            own.keys(files.keyRing(region)),
             HOST,
             HOST,
             RegionAgentSettings.Ports.ANY,

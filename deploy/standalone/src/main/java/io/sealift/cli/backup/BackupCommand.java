@@ -76,6 +76,9 @@ public final class BackupCommand implements Callable<Integer> {
     Installation installation = options.installation(environment, false);
     List<Part> parts = new ArrayList<>(installation.parts());
     installation.settings().ifPresent(parts::add);
+    if (installation instanceof OneProcess cluster && cluster.regionSettings().exists()) {
+      parts.add(cluster.regionSettings());
+    }
     if (installation instanceof OneProcess cluster && cluster.files().regionNames().isEmpty()) {
       throw new CommandFailure(
           ExitCode.USAGE,

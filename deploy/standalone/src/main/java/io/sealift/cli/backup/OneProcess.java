@@ -1,6 +1,5 @@
 package io.sealift.cli.backup;
 
-import io.sealift.agent.kms.local.KeySettings;
 import io.sealift.cli.backup.series.Part;
 import io.sealift.cli.init.KafkaOptions;
 import io.sealift.cli.role.KeyRingPart;
@@ -23,16 +22,13 @@ import java.util.stream.Stream;
  */
 record OneProcess(ClusterFiles files, KafkaOptions options, List<String> savedRegions)
     implements Installation {
-  @Override
-  public List<Part> parts() throws IOException, CommandFailure {
-    List<RegionId> regions;
+  private List<RegionId> regions() throws IOException, CommandFailure {
     try {
-      regions =
-          Stream.concat(files.regionNames().stream(), savedRegions.stream())
-              .distinct()
-              .sorted()
-              .map(RegionId::new)
-              .toList();
+      return Stream.concat(files.regionNames().stream(), savedRegions.stream())
+          .distinct()
+          .sorted()
+          .map(RegionId::new)
+          .toList();
     } catch (IllegalArgumentException e) {
       throw new CommandFailure(
           ExitCode.FAILED,
@@ -40,6 +36,16 @@ record OneProcess(ClusterFiles files, KafkaOptions options, List<String> savedRe
               .formatted(files.root().resolve("regions"), e.getMessage()),
           e);
     }
+  }
+
+  /** Tells where the other parts are, so a restore begins with it. */
+  RegionSettingsPart regionSettings() throws IOException, CommandFailure {
+    return new RegionSettingsPart(files, regions());
+  }
+
+  @Override
+  public List<Part> parts() throws IOException, CommandFailure {
+    List<RegionId> regions = regions();
     List<Part> parts = new ArrayList<>();
     parts.add(
         new JournalPart(
@@ -47,14 +53,9 @@ record OneProcess(ClusterFiles files, KafkaOptions options, List<String> savedRe
             regions,
             (short) 1,
             new ClusterKafka(files, options)));
-    regions.forEach(
-        region ->
-            parts.add(
-                new KeyRingPart(
-                    region,
-                    KeySettings.in(files.keyRing(region)),
-                    files.store(region),
-                    Optional.empty())));
+    for (RegionId region : regions) {
+      parts.add(KeyRingPart.of(files, region));
+    }
     return parts;
   }
 

@@ -97,7 +97,7 @@ public final class RestoreCommand implements Callable<Integer> {
 
   /** Finds this machine's roles. On a new machine, only the backups know them. */
   private Installation installation(List<BackupSeries> all, RestoreRun run)
-      throws IOException, CommandFailure {
+      throws IOException, InterruptedException, CommandFailure {
     List<String> machines =
         all.stream()
             .map(BackupSeries::part)
@@ -116,7 +116,12 @@ public final class RestoreCommand implements Callable<Integer> {
             .register(cluster.files().root())
             .ifPresent(warning -> CommandFailures.print(spec.commandLine().getErr(), warning));
       }
-      return new OneProcess(cluster.files(), cluster.options(), regions);
+      OneProcess whole = new OneProcess(cluster.files(), cluster.options(), regions);
+      Part settings = whole.regionSettings();
+      if (!series(settings.name()).list().isEmpty()) {
+        restore(settings, run);
+      }
+      return whole;
     }
     if (installation.settings().isPresent()) {
       SettingsPart settings = installation.settings().get();

@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The settings and certificates of a machine's roles, with the authority if it is here. */
 record SettingsPart(MachineLayout layout, String machine) implements Part {
@@ -35,7 +36,7 @@ record SettingsPart(MachineLayout layout, String machine) implements Part {
   public BackupSeries.Written backUp(BackupSeries series, Passphrase passphrase, Instant now)
       throws IOException {
     Map<String, byte[]> files = new SavedCertificates(layout.certificates()).read();
-    for (Path file : Role.configuredIn(directory()).values()) {
+    for (Path file : present()) {
       files.put(String.valueOf(file.getFileName()), Files.readAllBytes(file));
     }
     Map<String, Instant> holds = new HashMap<>();
@@ -57,11 +58,13 @@ record SettingsPart(MachineLayout layout, String machine) implements Part {
   public void restore(BackupSeries series, RestoreRun run) throws IOException {
     Backup backup = run.chosenOrOldest(series);
     BackupContents saved = series.read(backup, run.passphrase());
-    Collection<Path> configured = Role.configuredIn(directory()).values();
+    Collection<Path> configured = present();
     layout.createDirectories(List.of());
     int restored = new SavedCertificates(layout.certificates()).restore(saved, run);
     layout.giveCertificatesToServices();
-    for (Path file : Role.filesIn(directory())) {
+    for (Path file :
+        Stream.concat(Stream.of(layout.s3Credentials()), Role.filesIn(directory()).stream())
+            .toList()) {
       String text = saved.text(String.valueOf(file.getFileName()));
       if (!text.isEmpty() && !configured.contains(file)) {
         layout.writeSettings(file, text);
@@ -70,6 +73,13 @@ record SettingsPart(MachineLayout layout, String machine) implements Part {
     }
     new SystemServices(layout).allowDirectories();
     run.report().restoredFiles(name(), restored, directory(), backup);
+  }
+
+  private List<Path> present() throws IOException {
+    return Stream.concat(
+            Role.configuredIn(directory()).values().stream(),
+            Stream.of(layout.s3Credentials()).filter(Files::exists))
+        .toList();
   }
 
   Path directory() {

@@ -17,6 +17,7 @@ import io.sealift.schedule.Retries;
 import io.sealift.standalone.ClusterFiles;
 import io.sealift.standalone.ClusterSettings;
 import io.sealift.standalone.StandaloneCluster;
+import io.sealift.standalone.StoreChange;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
@@ -76,7 +77,11 @@ final class ClusterStart {
   }
 
   /** Starts the cluster. Problems of a region are printed as lines, then and later. */
-  static StandaloneCluster start(ClusterSettings settings, OwnDirectories own, PrintWriter err)
+  static StandaloneCluster start(
+      ClusterSettings settings,
+      Map<RegionId, StoreChange> changes,
+      OwnDirectories own,
+      PrintWriter err)
       throws IOException, InterruptedException, CommandFailure {
     own.register(settings.directory()).ifPresent(warning -> CommandFailures.print(err, warning));
     Path logs = settings.directory().resolve("logs").toAbsolutePath();
@@ -87,6 +92,7 @@ final class ClusterStart {
       cluster =
           StandaloneCluster.start(
               settings,
+              changes,
               notice -> {
                 err.println("sealift: " + notice);
                 err.flush();

@@ -147,6 +147,7 @@ public final class DemoCommand implements Callable<Integer> {
                     Optional.empty(),
                     1,
                     ClusterSettings.DEFAULT_RESERVE),
+                Map.of(),
                 new OwnDirectories(environment),
                 spec.commandLine().getErr());
         try {

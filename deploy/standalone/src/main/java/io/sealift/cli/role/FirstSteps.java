@@ -32,6 +32,9 @@ record FirstSteps(
     lines.add("  Access key  " + directory.resolve(ClientSettings.FILE));
     lines.add("  Regions     " + names(regions, ", "));
     lines.add("");
+    if (regions.isEmpty()) {
+      return lines;
+    }
     lines.add("Copy an image of yours, in another terminal:");
     lines.add("");
     if (!directory.toString().equals(ClusterFinder.DEFAULT_DIRECTORY)) {

@@ -22,6 +22,8 @@ import io.sealift.copy.ClusterId;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.StoreIdentity;
+import io.sealift.standalone.ClusterFiles;
+import io.sealift.standalone.StoreAndKeySettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,6 +54,17 @@ public record KeyRingPart(
       throws ConfigException {
     RegionAgentSettings agent = RegionAgentConfig.of(RegionAgentConfig.read(file, environment));
     return new KeyRingPart(agent.region(), agent.keys(), agent.storeDirectory(), agent.bucket());
+  }
+
+  /** Returns the key ring of a region of {@code sealift up}. */
+  public static KeyRingPart of(ClusterFiles cluster, RegionId region) throws IOException {
+    return of(region, cluster.saved(region).read(), cluster.keyRing(region), cluster.store(region));
+  }
+
+  /** Returns the key ring of an agent with these settings and directories. */
+  public static KeyRingPart of(
+      RegionId region, StoreAndKeySettings settings, Path ring, Path store) {
+    return new KeyRingPart(region, settings.keys(ring), store, settings.bucket());
   }
 
   private StoreLocation location() throws IOException {
@@ -143,8 +156,11 @@ public record KeyRingPart(
     }
   }
 
-  /** A store that is damaged or hangs must not prevent the backup of its keys. */
-  private Set<String> cluster() throws InterruptedException {
+  /**
+   * Returns the store's cluster, if it tells. A store that is damaged or hangs must not prevent the
+   * backup of its keys.
+   */
+  public Set<String> cluster() throws InterruptedException {
     FutureTask<Optional<ClusterId>> read =
         new FutureTask<>(() -> identity().flatMap(StoreIdentity::clusterId));
     Thread reader = new Thread(read, "store-marker");

@@ -9,10 +9,12 @@ import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.config.ByteSize;
+import io.sealift.copy.RegionId;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.protocol.StrictJson;
 import io.sealift.standalone.ClusterSettings;
 import io.sealift.standalone.StandaloneCluster;
+import io.sealift.standalone.StoreChange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -82,6 +84,7 @@ public final class UpCommand implements Callable<Integer> {
       description = "Disk space that copies and imports leave free; by default 256MiB.")
   private long diskReserve;
 
+  @Mixin private UpStoreOptions stores = new UpStoreOptions();
   @Mixin private Printout printout = new Printout();
 
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -113,11 +116,13 @@ public final class UpCommand implements Callable<Integer> {
                 + " or run the roles separately with TLS");
       }
     }
+    Map<RegionId, StoreChange> changes = stores.checked(settings, environment);
     if (ClientCommand.isTerminal(environment)) {
       spec.commandLine().getErr().println("Starting Sealift. This takes up to a minute.");
       spec.commandLine().getErr().flush();
     }
-    StandaloneCluster cluster = ClusterStart.start(settings, own, spec.commandLine().getErr());
+    StandaloneCluster cluster =
+        ClusterStart.start(settings, changes, own, spec.commandLine().getErr());
     ObjectNode ready = StrictJson.mapper().createObjectNode();
     ready
         .put("ready", true)
@@ -125,8 +130,11 @@ public final class UpCommand implements Callable<Integer> {
         .put("metrics", cluster.metrics())
         .put("kafka", cluster.kafkaServers());
     printout.result(ready.put("dir", root.toString()));
-    new FirstSteps(
-            spec.root().name(), root, cluster.endpoint(), cluster.metrics(), settings.regions())
+    List<RegionId> running =
+        settings.regions().stream()
+            .filter(region -> !cluster.stoppedRegions().contains(region))
+            .toList();
+    new FirstSteps(spec.root().name(), root, cluster.endpoint(), cluster.metrics(), running)
         .lines()
         .forEach(printout::line);
     Foreground.run(cluster, spec.commandLine().getErr());

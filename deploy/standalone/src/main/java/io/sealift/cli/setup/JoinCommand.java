@@ -7,11 +7,9 @@ import io.sealift.authority.RoleCertificate;
 import io.sealift.cli.client.ClientSettings;
 import io.sealift.cli.command.LinkTable;
 import io.sealift.cli.init.HostOptions;
-import io.sealift.cli.role.KeyRingPart;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
-import io.sealift.copy.RegionId;
 import io.sealift.protocol.StrictJson;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
@@ -23,12 +21,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -152,19 +147,21 @@ public final class JoinCommand implements Callable<Integer> {
     if (host != null) {
       agent.set(SetupOptions.HOST, HostOptions.host(host, "this machine"));
     }
+    StoreSetup store = StoreSetup.of(options, agent, environment);
     SiteKey key = SiteKey.of(layout.agentCertificate(), token);
     JoinClient client = JoinClient.connect(server, token, key.key(), environment);
     JsonNode status = client.status();
     requireSameCluster(layout, agent, status.path("region").asText(), client.authorities());
     configure(agent, status, token);
     agent.requireFreePorts();
-    List<String> lost = lostParts(agent, status);
+    List<String> lost = store.check(new RegionFit(agent, status, force)::lostParts);
 
     layout.createDirectories(agent.directories());
     if (!key.hasCertificate()) {
       key.certify(client);
     }
     layout.giveCertificatesToServices();
+    store.save(printout);
     agent.save();
     finish(new SystemServices(layout), agent, client, lost);
   }
@@ -202,57 +199,6 @@ public final class JoinCommand implements Callable<Integer> {
       agent.set(
           SetupOptions.AGENT_ID,
           SetupOptions.agentId(region, token.id().substring(0, ID_CHARACTERS)));
-    }
-  }
-
-  /**
-   * Returns {@code store} and {@code key-ring} if the region has them, and this machine does not.
-   * Refuses that without --force.
-   */
-  private List<String> lostParts(SettingsFile agent, JsonNode status)
-      throws IOException, CommandFailure {
-    KeyRingPart own =
-        new KeyRingPart(
-            new RegionId(agent.get(SetupOptions.REGION)),
-            agent.keySettings(),
-            Path.of(agent.get(SetupOptions.STORE)),
-            Optional.empty());
-    boolean isInUse = !status.path("agents").isEmpty();
-    Map<String, Path> lost = new LinkedHashMap<>();
-    if (status.hasNonNull("storeId") && !own.hasStore(status.get("storeId").asText())) {
-      lost.put("store", own.store());
-    }
-    if (status.hasNonNull("keyRingId")
-        && !hasRing(own, status.get("keyRingId").asText(), isInUse)) {
-      lost.put("key-ring", own.keys().directory());
-    }
-    if (!lost.isEmpty() && (!force || isInUse)) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
-          lost.entrySet().stream()
-              .map(
-                  part ->
-                      "%s is not the %s of region %s, which all its agents share: mount it there, or name it with --%s%s"
-                          .formatted(
-                              part.getValue(),
-                              part.getKey().replace('-', ' '),
-                              own.region(),
-                              part.getKey(),
-                              isInUse ? "" : "; if it is lost, add --force"))
-              .collect(Collectors.joining("\n")));
-    }
-    return List.copyOf(lost.keySet());
-  }
-
-  /** A ring that does not open counts as lost only with --force. */
-  private boolean hasRing(KeyRingPart own, String ringId, boolean isInUse) throws CommandFailure {
-    try {
-      return own.hasRing(ringId);
-    } catch (IOException e) {
-      if (force && !isInUse) {
-        return false;
-      }
-      throw new CommandFailure(ExitCode.REFUSED, String.valueOf(e.getMessage()), e);
     }
   }
 

@@ -4,6 +4,7 @@ import io.sealift.authority.RoleCertificate;
 import io.sealift.cli.backup.series.Owners;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
+import io.sealift.standalone.StoreChange;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -39,6 +40,11 @@ public record MachineLayout(Path settings, Path data) {
 
   public Path certificates() {
     return settings.resolve("tls");
+  }
+
+  /** Exists if the set-up took credentials from its environment. */
+  public Path s3Credentials() {
+    return settings.resolve(StoreChange.CREDENTIALS_FILE);
   }
 
   RoleCertificate agentCertificate() {

@@ -110,10 +110,12 @@ public final class ServerInit implements Callable<Integer> {
             lifetime.type().parser().apply(roles.coordinator().get(lifetime.name())));
     requireSameCluster(roles, certificates, layout);
     URI url = ClientSettings.endpoint("--host", url(roles));
-
+    StoreSetup store = StoreSetup.of(options, roles.agent(), environment);
+    store.check(settings -> true);
     for (SettingsFile role : roles.all()) {
       layout.createDirectories(role.directories());
     }
+    store.save(printout);
     RoleCertificate ofAgent = layout.agentCertificate();
     String agent =
         ofAgent.isPresent() ? TlsCertificate.commonNameOf(ofAgent.read()) : Principals.agent(own);

@@ -1,14 +1,10 @@
 package io.sealift.cli.setup;
 
-import io.sealift.agent.KeyConfig;
-import io.sealift.agent.kms.local.KeySettings;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
-import io.sealift.config.ConfigException;
 import io.sealift.config.ConfigKey;
-import io.sealift.config.ConfigReader;
-import io.sealift.kafka.KafkaSettings;
 import io.sealift.standalone.FreePort;
+import io.sealift.standalone.StoreAndKeySettings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;
@@ -16,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -109,26 +106,20 @@ final class SettingsFile {
     return value.replace("\\", "\\\\").replace("\n", "\\n").replace("\r", "\\r");
   }
 
-  /** Returns an agent's settings for its keys. Refuses those that do not fit together. */
-  KeySettings keySettings() throws IOException, CommandFailure {
-    Map<String, String> given = new HashMap<>();
-    for (ConfigKey<?> key : KeyConfig.KEYS) {
-      if (!get(key.name()).isEmpty()) {
-        given.put(key.variable(), get(key.name()));
+  void remove(String name) {
+    text = text.replaceAll("(?m)^[ \\t]*" + Pattern.quote(name) + "[ \\t=:].*\\n?", "");
+  }
+
+  /** Returns the {@link StoreAndKeySettings} that the file has, by name. */
+  Map<String, String> storeAndKeys() throws IOException {
+    Map<String, String> found = new HashMap<>();
+    Properties all = properties();
+    for (ConfigKey<?> key : StoreAndKeySettings.KEYS) {
+      if (all.containsKey(key.name())) {
+        found.put(key.name(), get(key.name()));
       }
     }
-    try {
-      return KeyConfig.of(
-          Path.of(get(SetupOptions.KEY_RING)),
-          ConfigReader.read(
-              KeyConfig.KEYS,
-              KafkaSettings.CLIENT_KEYS,
-              List.of(KeyConfig::problems),
-              Optional.empty(),
-              given));
-    } catch (ConfigException e) {
-      throw new CommandFailure(ExitCode.USAGE, String.join("\n", e.problems()), e);
-    }
+    return found;
   }
 
   /** The directories that the role writes, except those of certificates. */
@@ -166,19 +157,25 @@ final class SettingsFile {
     if (!layout.isPackage()) {
       return;
     }
-    for (Path directory : directories()) {
-      if (Stream.of("/home", "/root", "/tmp", "/var/tmp").anyMatch(directory::startsWith)) {
-        throw new CommandFailure(
-            ExitCode.USAGE,
-            "the services cannot see %s; use a directory below /srv or /mnt".formatted(directory));
-      }
-    }
+    requireVisible(directories());
     for (String name : ports()) {
       int port = Integer.parseInt(get(name));
       if (port > 0 && port < 1024) {
         throw new CommandFailure(
             ExitCode.USAGE,
             "%s: the services need a port above 1023; forward port %d to it".formatted(name, port));
+      }
+    }
+  }
+
+  /** Refuses paths that the sandbox of the package's services hides. */
+  void requireVisible(Collection<Path> paths) throws CommandFailure {
+    for (Path path : paths) {
+      if (layout.isPackage()
+          && Stream.of("/home", "/root", "/tmp", "/var/tmp").anyMatch(path::startsWith)) {
+        throw new CommandFailure(
+            ExitCode.USAGE,
+            "the services cannot see %s; use a directory below /srv or /mnt".formatted(path));
       }
     }
   }

@@ -3,6 +3,7 @@ package io.sealift.cli.setup;
 import io.sealift.cli.backup.series.Owners;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
+import io.sealift.standalone.StoreAndKeySettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,9 +34,11 @@ final class SetupOptions {
 
   @Option(
       names = "--store",
-      paramLabel = "DIR",
-      description = "Directory for the region's images; by default /var/lib/sealift/store.")
-  private @Nullable Path store;
+      paramLabel = "STORE",
+      description =
+          "Directory or s3://BUCKET/PREFIX for the region's images; by default"
+              + " /var/lib/sealift/store.")
+  private @Nullable String store;
 
   @Option(
       names = "--key-ring",
@@ -73,15 +76,26 @@ final class SetupOptions {
   /** The settings that the options give, by name. */
   Map<String, String> given() {
     Map<String, String> all = new LinkedHashMap<>(settings);
-    Optional.ofNullable(store)
-        .ifPresent(path -> all.put(STORE, path.toAbsolutePath().normalize().toString()));
+    if (store != null && isUrl(store)) {
+      all.put(StoreAndKeySettings.URL, store);
+    } else if (store != null) {
+      all.put(STORE, Path.of(store).toAbsolutePath().normalize().toString());
+    }
     Optional.ofNullable(keyRing)
         .ifPresent(path -> all.put(KEY_RING, path.toAbsolutePath().normalize().toString()));
     return all;
   }
 
+  /** A mistyped URL must not become a directory. */
+  private static boolean isUrl(String text) {
+    return text.matches("(?s)\\w+(:|//).*");
+  }
+
   /** Checks each setting, and puts it into the files of the roles that have it. Saves nothing. */
   void applyTo(List<SettingsFile> files) throws IOException, CommandFailure {
+    if (store != null && !isUrl(store)) {
+      files.forEach(file -> file.remove(StoreAndKeySettings.URL));
+    }
     for (Map.Entry<String, String> setting : given().entrySet()) {
       String name = setting.getKey();
       List<SettingsFile> owners =
@@ -102,7 +116,12 @@ final class SetupOptions {
           file.set(name, value instanceof Path path ? path.toAbsolutePath() : setting.getValue());
         } catch (IllegalArgumentException e) {
           throw new CommandFailure(
-              ExitCode.USAGE, "--set %s: %s".formatted(name, e.getMessage()), e);
+              ExitCode.USAGE,
+              "%s: %s"
+                  .formatted(
+                      setting.getValue().equals(store) ? "--store" : "--set " + name,
+                      e.getMessage()),
+              e);
         }
       }
     }

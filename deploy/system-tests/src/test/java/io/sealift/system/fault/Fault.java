@@ -1,5 +1,7 @@
 package io.sealift.system.fault;
 
+import io.sealift.agent.testing.S3Server;
+import io.sealift.agent.testing.VaultServer;
 import io.sealift.copy.FailureCode;
 import java.io.IOException;
 import java.time.Duration;
@@ -103,6 +105,24 @@ enum Fault {
       return cluster.damageImage(random, segments -> Collections.rotate(segments, 1));
     }
   },
+  KILLED_S3_SERVER(Need.SERVERS) {
+    @Override
+    Repair inject(FaultyCluster cluster, SplittableRandom random) {
+      S3Server s3 = cluster.servers().orElseThrow().s3();
+      s3.kill();
+      return () -> RegionServers.await(s3::start);
+    }
+  },
+
+  SEALED_VAULT(Need.SERVERS) {
+    @Override
+    Repair inject(FaultyCluster cluster, SplittableRandom random) throws IOException {
+      VaultServer vault = cluster.servers().orElseThrow().vault();
+      RegionServers.await(vault::seal);
+      return () -> RegionServers.await(vault::unseal);
+    }
+  },
+
   FLIPPED_BIT(Need.WORKING_CLUSTER) {
     @Override
     Repair inject(FaultyCluster cluster, SplittableRandom random) throws IOException {
@@ -129,6 +149,8 @@ enum Fault {
     NOTHING,
     /** The fault begins with commands, so it cannot begin during another fault. */
     WORKING_CLUSTER,
+    /** An S3 server and Vault. If a run has them, its plan has all of these faults. */
+    SERVERS,
     OWN_DISK,
     OWN_CLOCK
   }

@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Random;
@@ -44,6 +45,11 @@ record FaultPlan(long seed, boolean separateRoles, List<Step> steps) {
     boolean separateRoles = random.nextBoolean();
     List<Fault> shuffled = new ArrayList<>(Arrays.stream(Fault.values()).filter(possible).toList());
     Collections.shuffle(shuffled, new Random(random.nextLong()));
+    if (possible.test(Fault.KILLED_S3_SERVER)) {
+      shuffled.sort(Comparator.comparing(fault -> fault.need() != Fault.Need.SERVERS));
+      Collections.shuffle(
+          shuffled.subList(0, Math.min(STEPS, shuffled.size())), new Random(random.nextLong()));
+    }
     Deque<Fault> faults = new ArrayDeque<>(shuffled);
     List<Step> steps = new ArrayList<>();
     while (steps.size() < STEPS && !faults.isEmpty()) {
@@ -73,7 +79,9 @@ record FaultPlan(long seed, boolean separateRoles, List<Step> steps) {
         fault,
         commands,
         Duration.ofMillis(random.nextInt(MAX_PAUSE_MILLIS)),
-        Duration.ofMillis(random.nextInt(MAX_HOLD_MILLIS)),
+        // Longer than the retries of a single call.
+        Duration.ofMillis(random.nextInt(MAX_HOLD_MILLIS))
+            .plusSeconds(fault.need() == Fault.Need.SERVERS ? 8 : 0),
         meanwhile,
         random.nextLong());
   }

@@ -1,11 +1,15 @@
 package io.sealift.system.fault;
 
+import io.sealift.agent.testing.S3Server;
+import io.sealift.agent.testing.VaultServer;
 import io.sealift.system.process.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
@@ -21,7 +25,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * -Dsealift.sweep.seeds=N} runs N seeds, {@code -Dsealift.sweep.seed=S} runs one seed, {@code
  * -Dsealift.sweep.faults=A,B} uses only these kinds of faults.
  */
-@EnabledIfSystemProperty(named = "sealift.long", matches = "true")
 class FaultSweepIT {
   private static final List<String> SUMMARY = new ArrayList<>();
   private static final Path KEPT = Path.of("target", "faults").toAbsolutePath();
@@ -40,9 +43,17 @@ class FaultSweepIT {
   }
 
   static LongStream seeds() {
+    return firstSeeds(5);
+  }
+
+  static LongStream bucketSeeds() {
+    return firstSeeds(Boolean.getBoolean("sealift.long") ? 10 : 1);
+  }
+
+  private static LongStream firstSeeds(int usual) {
     Long one = Long.getLong("sealift.sweep.seed");
     return one == null
-        ? LongStream.rangeClosed(1, Long.getLong("sealift.sweep.seeds", 5))
+        ? LongStream.rangeClosed(1, Long.getLong("sealift.sweep.seeds", usual))
         : LongStream.of(one);
   }
 
@@ -53,7 +64,7 @@ class FaultSweepIT {
 
   private static boolean isPossible(Fault fault) {
     return switch (fault.need()) {
-      case NOTHING, WORKING_CLUSTER -> true;
+      case NOTHING, SERVERS, WORKING_CLUSTER -> true;
       case OWN_DISK -> ownDisk;
       case OWN_CLOCK -> ownClock;
     };
@@ -61,21 +72,49 @@ class FaultSweepIT {
 
   @ParameterizedTest(name = "{0}")
   @EnumSource
+  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void thisMachineCanHave(Fault fault) {
     Assumptions.assumeTrue(isPossible(fault), fault + " is left out: it needs " + fault.need());
   }
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
+  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void nothingAcceptedIsLost(long seed) throws Exception {
-    FaultPlan plan = FaultPlan.of(seed, fault -> isChosen(fault) && isPossible(fault));
+    sweep("seed-" + seed, seed, fault -> fault.need() != Fault.Need.SERVERS, Optional.empty());
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("bucketSeeds")
+  void threeAgentsShareOnlyABucketAndVault(long seed, @TempDir Path files) throws Exception {
+    try (S3Server s3 = S3Server.seaweed(files.resolve("s3"));
+        VaultServer vault = VaultServer.start(files.resolve("vault"))) {
+      sweep(
+          "bucket-seed-" + seed,
+          seed,
+          FaultSweepIT::suitsBucket,
+          Optional.of(new RegionServers(s3, vault)));
+    }
+  }
+
+  /** Leaves out the faults that need the directory of each region. */
+  private static boolean suitsBucket(Fault fault) {
+    return Boolean.getBoolean("sealift.long")
+        ? !fault.failsStores() && fault.need() != Fault.Need.WORKING_CLUSTER
+        : fault.need() == Fault.Need.SERVERS || fault == Fault.KILLED_PROCESS;
+  }
+
+  private static void sweep(
+      String name, long seed, Predicate<Fault> suits, Optional<RegionServers> servers)
+      throws Exception {
+    FaultPlan plan = FaultPlan.of(seed, suits.and(fault -> isChosen(fault) && isPossible(fault)));
     Path work = Files.createTempDirectory("sealift-faults-" + seed + "-");
-    RunLog log = new RunLog(KEPT.resolve("seed-%d.log".formatted(seed)));
-    String told = "seed %d, %s".formatted(seed, plan.steps());
-    try (FaultyCluster cluster = new FaultyCluster(work, plan, log)) {
+    RunLog log = new RunLog(KEPT.resolve(name + ".log"));
+    String told = "%s, %s".formatted(name, plan.steps());
+    try (FaultyCluster cluster = new FaultyCluster(work, plan, log, servers)) {
       new FaultRun(plan, cluster, work, log).run();
       if (!log.problems().isEmpty()) {
-        Path kept = keep(cluster, work, KEPT.resolve("seed-" + seed));
+        Path kept = keep(cluster, work, KEPT.resolve(name));
         throw new AssertionError(
             "%s:%n%s%n%s%nThe cluster's logs and directory are in %s"
                 .formatted(

@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -36,6 +37,7 @@ final class FaultyCluster implements AutoCloseable {
   private static final String ADVICE = "start the agent again";
 
   private final ClusterLayout layout;
+  private final Optional<RegionServers> servers;
   private final SmallDisk disk;
   private final Path directory;
   private final Path outputs;
@@ -51,20 +53,36 @@ final class FaultyCluster implements AutoCloseable {
   private boolean powered = true;
   private volatile Map<String, String> clientEnvironment = Map.of();
 
-  FaultyCluster(Path work, FaultPlan plan, RunLog log) throws IOException {
+  FaultyCluster(Path work, FaultPlan plan, RunLog log, Optional<RegionServers> servers)
+      throws IOException, InterruptedException {
+    this.servers = servers;
     this.log = log;
     disk = new SmallDisk(work);
     directory = disk.root().resolve("cluster");
     outputs = Files.createDirectories(work.resolve("outputs"));
     clocks = new WallClocks(outputs);
+    List<String> agents =
+        List.of("a-1", "b-1", "b-2", "b-3").subList(0, servers.isPresent() ? 4 : 3);
     layout =
-        plan.separateRoles()
+        plan.separateRoles() || servers.isPresent()
             ? ClusterLayout.separateRoles(
-                directory, outputs, new SplittableRandom(plan.seed()), List.of("a-1", "b-1", "b-2"))
+                directory, outputs, new SplittableRandom(plan.seed()), agents)
             : ClusterLayout.oneProcess(directory, outputs);
+    if (servers.isPresent()) {
+      for (String name : agents.subList(1, agents.size())) {
+        servers
+            .get()
+            .configure(
+                outputs.resolve(name + ".properties"), directory.resolve("agents").resolve(name));
+      }
+    }
     // A power cut must not undo what an operator prepared.
     Shell.run("sync", "-f", disk.root().toString());
     Runtime.getRuntime().addShutdownHook(end);
+  }
+
+  Optional<RegionServers> servers() {
+    return servers;
   }
 
   SmallDisk disk() {

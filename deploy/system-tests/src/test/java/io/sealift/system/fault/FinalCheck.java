@@ -117,7 +117,15 @@ final class FinalCheck {
         unnamed.add(cluster.directory().relativize(file));
       }
     }
+    // Objects cannot be aged, so a bucket may keep stray segments until their image is deleted.
+    inBucket().stream()
+        .filter(name -> !snapshots.contains(name))
+        .forEach(name -> unnamed.add(Path.of("bucket", name)));
     return unnamed;
+  }
+
+  private Set<String> inBucket() {
+    return cluster.servers().map(RegionServers::contents).orElse(Set.of());
   }
 
   private static boolean isNamed(Path file, Set<String> snapshots) {
@@ -140,7 +148,11 @@ final class FinalCheck {
         .forEach(image -> terminal.here("image", "delete", image.path("imageId").asText()));
     Awaitility.await("empty stores")
         .atMost(PATIENCE)
-        .untilAsserted(() -> assertThat(storeFiles()).isEmpty());
+        .untilAsserted(
+            () -> {
+              assertThat(storeFiles()).isEmpty();
+              assertThat(inBucket()).isEmpty();
+            });
   }
 
   /** Beside the stores: what agents exchange and convert, and what clients convert and export. */
@@ -153,6 +165,9 @@ final class FinalCheck {
             () -> {
               assertThat(conversions(clients)).as("running conversions").isEmpty();
               assertThat(filesUnder(clients)).allMatch(disks::contains);
+              assertThat(filesUnder(cluster.directory().resolve("agents")))
+                  .as("scratch files")
+                  .allMatch(file -> file.toString().contains("lock"));
               for (String region : ClusterLayout.REGIONS) {
                 assertThat(filesUnder(cluster.store(region).resolve("scratch"))).isEmpty();
                 assertThat(filesUnder(cluster.store(region).resolveSibling("exchange"))).isEmpty();

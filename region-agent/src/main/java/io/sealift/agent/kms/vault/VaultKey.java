@@ -2,10 +2,12 @@ package io.sealift.agent.kms.vault;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.OuterKey;
 import io.sealift.copy.FailureCode;
 import io.sealift.protocol.StrictJson;
+import io.sealift.ticket.SteadyClock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -37,6 +39,13 @@ public final class VaultKey implements OuterKey {
     this.client = new VaultClient(settings, meters, clock);
     this.clock = clock;
     this.checkedAt = clock.instant();
+  }
+
+  /** Tries both calls once, for a command that sets up an agent. */
+  public static void check(VaultSettings settings) throws KmsException {
+    VaultKey key = new VaultKey(settings, new SimpleMeterRegistry(), new SteadyClock());
+    byte[] context = new byte[1];
+    byte[] unused = key.open(key.seal(new byte[32], context), context);
   }
 
   @Override

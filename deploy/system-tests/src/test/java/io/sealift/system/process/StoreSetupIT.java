@@ -1,0 +1,179 @@
+package io.sealift.system.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.agent.testing.S3Server;
+import io.sealift.agent.testing.VaultServer;
+import io.sealift.file.Directories;
+import io.sealift.standalone.FreePort;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code server init}, {@code join} and {@code up} with a bucket and Vault. */
+class StoreSetupIT {
+  @TempDir static Path servers;
+  private static S3Server s3;
+  private static VaultServer vault;
+  @TempDir Path work;
+
+  @BeforeAll
+  static void start() throws Exception {
+    s3 = S3Server.seaweed(servers.resolve("s3"));
+    vault = VaultServer.start(servers.resolve("vault"));
+  }
+
+  @AfterAll
+  static void stop() {
+    Optional.ofNullable(s3).ifPresent(S3Server::close);
+    Optional.ofNullable(vault).ifPresent(VaultServer::close);
+  }
+
+  private Terminal withSecret(String secret) {
+    Map<String, String> environment = new HashMap<>(s3.environment());
+    environment.put("AWS_SECRET_ACCESS_KEY", secret);
+    environment.put("XDG_CONFIG_HOME", work.resolve("config").toString());
+    return new Terminal(work, environment);
+  }
+
+  private static String vaultOptions(String region, String prefix) throws Exception {
+    return vault.settings(region).entrySet().stream()
+        .map(setting -> " --set " + prefix + setting)
+        .collect(Collectors.joining());
+  }
+
+  private static String[] words(String line) {
+    return line.split(" ", -1);
+  }
+
+  private static void assertRefused(Terminal.Ended ended, String reason) {
+    assertThat(ended.exitCode()).as(ended.out()).isNotZero();
+    assertThat(ended.err()).hasLineCount(1).contains(reason);
+  }
+
+  @Test
+  void aMistakeGetsOneLineAndChangesNothing() throws Exception {
+    Path root = work.resolve("root");
+    Terminal aws = withSecret(S3Server.SECRET_KEY);
+    String up = "up --dir %s --store north=".formatted(root);
+    String init =
+        "server init --host localhost --region north --dir "
+            + root
+            + Stream.of(
+                    "agent.block-", "agent.control-", "agent.management-", "coordinator.metrics-")
+                .map(" --set %sport=0"::formatted)
+                .collect(Collectors.joining())
+            + " --set coordinator.port=%d --set broker.port=%d --store "
+                .formatted(FreePort.any(), FreePort.any());
+
+    for (String command : List.of(up, init)) {
+      assertRefused(withSecret("wrong").runHere(words(command + "s3://images/x")), "credentials");
+      assertRefused(aws.runHere(words(command + "s3://nowhere/x")), "bucket");
+      assertRefused(aws.runHere(words(command + "s3:/images")), "must be s3://BUCKET");
+    }
+    assertRefused(aws.runHere(words(up + "s3://images/x --agents 2")), "without Vault");
+    assertRefused(
+        aws.runHere(words(up + "s3://images/x --store west=s3://images/x/")), "its own prefix");
+    assertRefused(
+        aws.runHere(
+            words(
+                init + "s3://images/x" + vaultOptions("x", "").replace("transit/x", "transit/y"))),
+        "Vault");
+
+    assertThat(root).doesNotExist();
+  }
+
+  @Test
+  void aFurtherAgentJoinsABucketOnlyWithVault() throws Exception {
+    Terminal aws = withSecret(S3Server.SECRET_KEY);
+    String store = " --store s3://images/north";
+    String keys = vaultOptions("north", "");
+    try (JoinedSites sites = new JoinedSites(work, "localhost", "365d")) {
+      String init = "server init --host localhost --region north";
+      assertThat(aws.runHere(sites.on("north", init + store)).out())
+          .contains("Saved AWS_ACCESS_KEY_ID");
+      sites.start("north", "kafka", "coordinator", "region-agent");
+      Terminal user = sites.terminal();
+      Path disk = DiskImages.writeSparse(work.resolve("web.raw"), 1, 2, 1);
+      String old =
+          user.here("image", "import", disk.toString(), "--region", "north")
+              .path("imageId")
+              .asText();
+      String join = sites.add("north");
+      assertRefused(aws.runHere(sites.on("second", join + store)), "only one agent: without Vault");
+      assertRefused(aws.runHere(sites.on("north", init + store + "2")), "move it first");
+
+      sites.stop("north", "region-agent");
+      user.here(sites.on("north", init + keys));
+      sites.start("north", "region-agent");
+      awaitStatus(user, "S3, ok", "Vault, ok", "no limit", "1 older image (1 disk)", old);
+      assertRefused(aws.runHere(sites.on("second", join + store)), "keys.outer");
+      assertRefused(aws.runHere(sites.on("second", join + keys)), store);
+      assertRefused(
+          withSecret("wrong").runHere(sites.on("second", join + store + keys)), "credentials");
+      assertThat(sites.directory("second")).doesNotExist();
+      aws.here(sites.on("second", join + store + keys));
+      sites.start("second", "region-agent");
+      sites.stop("north", "region-agent");
+
+      String copy =
+          user.here(words("image copy %s --to north --name safe --wait".formatted(old)))
+              .at("/targets/0/imageId")
+              .asText();
+      user.here("image", "delete", old);
+      user.assertExportIsSame(copy, "north", disk);
+      assertThat(user.runHere("status").out()).doesNotContain("protect");
+    }
+  }
+
+  private static void awaitStatus(Terminal user, String... parts) {
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(() -> assertThat(user.runHere("status").out()).contains(parts));
+  }
+
+  @Test
+  void upRemembersItsServersAlsoAfterARestore() throws Exception {
+    Path root = work.resolve("cluster");
+    Terminal user = new Terminal(work, root);
+    Path disk = DiskImages.writeSparse(work.resolve("web.raw"), 1, 2, 2);
+    String backups =
+        " %s --passphrase-file %s"
+            .formatted(
+                work.resolve("backups"),
+                Files.writeString(work.resolve("phrase"), "only for this test"));
+    String image;
+    try (SealiftProcess up =
+        withSecret(S3Server.SECRET_KEY)
+            .start(
+                words(
+                    "up --json --regions a --agents 2 --store a=s3://images/a --dir "
+                        + root
+                        + vaultOptions("a", "a:")))) {
+      up.awaitLine(SealiftProcess.READY);
+      image =
+          user.here("image", "import", disk.toString(), "--region", "a").path("imageId").asText();
+      user.json(words("backup" + backups));
+    }
+    Directories.delete(root);
+
+    user.json(words("restore" + backups));
+
+    try (SealiftProcess up = user.start("up", "--json")) {
+      up.awaitLine(SealiftProcess.READY);
+      awaitStatus(user, "S3, ok", "Vault, ok");
+      user.assertExportIsSame(image, "a", disk);
+    }
+  }
+}
