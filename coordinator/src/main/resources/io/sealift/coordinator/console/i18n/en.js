@@ -451,7 +451,7 @@ export default {
   'stores.vault.problem': 'The keys are unavailable: {problem}. Copies wait. Check that Vault is unsealed, and that the token is valid.',
   'stores.keys.problem': 'The keys are unavailable: {problem}. Copies wait. Check the source of the password.',
   'stores.single': 'This region can have only one agent: {reason}',
-  'stores.unprotected': 'Older images that Vault does not protect yet: {n} ({names}). Disks: {disks}. Copy each, then delete the original: sealift image copy IMAGE --to {region} --name NEW_NAME',
+  'stores.unprotected': 'Older images that Vault does not protect yet: {n} ({names}). Disks: {disks}. Copy each, then delete the original: sealift image copy IMAGE --to {region}=service --name NEW_NAME',
   'stores.ring': 'Key ring',
   'backup.never': 'Never',
   'backup.unsaved': '(newer keys: {n})',

@@ -451,7 +451,7 @@ export default {
   'stores.vault.problem': 'キーを利用できません: {problem}。コピーは待機します。Vault のシールが解除され、トークンが有効であることを確認してください。',
   'stores.keys.problem': 'キーを利用できません: {problem}。コピーは待機します。パスワードの取得元を確認してください。',
   'stores.single': 'このリージョンのエージェントは 1 台のみです: {reason}',
-  'stores.unprotected': 'Vault で未保護の古いイメージ: {n} ({names})。ディスク: {disks}。それぞれコピーしてから元を削除してください: sealift image copy IMAGE --to {region} --name NEW_NAME',
+  'stores.unprotected': 'Vault で未保護の古いイメージ: {n} ({names})。ディスク: {disks}。それぞれコピーしてから元を削除してください: sealift image copy IMAGE --to {region}=service --name NEW_NAME',
   'stores.ring': 'キーリング',
   'backup.never': 'なし',
   'backup.unsaved': '（それより新しいキー: {n}）',

@@ -451,7 +451,7 @@ export default {
   'stores.vault.problem': '密钥不可用：{problem}。复制将等待。请确认 Vault 已解封且令牌有效。',
   'stores.keys.problem': '密钥不可用：{problem}。复制将等待。请检查密码来源。',
   'stores.single': '此地域只能有一个代理：{reason}',
-  'stores.unprotected': '尚未受 Vault 保护的旧镜像：{n}（{names}）。磁盘：{disks}。请逐个复制，然后删除原镜像：sealift image copy IMAGE --to {region} --name NEW_NAME',
+  'stores.unprotected': '尚未受 Vault 保护的旧镜像：{n}（{names}）。磁盘：{disks}。请逐个复制，然后删除原镜像：sealift image copy IMAGE --to {region}=service --name NEW_NAME',
   'stores.ring': '密钥环',
   'backup.never': '从未备份',
   'backup.unsaved': '（更新的密钥：{n}）',

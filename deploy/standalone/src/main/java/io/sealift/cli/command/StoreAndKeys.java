@@ -71,7 +71,7 @@ public final class StoreAndKeys {
     long disks = keys.path("unprotectedSnapshots").asLong();
     if (disks > 0) {
       printout.line(
-          "Warning: region %1$s has %2$d older %3$s (%4$d %5$s) that Vault does not protect yet. Copy each, then delete the original: %6$s image copy IMAGE --to %1$s --name NEW_NAME"
+          "Warning: region %1$s has %2$d older %3$s (%4$d %5$s) that Vault does not protect yet. Copy each, then delete the original: %6$s image copy IMAGE --to %1$s=service --name NEW_NAME"
               .formatted(
                   name,
                   images,

@@ -128,7 +128,7 @@ class StoreSetupIT {
       sites.stop("north", "region-agent");
 
       String copy =
-          user.here(words("image copy %s --to north --name safe --wait".formatted(old)))
+          user.here(words("image copy %s --to north=service --name safe --wait".formatted(old)))
               .at("/targets/0/imageId")
               .asText();
       user.here("image", "delete", old);
