@@ -77,6 +77,9 @@ public final class TestCluster implements AutoCloseable {
   /** The regions whose agents use a bucket from their next start on. */
   final Map<String, BucketSettings> buckets = new ConcurrentHashMap<>();
 
+  /** The same for other settings of keys. */
+  final Map<String, KeySettings> keys = new ConcurrentHashMap<>();
+
   private TestCluster(
       TestKafka kafka, Path directory, int runningPerRegion, CatalogPolicy catalog) {
     this.kafka = kafka;
@@ -241,7 +244,7 @@ public final class TestCluster implements AutoCloseable {
             kafka.clientOf(Principals.agent(new RegionId(region))),
             Files.createDirectories(store(region)),
             Optional.ofNullable(buckets.get(region)),
-            KeySettings.in(Files.createDirectories(keyRing(region))),
+            keys.getOrDefault(region, KeySettings.in(Files.createDirectories(keyRing(region)))),
             HOST,
             advertisedHost,
             ports,

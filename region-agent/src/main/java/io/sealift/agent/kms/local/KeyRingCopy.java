@@ -141,7 +141,8 @@ public final class KeyRingCopy {
     RingFiles files = place.files();
     Optional<Content> file = files.read(RING);
     byte[] present = file.map(Content::bytes).orElse(new byte[0]);
-    List<String> own = passwordsFor(present, place);
+    List<String> own =
+        file.isEmpty() && place.outer().isPresent() ? List.of() : passwordsFor(present, place);
     List<String> all =
         Stream.concat(own.stream(), passwords.stream())
             .filter(KeyRingCopy::isPassword)

@@ -1,0 +1,148 @@
+package io.sealift.system.cluster;
+
+import static io.sealift.system.cluster.TestCluster.NORTH;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.sealift.agent.testing.S3Server;
+import io.sealift.agent.testing.VaultServer;
+import io.sealift.cli.context.StatusCommand;
+import io.sealift.file.AtomicFile;
+import io.sealift.system.process.Terminal;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.FutureTask;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.services.s3.S3Client;
+
+/** A region in a bucket switches Vault on, gets a second agent, and loses its key ring. */
+class VaultRegionIT {
+  @TempDir private Path work;
+  private VaultServer vault;
+  private S3Server s3;
+  private TestCluster cluster;
+  private ClusterClient client;
+  private Terminal terminal;
+
+  @BeforeEach
+  void start() throws Exception {
+    vault = VaultServer.start(work.resolve("vault"));
+    s3 = S3Server.seaweed(work.resolve("s3"));
+    cluster = TestCluster.startInBuckets(work.resolve("cluster"), Map.of(NORTH, s3.bucket(NORTH)));
+    client = cluster.client();
+    terminal = new Terminal(work, client.environment());
+  }
+
+  /** A skipped test has not started all of them. */
+  @AfterEach
+  void stop() throws Exception {
+    for (AutoCloseable part : Arrays.asList(cluster, s3, vault)) {
+      if (part != null) {
+        part.close();
+      }
+    }
+  }
+
+  @Test
+  void aRegionMovesItsKeysUnderVaultAndWaitsForIt() throws Exception {
+    Path disk = new TestDisk(1, 3, 3).write(work.resolve("disk.raw"));
+    String older = client.importImage(NORTH, "web", disk);
+    switchVaultOn();
+    awaitStatus("1 older image");
+    String key = client.createKey(NORTH);
+    String image = client.importImage(NORTH, "mail", disk, "--key", key);
+
+    startAnAgentAndACopyWhileVaultIsSealed(older);
+    loseAndRestoreTheRing();
+
+    terminal.assertExportIsSame(older, NORTH, disk);
+    terminal.assertExportIsSame(image, NORTH, disk);
+  }
+
+  private void switchVaultOn() throws Exception {
+    cluster.stopAgent(NORTH, 1);
+    cluster.keys.put(NORTH, vault.keys(NORTH, cluster.keyRing(NORTH)));
+    cluster.startAgent(NORTH, 1);
+    assertThat(cluster.keyRing(NORTH).toFile().list()).containsExactly("lock");
+
+    cluster.stopAgent(NORTH, 1);
+    cluster.keys.remove(NORTH);
+    assertThatThrownBy(() -> cluster.startAgent(NORTH, 1))
+        .rootCause()
+        .hasMessageContaining("set keys.outer = vault");
+
+    cluster.keys.put(NORTH, vault.keys(NORTH, work.resolve("unused")));
+    cluster.startAgent(NORTH, 1);
+  }
+
+  private void startAnAgentAndACopyWhileVaultIsSealed(String image) throws Exception {
+    vault.seal();
+    FutureTask<Boolean> second =
+        new FutureTask<>(
+            () -> {
+              cluster.startAgent(NORTH, 2);
+              return true;
+            });
+    new Thread(second).start();
+    String job = client.submit(ClusterClient.newCopy(image, NORTH, NORTH));
+    try {
+      client.awaitJob(job, found -> found.toString().contains("is sealed"));
+      assertThat(awaitStatus("is sealed")).doesNotContain("missing");
+      assertThat(second.isDone()).isFalse();
+    } finally {
+      vault.unseal();
+    }
+    second.get();
+    client.awaitSucceeded(job);
+  }
+
+  private void loseAndRestoreTheRing() throws Exception {
+    Map<String, String> settings = new HashMap<>(s3.settings(NORTH));
+    settings.putAll(vault.settings(NORTH));
+    settings.putAll(
+        Map.of(
+            "agent.id",
+            "north-3",
+            "agent.region",
+            NORTH,
+            "kafka.bootstrap-servers",
+            "127.0.0.1:9",
+            "agent.store-directory",
+            work.resolve("scratch").toString(),
+            "agent.key-ring-directory",
+            work.resolve("unused").toString()));
+    String file =
+        Files.write(
+                work.resolve("agent.properties"),
+                settings.entrySet().stream().map(Object::toString).toList())
+            .toString();
+    Path passphrase = work.resolve("passphrase");
+    AtomicFile.writePrivate(passphrase, "a passphrase that is long enough");
+    String backups = work.resolve("backups").toString();
+
+    terminal.here("backup", backups, "--config", file, "--passphrase-file", passphrase.toString());
+    try (S3Client bucket = s3.client()) {
+      bucket.deleteObject(object -> object.bucket(S3Server.BUCKET).key("north/keys/keys.sealed"));
+    }
+    awaitStatus("is missing");
+    terminal.here("restore", backups, "--config", file, "--passphrase-file", passphrase.toString());
+    awaitStatus("Vault, ok");
+  }
+
+  private String awaitStatus(String words) {
+    return Awaitility.await()
+        .atMost(ClusterClient.PATIENCE)
+        .pollInterval(Duration.ofMillis(500))
+        .until(
+            () -> ClusterClient.run(new StatusCommand(client.environment())),
+            status -> status.contains(words));
+  }
+}
