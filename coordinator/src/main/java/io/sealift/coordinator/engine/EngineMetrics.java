@@ -8,6 +8,7 @@ import io.sealift.coordinator.job.Changes.TargetMove;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.protocol.JobEventMessage;
 import io.sealift.telemetry.MetricNames;
+import io.sealift.telemetry.TargetMetricNames;
 import java.time.Duration;
 
 /** Counts the engine's decisions after they became durable. Thread-safe. */
@@ -60,7 +61,7 @@ final class EngineMetrics {
     }
     if (!from.isEnd() && to.isEnd()) {
       meters
-          .timer(MetricNames.TARGET_DURATION, "region", region, "outcome", to.word())
+          .timer(TargetMetricNames.DURATION, "region", region, "outcome", to.word())
           .record(Duration.between(move.after().createdAt(), to.since()));
     }
   }

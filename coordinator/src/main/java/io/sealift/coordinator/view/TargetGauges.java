@@ -14,7 +14,7 @@ import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.StageTimes;
-import io.sealift.telemetry.MetricNames;
+import io.sealift.telemetry.TargetMetricNames;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -51,16 +51,16 @@ final class TargetGauges {
 
   TargetGauges(ProgressAggregator progress, MeterRegistry registry) {
     this.progress = progress;
-    add(MetricNames.TARGET_SIZE, "bytes", registry);
-    add(MetricNames.TARGET_DONE, "bytes", registry);
-    add(MetricNames.TARGET_SEALED, "bytes", registry);
-    add(MetricNames.TARGET_TRANSFERRED, "bytes", registry);
-    add(MetricNames.TARGET_REMAINING, "seconds", registry);
-    add(MetricNames.TARGET_RUNNING, "seconds", registry);
-    add(MetricNames.TARGET_STALLED, "seconds", registry);
-    add(MetricNames.TARGET_SPEED, "bytes_per_second", registry);
-    add(MetricNames.TARGET_LIMIT, "bytes_per_second", registry);
-    stages = MultiGauge.builder(MetricNames.TARGET_STAGE).baseUnit("seconds").register(registry);
+    add(TargetMetricNames.SIZE, "bytes", registry);
+    add(TargetMetricNames.DONE, "bytes", registry);
+    add(TargetMetricNames.SEALED, "bytes", registry);
+    add(TargetMetricNames.TRANSFERRED, "bytes", registry);
+    add(TargetMetricNames.REMAINING, "seconds", registry);
+    add(TargetMetricNames.RUNNING, "seconds", registry);
+    add(TargetMetricNames.STALLED, "seconds", registry);
+    add(TargetMetricNames.SPEED, "bytes_per_second", registry);
+    add(TargetMetricNames.LIMIT, "bytes_per_second", registry);
+    stages = MultiGauge.builder(TargetMetricNames.STAGE).baseUnit("seconds").register(registry);
   }
 
   private void add(String name, String unit, MeterRegistry registry) {
@@ -104,18 +104,18 @@ final class TargetGauges {
     TargetProgress done = running.progress();
     Tags tags = tags(target);
     Map<String, Row<?>> rows = new HashMap<>();
-    rows.put(MetricNames.TARGET_SIZE, Row.of(tags, done.bytesTotal()));
-    rows.put(MetricNames.TARGET_DONE, Row.of(tags, done.bytesDone()));
-    rows.put(MetricNames.TARGET_SEALED, Row.of(tags, running.sealedBytes()));
-    rows.put(MetricNames.TARGET_TRANSFERRED, Row.of(tags, running.transferredBytes()));
-    done.bytesPerSecond().ifPresent(v -> rows.put(MetricNames.TARGET_SPEED, Row.of(tags, v)));
-    done.etaSeconds().ifPresent(v -> rows.put(MetricNames.TARGET_REMAINING, Row.of(tags, v)));
-    running.limit().ifPresent(v -> rows.put(MetricNames.TARGET_LIMIT, Row.of(tags, v)));
+    rows.put(TargetMetricNames.SIZE, Row.of(tags, done.bytesTotal()));
+    rows.put(TargetMetricNames.DONE, Row.of(tags, done.bytesDone()));
+    rows.put(TargetMetricNames.SEALED, Row.of(tags, running.sealedBytes()));
+    rows.put(TargetMetricNames.TRANSFERRED, Row.of(tags, running.transferredBytes()));
+    done.bytesPerSecond().ifPresent(v -> rows.put(TargetMetricNames.SPEED, Row.of(tags, v)));
+    done.etaSeconds().ifPresent(v -> rows.put(TargetMetricNames.REMAINING, Row.of(tags, v)));
+    running.limit().ifPresent(v -> rows.put(TargetMetricNames.LIMIT, Row.of(tags, v)));
     if (target.mode() != CopyMode.IMPORTED) {
       Seen last = lastChange(target, done.bytesDone(), now);
       stillSeen.put(target.id(), last);
-      rows.put(MetricNames.TARGET_STALLED, Row.of(tags, seconds(last.since(), now)));
-      rows.put(MetricNames.TARGET_RUNNING, Row.of(tags, seconds(target.state().since(), now)));
+      rows.put(TargetMetricNames.STALLED, Row.of(tags, seconds(last.since(), now)));
+      rows.put(TargetMetricNames.RUNNING, Row.of(tags, seconds(target.state().since(), now)));
     }
     return rows;
   }

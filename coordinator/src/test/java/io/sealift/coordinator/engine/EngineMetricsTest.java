@@ -15,6 +15,7 @@ import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.Transfer;
 import io.sealift.telemetry.MetricNames;
+import io.sealift.telemetry.TargetMetricNames;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -47,12 +48,12 @@ class EngineMetricsTest {
         .isEqualTo(7);
     assertThat(
             registry
-                .get(MetricNames.TARGET_DURATION)
+                .get(TargetMetricNames.DURATION)
                 .tags("region", "east", "outcome", "available")
                 .timer()
                 .totalTime(TimeUnit.SECONDS))
         .isEqualTo(30);
-    assertThat(registry.get(MetricNames.TARGET_DURATION).timer().count()).isEqualTo(1);
+    assertThat(registry.get(TargetMetricNames.DURATION).timer().count()).isEqualTo(1);
     assertThat(registry.get(MetricNames.DECISION_LATENCY).timer().count()).isEqualTo(1);
   }
 

@@ -34,6 +34,7 @@ import io.sealift.protocol.StageTimes;
 import io.sealift.protocol.TaskHead;
 import io.sealift.protocol.Transfer;
 import io.sealift.telemetry.MetricNames;
+import io.sealift.telemetry.TargetMetricNames;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -99,21 +100,21 @@ class ClusterGaugesTest {
 
     gauges.refresh(NOW);
     gauges.refresh(NOW.plusSeconds(90));
-    assertThat(value(MetricNames.TARGET_STALLED, "job_id", "j-1")).isEqualTo(90);
-    assertThat(value(MetricNames.TARGET_RUNNING, "job_id", "j-1")).isEqualTo(90);
-    assertThat(value(MetricNames.TARGET_SIZE, "job_id", "j-1")).isEqualTo(1000);
-    assertThat(value(MetricNames.TARGET_SEALED, "job_id", "j-1")).isZero();
+    assertThat(value(TargetMetricNames.STALLED, "job_id", "j-1")).isEqualTo(90);
+    assertThat(value(TargetMetricNames.RUNNING, "job_id", "j-1")).isEqualTo(90);
+    assertThat(value(TargetMetricNames.SIZE, "job_id", "j-1")).isEqualTo(1000);
+    assertThat(value(TargetMetricNames.SEALED, "job_id", "j-1")).isZero();
 
     TargetCopy later = target.with(new TargetState.Committing(NOW.plusSeconds(100)));
     view.apply(later.key(), later);
     gauges.refresh(NOW.plusSeconds(120));
-    assertThat(value(MetricNames.TARGET_STALLED, "job_id", "j-1")).isZero();
-    assertThat(value(MetricNames.TARGET_RUNNING, "job_id", "j-1")).isEqualTo(20);
+    assertThat(value(TargetMetricNames.STALLED, "job_id", "j-1")).isZero();
+    assertThat(value(TargetMetricNames.RUNNING, "job_id", "j-1")).isEqualTo(20);
 
     TargetCopy ended = target.with(new TargetState.Available(NOW.plusSeconds(130), 0));
     view.apply(ended.key(), ended);
     gauges.refresh(NOW.plusSeconds(130));
-    assertThat(gauge(MetricNames.TARGET_STALLED, "job_id", "j-1")).isEmpty();
+    assertThat(gauge(TargetMetricNames.STALLED, "job_id", "j-1")).isEmpty();
   }
 
   @Test
@@ -128,8 +129,8 @@ class ClusterGaugesTest {
 
     gauges.refresh(NOW);
 
-    assertThat(value(MetricNames.TARGET_SEALED, "job_id", "j-1")).isEqualTo(100);
-    assertThat(value(MetricNames.TARGET_TRANSFERRED, "job_id", "j-1")).isEqualTo(7);
+    assertThat(value(TargetMetricNames.SEALED, "job_id", "j-1")).isEqualTo(100);
+    assertThat(value(TargetMetricNames.TRANSFERRED, "job_id", "j-1")).isEqualTo(7);
   }
 
   @Test
@@ -148,15 +149,15 @@ class ClusterGaugesTest {
     progress.accept(sealed(new StageTimes(0, 0, 0, 0, 1500, 0, 0, 0, 250, 0)), NOW);
 
     gauges.refresh(NOW);
-    assertThat(value(MetricNames.TARGET_STAGE, "job_id", "j-1", "stage", "network")).isEqualTo(1.5);
-    assertThat(value(MetricNames.TARGET_STAGE, "job_id", "j-1", "stage", "write")).isEqualTo(0.25);
-    assertThat(value(MetricNames.TARGET_STAGE, "job_id", "j-1", "stage", "queue")).isEqualTo(30);
-    assertThat(registry.get(MetricNames.TARGET_STAGE).gauges()).hasSize(11);
+    assertThat(value(TargetMetricNames.STAGE, "job_id", "j-1", "stage", "network")).isEqualTo(1.5);
+    assertThat(value(TargetMetricNames.STAGE, "job_id", "j-1", "stage", "write")).isEqualTo(0.25);
+    assertThat(value(TargetMetricNames.STAGE, "job_id", "j-1", "stage", "queue")).isEqualTo(30);
+    assertThat(registry.get(TargetMetricNames.STAGE).gauges()).hasSize(11);
 
     TargetCopy ended = target.with(new TargetState.Available(NOW, 0));
     view.apply(ended.key(), ended);
     gauges.refresh(NOW);
-    assertThat(gauge(MetricNames.TARGET_STAGE, "job_id", "j-1")).isEmpty();
+    assertThat(gauge(TargetMetricNames.STAGE, "job_id", "j-1")).isEmpty();
   }
 
   @Test
@@ -166,8 +167,8 @@ class ClusterGaugesTest {
 
     gauges.refresh(NOW.plus(Duration.ofHours(2)));
 
-    assertThat(gauge(MetricNames.TARGET_STALLED, "job_id", "j-2")).isEmpty();
-    assertThat(gauge(MetricNames.TARGET_SIZE, "job_id", "j-2")).isPresent();
+    assertThat(gauge(TargetMetricNames.STALLED, "job_id", "j-2")).isEmpty();
+    assertThat(gauge(TargetMetricNames.SIZE, "job_id", "j-2")).isPresent();
   }
 
   @Test
@@ -194,7 +195,7 @@ class ClusterGaugesTest {
 
     gauges.refresh(NOW);
 
-    assertThat(value(MetricNames.TARGET_LIMIT, "job_id", "j-3")).isEqualTo(4096);
+    assertThat(value(TargetMetricNames.LIMIT, "job_id", "j-3")).isEqualTo(4096);
   }
 
   @Test
@@ -207,9 +208,9 @@ class ClusterGaugesTest {
 
     gauges.refresh(NOW.plusSeconds(300));
 
-    assertThat(registry.get(MetricNames.TARGET_SIZE).gauges()).hasSize(200);
-    assertThat(gauge(MetricNames.TARGET_SIZE, "job_id", "j-n0")).isPresent();
-    assertThat(gauge(MetricNames.TARGET_SIZE, "job_id", "j-n249")).isEmpty();
+    assertThat(registry.get(TargetMetricNames.SIZE).gauges()).hasSize(200);
+    assertThat(gauge(TargetMetricNames.SIZE, "job_id", "j-n0")).isPresent();
+    assertThat(gauge(TargetMetricNames.SIZE, "job_id", "j-n249")).isEmpty();
   }
 
   private static TargetCopy target(String job, CopyMode mode, TargetState state) {

@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.prometheusmetrics.PrometheusNamingConvention;
 import io.sealift.telemetry.Metric;
 import io.sealift.telemetry.MetricNames;
+import io.sealift.telemetry.TargetMetricNames;
 import io.sealift.telemetry.Telemetry;
 import java.lang.reflect.Field;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the reference page of all metrics from their descriptions. */
@@ -25,7 +27,7 @@ public final class MetricsPage {
     List<String> lines = new ArrayList<>();
     lines.add("# Metrics");
     lines.add("");
-    lines.add("<!-- Generated from io.sealift.telemetry.MetricNames; do not edit. -->");
+    lines.add("<!-- Generated from io.sealift.telemetry; do not edit. -->");
     lines.add("");
     lines.add(
         "Coordinators and agents serve these metrics and those of the JVM at `/metrics`, in"
@@ -39,7 +41,10 @@ public final class MetricsPage {
     lines.add("");
     lines.add("| metric | kind | unit | tags | meaning |");
     lines.add("|---|---|---|---|---|");
-    for (Field field : MetricNames.class.getDeclaredFields()) {
+    for (Field field :
+        Stream.of(MetricNames.class, TargetMetricNames.class)
+            .flatMap(names -> Arrays.stream(names.getDeclaredFields()))
+            .toList()) {
       if (field.getType() == String.class) {
         lines.add(row(field));
       }
