@@ -147,9 +147,13 @@ record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource clock) im
     return RegionSettings.of(state, region)
         .calendar()
         .whyOff(region, clock.instant())
+        .or(() -> Optional.of("waits for hub " + lastSource(route)).filter(why -> route.size() > 2))
         .or(
             () ->
-                Optional.of("waits for hub " + lastSource(route)).filter(why -> route.size() > 2));
+                route.stream()
+                    .flatMap(stop -> agents.outage(stop, clock.instant()).stream())
+                    .findFirst()
+                    .map(why -> "waits: " + why));
   }
 
   /** Returns the lowest of the job's limit and the region's, when the copy starts. */

@@ -80,12 +80,26 @@ public final class LiveAgents extends AgentRegistry {
 
   /**
    * Returns the agent that should serve a user's upload or download: the live agent of the region
-   * with the most free slots.
+   * with the most free slots. One whose store or keys fail comes last.
    */
   public Optional<AgentRegistered> pickForTransfer(RegionId region, Instant now) {
     return aliveIn(region, now).stream()
         .max(
-            Comparator.comparingInt(AgentRegistered::freeSlots)
+            Comparator.comparing((AgentRegistered agent) -> problem(agent).isEmpty())
+                .thenComparingInt(AgentRegistered::freeSlots)
                 .thenComparing(AgentRegistered::agentId, Comparator.reverseOrder()));
+  }
+
+  /** Why no live agent of the region can use its store and its keys now. */
+  public Optional<String> outage(RegionId region, Instant now) {
+    List<Optional<String>> problems =
+        aliveIn(region, now).stream().map(LiveAgents::problem).toList();
+    return problems.isEmpty() || problems.contains(Optional.<String>empty())
+        ? Optional.empty()
+        : problems.get(0);
+  }
+
+  private static Optional<String> problem(AgentRegistered agent) {
+    return agent.storeStatus().problem().or(agent.keyProtection()::problem);
   }
 }

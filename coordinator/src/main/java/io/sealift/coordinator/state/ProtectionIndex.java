@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ProtectionIndex {
   private final ClusterState state;
+  private final Map<RegionId, Long> snapshotsUnderVault = new HashMap<>();
   private final Set<ImageId> underVault = new HashSet<>();
   private final Map<RegionId, Map<AccountId, Long>> images = new HashMap<>();
   private final Map<RegionId, Map<AccountId, Long>> snapshots = new HashMap<>();
@@ -41,6 +42,7 @@ public final class ProtectionIndex {
 
   private void count(Snapshot snapshot, long more) {
     if (needsVault(snapshot)) {
+      snapshotsUnderVault.merge(snapshot.region(), snapshot.isLost() ? 0 : more, Long::sum);
       // A replay may read an image before its snapshots.
       for (ImageId id : state.images().madeOf(snapshot.snapshotId())) {
         state
@@ -82,6 +84,11 @@ public final class ProtectionIndex {
   private static Map<AccountId, Long> in(
       Map<RegionId, Map<AccountId, Long>> counts, RegionId region) {
     return counts.computeIfAbsent(region, any -> new HashMap<>());
+  }
+
+  /** Whether the region has disks that only Vault opens. */
+  public boolean dependsOnVault(RegionId region) {
+    return snapshotsUnderVault.getOrDefault(region, 0L) > 0;
   }
 
   /** Counts the images of these accounts that have a disk without Vault's protection. */

@@ -95,7 +95,7 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
     return state
         .operation(id)
         .filter(operation -> operation.account().equals(account))
-        .map(OperationJson::of);
+        .map(found -> OperationJson.of(state, found));
   }
 
   private ImageJson json(ClusterState state, AccountId viewer, Image image, Instant now) {

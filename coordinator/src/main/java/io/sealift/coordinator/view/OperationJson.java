@@ -1,7 +1,10 @@
 package io.sealift.coordinator.view;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.TargetId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.KeyId;
@@ -13,6 +16,7 @@ import java.util.Optional;
  *
  * @param keyId the key that the operation creates or changes
  * @param imageId the image that the operation reads
+ * @param waitingReason the outage that a running operation waits for
  * @param lines the report of a rebuild or of the replacement of a store or key ring
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
@@ -22,6 +26,7 @@ public record OperationJson(
     Operation.State state,
     Optional<KeyId> keyId,
     Optional<ImageId> imageId,
+    Optional<String> waitingReason,
     Optional<String> failure,
     Optional<String> result,
     Optional<List<String>> lines) {
@@ -44,7 +49,7 @@ public record OperationJson(
     KEY_RING_REPLACEMENT_DRY_RUN
   }
 
-  public static OperationJson of(Operation operation) {
+  public static OperationJson of(ClusterState state, Operation operation) {
     Kind kind;
     Optional<KeyId> keyId = Optional.empty();
     Optional<ImageId> imageId = Optional.empty();
@@ -77,6 +82,10 @@ public record OperationJson(
         operation.state(),
         keyId,
         imageId,
+        state.work().tasksOf(new TargetId(operation.operationId(), operation.region())).stream()
+            .flatMap(task -> task.outage().stream())
+            .map(CopyTask.Outage::reason)
+            .findFirst(),
         operation.failure(),
         operation.result(),
         lines);

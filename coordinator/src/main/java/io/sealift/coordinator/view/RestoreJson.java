@@ -215,6 +215,6 @@ public record RestoreJson(
     return new RegionComparison(
         region,
         restore.compared().contains(region),
-        state.operation(restore.comparisonOf(region)).map(OperationJson::of));
+        state.operation(restore.comparisonOf(region)).map(found -> OperationJson.of(state, found)));
   }
 }

@@ -38,7 +38,7 @@ public record StoreChange(
 
   /**
    * Given settings win over the environment, and both over the saved ones. Temporary credentials
-   * are not taken.
+   * are not taken. An empty value removes a setting.
    */
   public static StoreChange of(
       Map<String, String> saved,
@@ -48,10 +48,11 @@ public record StoreChange(
       throws ConfigException {
     Map<String, String> all = new TreeMap<>(saved);
     all.putAll(given);
+    all.values().removeIf(String::isEmpty);
     List<String> taken = new ArrayList<>();
     Predicate<String> isSet =
         name ->
-            given.containsKey(StoreAndKeySettings.URL)
+            !given.getOrDefault(StoreAndKeySettings.URL, "").isEmpty()
                 && !environment.getOrDefault(name, "").isBlank();
     Map.of(
             BucketConfig.ENDPOINT.name(),
@@ -82,7 +83,9 @@ public record StoreChange(
       taken.addAll(List.of(KEY, SECRET));
     }
     if (!all.containsKey(StoreAndKeySettings.URL)
-        && given.keySet().stream().anyMatch(name -> name.startsWith("s3."))) {
+        && given.keySet().stream()
+            .filter(all::containsKey)
+            .anyMatch(name -> name.startsWith("s3."))) {
       throw new ConfigException(List.of("the s3.* settings need a bucket: name it with --store"));
     }
     new StoreAndKeySettings(all).files().forEach((name, path) -> all.put(name, path.toString()));

@@ -18,31 +18,46 @@ public final class KmsException extends FailureException {
           FailureCode.KEY_FOREIGN,
           FailureCode.KEY_SERVICE_UNAVAILABLE);
 
-  private final boolean isOutage;
+  private enum Kind {
+    OTHER,
+    OUTAGE,
+    LOST
+  }
+
+  private final Kind kind;
 
   /** Creates an exception. {@code code} must be one of the {@code KEY_} codes. */
   public KmsException(FailureCode code, String message) {
     super(requireKeyCode(code), message);
-    this.isOutage = false;
+    this.kind = Kind.OTHER;
   }
 
   public KmsException(FailureCode code, String message, Throwable cause) {
     super(requireKeyCode(code), message, cause);
-    this.isOutage = false;
+    this.kind = Kind.OTHER;
   }
 
-  private KmsException(String message) {
-    super(FailureCode.KEY_SERVICE_UNAVAILABLE, message);
-    this.isOutage = true;
+  private KmsException(Kind kind, FailureCode code, String message) {
+    super(code, message);
+    this.kind = kind;
   }
 
   /** Vault or the key ring's bucket cannot be used now. This says nothing about the keys. */
   public static KmsException outage(String message) {
-    return new KmsException(message);
+    return new KmsException(Kind.OUTAGE, FailureCode.KEY_SERVICE_UNAVAILABLE, message);
   }
 
   public boolean isOutage() {
-    return isOutage;
+    return kind == Kind.OUTAGE;
+  }
+
+  /** The outer key works, but does not open this one text. */
+  public static KmsException lost(String message) {
+    return new KmsException(Kind.LOST, FailureCode.KEY_NOT_FOUND, message);
+  }
+
+  public boolean isLost() {
+    return kind == Kind.LOST;
   }
 
   private static FailureCode requireKeyCode(FailureCode code) {

@@ -25,7 +25,7 @@ public interface OuterKey {
 
   /**
    * Returns why the key does not open this text, in one line. May be called often: the answer can
-   * be a minute old.
+   * be a minute old. From now on, each call is an outage while this text does not open.
    */
   Optional<String> problem(String sealed, byte[] context);
 

@@ -4,7 +4,8 @@ import java.util.Optional;
 
 /**
  * Small files beside a store's snapshots, which all agents of the region read and replace. A name
- * is a relative path, such as {@code keys/keys.sealed}. Safe for use by many threads.
+ * is a relative path, such as {@code keys/keys.sealed}. Its text is its URL. Safe for use by many
+ * threads.
  */
 public interface SharedFiles {
 

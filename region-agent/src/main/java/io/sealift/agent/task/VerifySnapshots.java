@@ -88,7 +88,7 @@ public final class VerifySnapshots {
       if (e.code().retryable()) {
         throw e;
       }
-      problem(id, false, String.valueOf(e.getMessage()));
+      problem(id, e.isLost(), String.valueOf(e.getMessage()));
     }
   }
 

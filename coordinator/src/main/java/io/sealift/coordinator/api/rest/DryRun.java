@@ -50,7 +50,8 @@ public interface DryRun {
    * @param keyCheck absent if the key was not tried
    * @param problem the problem to fix before the target can be created
    * @param route the regions that the bytes pass, up to this one
-   * @param waitingReason why the copy would not start at once: its hub, or the bandwidth calendar
+   * @param waitingReason why the copy would not start at once: its hub, an outage, or the bandwidth
+   *     calendar
    */
   @JsonInclude(JsonInclude.Include.NON_ABSENT)
   record PlannedTarget(

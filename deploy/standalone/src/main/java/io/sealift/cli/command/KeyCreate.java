@@ -55,7 +55,7 @@ public final class KeyCreate extends ClientCommand {
     String keyId =
         known.isPresent()
             ? known.get()
-            : create(client, name == null ? body : body.put("name", name));
+            : create(client, name == null ? body : body.put("name", name), printout);
     known.ifPresent(id -> note("region %s has your key %s already".formatted(chosen, name)));
     printout.result(
         StrictJson.mapper()
@@ -87,10 +87,10 @@ public final class KeyCreate extends ClientCommand {
             .findFirst();
   }
 
-  private static String create(RestClient client, ObjectNode body)
+  private static String create(RestClient client, ObjectNode body, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     JsonNode accepted = client.post("/v1/keys", body);
-    Operations.await(client, accepted);
+    Operations.await(client, accepted, printout);
     return accepted.path("keyId").asText();
   }
 }

@@ -5,10 +5,13 @@ import io.sealift.cli.client.JobWatcher;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.Printout;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /** Waits for operations of agents: key changes, verifications and rebuilds. */
 public final class Operations {
@@ -16,9 +19,9 @@ public final class Operations {
   private Operations() {}
 
   /** Returns the operation when it has succeeded. A failure ends the command. */
-  public static JsonNode await(RestClient client, JsonNode accepted)
+  public static JsonNode await(RestClient client, JsonNode accepted, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    JsonNode operation = ended(client, accepted);
+    JsonNode operation = ended(client, accepted, printout);
     if (!succeeded(operation)) {
       throw failure(operation);
     }
@@ -36,16 +39,21 @@ public final class Operations {
         ExitCode.FAILED, operation.path("failure").asText("the operation failed"));
   }
 
-  /** Returns the operation once it has ended. */
-  public static JsonNode ended(RestClient client, JsonNode accepted)
+  /** Returns the operation once it has ended. Prints the reasons for its waits. */
+  public static JsonNode ended(RestClient client, JsonNode accepted, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     String id = PathSteps.require("operation", accepted.path("operationId").asText());
     RestClient patient = client.withPatience(JobWatcher.PATIENCE);
     Retries retries = new Retries(Backoff.POLL);
+    Set<String> reasons = new HashSet<>();
     while (true) {
       JsonNode operation = patient.get("/v1/operations/" + id, Map.of());
       if (!operation.path("state").asText().equals("RUNNING")) {
         return operation;
+      }
+      String reason = operation.path("waitingReason").asText();
+      if (!reason.isEmpty() && reasons.add(reason)) {
+        printout.line("waits: " + reason);
       }
       retries.pause();
     }

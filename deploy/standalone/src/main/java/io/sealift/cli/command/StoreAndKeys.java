@@ -59,19 +59,20 @@ public final class StoreAndKeys {
     }
     if (keys.has("problem")) {
       printout.line(
-          "Warning: the keys of region %s are unavailable: %s. Copies wait. %s"
+          "Warning: the keys of region %s are unavailable: %s. %s"
               .formatted(
                   name,
                   keys.get("problem").asText(),
                   keys.path("kind").asText().equals("VAULT")
-                      ? "Check that Vault is unsealed, and that the agents' token is valid."
-                      : "Check the source of the key ring's password."));
+                      ? "Copies wait. Check that Vault is unsealed, and that the agents' token is"
+                          + " valid."
+                      : "Check the agent's keys.* settings."));
     }
     long images = keys.path("unprotectedImages").asLong();
     long disks = keys.path("unprotectedSnapshots").asLong();
     if (disks > 0) {
       printout.line(
-          "Warning: region %1$s has %2$d older %3$s (%4$d %5$s) that Vault does not protect yet. Copy each, then delete the original: %6$s image copy IMAGE --to %1$s=service --name NEW_NAME"
+          "Warning: region %1$s has %2$d older %3$s (%4$d %5$s) that Vault does not protect yet. Copy each: %6$s image copy IMAGE --to %1$s=service --name NEW_NAME (name its own key, if it has one). Then: %6$s image delete IMAGE --region %1$s"
               .formatted(
                   name,
                   images,

@@ -231,7 +231,9 @@ public final class StatusCommand extends ClientCommand {
             + name;
     return switch (region.path("keyRing").asText()) {
       case "MISSING" ->
-          Optional.of("Warning: the key ring of region %s is missing. %s".formatted(name, advice));
+          Optional.of(
+              "Warning: the key ring of region %s is missing, or does not open. The agent's log says why; check its keys.* settings first. %s"
+                  .formatted(name, advice));
       case "OUTDATED" ->
           Optional.of(
               "Warning: the key ring of region %s is outdated and lacks keys. %s"

@@ -33,7 +33,7 @@ final class UpStoreOptions {
       paramLabel = "SETTING",
       description =
           "An s3.* or keys.* setting of a region, as south:keys.outer=vault. It is remembered,"
-              + " too.")
+              + " too. An empty value removes it.")
   private List<String> settings = List.of();
 
   /** Returns the changes, after it has tried their servers. Saves nothing. */
@@ -79,7 +79,7 @@ final class UpStoreOptions {
     Map<String, Map<String, String>> given = new TreeMap<>();
     List<String> all = new ArrayList<>(settings);
     for (String store : stores) {
-      if (!store.matches("[^:=]+=.*")) {
+      if (!store.matches("[^:=]+=.+")) {
         throw new CommandFailure(ExitCode.USAGE, "--store: must be REGION=s3://BUCKET/PREFIX");
       }
       all.add(store.replaceFirst("=", ":" + StoreAndKeySettings.URL + "="));

@@ -63,4 +63,12 @@ record BackupNote(KeyRingId ringId, Instant at, Map<String, Integer> versions) {
   void write(RingFiles files) throws IOException, KmsException {
     files.replace(NAME, files.read(NAME), StrictJson.mapper().writeValueAsBytes(this));
   }
+
+  /** Makes {@code status} ask for a new backup. */
+  static void forget(RingFiles files) throws IOException, KmsException {
+    Optional<Content> note = files.read(NAME);
+    if (note.isPresent()) {
+      files.replace(NAME, note, new byte[0]);
+    }
+  }
 }

@@ -74,6 +74,6 @@ final class KeyRingBucket implements RingFiles {
 
   @Override
   public String toString() {
-    return "the bucket's folder keys";
+    return files + "/keys";
   }
 }

@@ -63,7 +63,7 @@ public final class KeyRingCopy {
       }
       byte[] sealed = file.get().bytes();
       List<String> passwords = passwordsFor(sealed, place);
-      if (!OuterKey.hasSealed(sealed) && passwords.isEmpty()) {
+      if (place.takesPassword(sealed) && passwords.isEmpty()) {
         throw new IOException(
             "cannot open the key ring in %s: %s".formatted(place, place.passwords().missing()));
       }
@@ -151,7 +151,7 @@ public final class KeyRingCopy {
     List<String> changes = new ArrayList<>();
     boolean usesFile = place.passwords().areInFile();
     Optional<KeyRing> found = open(present, own, place);
-    if (found.isEmpty()) {
+    if (found.isEmpty() && !place.isInBucket()) {
       found = open(present, all, place);
       if (usesFile) {
         place.passwords().write(all);
@@ -162,6 +162,12 @@ public final class KeyRingCopy {
       }
     }
     if (found.isEmpty()) {
+      if (OuterKey.hasSealed(present) && !OuterKey.hasSealed(sealed)) {
+        // Nothing shows that the settings name the right key in Vault.
+        throw new IOException(
+            "Vault does not open the key ring in %s: check keys.vault.key; if the ring is damaged, move it away"
+                .formatted(place));
+      }
       byte[] restored = usesFile ? sealed : format(place).seal(ring, place.passwords());
       if (file.isPresent()) {
         String aside = RING + ".unreadable-" + now.getEpochSecond();
@@ -182,8 +188,9 @@ public final class KeyRingCopy {
     return new Restored(changes, merge.problems());
   }
 
-  private static List<String> passwordsFor(byte[] sealed, KeyRingPlace place) throws IOException {
-    return OuterKey.hasSealed(sealed) ? List.of() : place.passwords().found();
+  private static List<String> passwordsFor(byte[] sealed, KeyRingPlace place)
+      throws IOException, KmsException {
+    return place.takesPassword(sealed) ? place.passwords().found() : List.of();
   }
 
   private static KeyRingFile format(KeyRingPlace place) {

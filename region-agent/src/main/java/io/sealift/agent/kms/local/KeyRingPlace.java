@@ -134,4 +134,12 @@ public final class KeyRingPlace {
   public String toString() {
     return Objects.requireNonNullElse(files, directory).toString();
   }
+
+  /**
+   * Whether a password may open this file. Anyone with an old backup could write such a ring into
+   * the bucket.
+   */
+  boolean takesPassword(byte[] sealed) throws KmsException {
+    return !OuterKey.hasSealed(sealed) && !isInBucket();
+  }
 }

@@ -94,6 +94,12 @@ public final class LocalKms implements Kms {
   @Override
   public DataKey unwrap(WrappedKey wrapped, EncryptionContext context) throws KmsException {
     requireOwnRegion(context);
+    if (wrapped.needsVault()) {
+      throw new KmsException(
+          FailureCode.KEY_NOT_FOUND,
+          "Vault protects %s: give the agents keys.outer = vault and the region's keys.vault settings"
+              .formatted(context.resource()));
+    }
     KeyRing.Entry entry = keyRing.current().require(wrapped.keyId());
     entry.key().requireEnabled();
     return entry

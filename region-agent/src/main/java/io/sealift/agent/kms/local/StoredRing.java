@@ -122,6 +122,10 @@ final class StoredRing {
 
   private boolean replace(Opened old, KeyRing changed) throws IOException, KmsException {
     byte[] sealed = format.seal(changed, place.passwords());
+    if (old.hasOldSeal() && place.outer().isPresent()) {
+      // Earlier backups open without the outer key, and lack its settings.
+      BackupNote.forget(place.files());
+    }
     if (!place.files().replace(RingFiles.RING, Optional.of(old.file()), sealed)) {
       return false;
     }
@@ -175,7 +179,8 @@ final class StoredRing {
   private Opened open(Optional<Content> found) throws IOException, KmsException {
     Content file = found.orElseThrow(() -> new IOException("the file is missing"));
     boolean hasOuterKey = OuterKey.hasSealed(file.bytes());
-    List<String> passwords = hasOuterKey ? List.of() : place.passwords().all();
+    List<String> passwords =
+        place.takesPassword(file.bytes()) ? place.passwords().all() : List.of();
     if (last != null
         && last.passwords().equals(passwords)
         && Arrays.equals(last.file().bytes(), file.bytes())) {

@@ -11,7 +11,6 @@ import io.sealift.ticket.SteadyClock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -22,13 +21,15 @@ public final class VaultKey implements OuterKey {
   private static final Pattern FORM = Pattern.compile("vault:v[1-9]\\d{0,8}:([A-Za-z0-9+/=]{40,})");
   private static final Duration QUIET_CHECKS = Duration.ofMinutes(1);
 
-  /** Other calls show that Vault works, but not that it still opens an old text. */
-  private static final Duration BUSY_CHECKS = Duration.ofMinutes(10);
+  /** A text that the key must open. It shows that the key was not deleted or created again. */
+  @SuppressWarnings("ArrayRecordComponent")
+  private record Witness(String sealed, byte[] context) {}
 
   private final VaultSettings settings;
   private final VaultClient client;
   private final InstantSource clock;
   private volatile boolean exists;
+  private volatile Optional<Witness> witness = Optional.empty();
   private volatile Instant usedAt = Instant.MIN;
   private Instant checkedAt;
   private Optional<String> problem = Optional.empty();
@@ -50,6 +51,7 @@ public final class VaultKey implements OuterKey {
 
   @Override
   public String seal(byte[] plain, byte[] context) throws KmsException {
+    requireSameKey();
     requireKey();
     VaultClient.Answer answer =
         client.call("encrypt", body("plaintext", base64(plain), context), "ciphertext");
@@ -85,11 +87,30 @@ public final class VaultKey implements OuterKey {
     }
     VaultClient.Answer answer = decrypt(sealed, context);
     if (answer.refusal().isPresent()) {
+      requireSameKey();
       throw refused(answer.refusal().get());
     }
     usedAt = clock.instant();
     return bytes(answer.value())
         .orElseThrow(() -> KmsException.outage("Vault's answer is malformed"));
+  }
+
+  /**
+   * Under another key of the same name, a new image could never be opened together with the key
+   * ring.
+   */
+  private void requireSameKey() throws KmsException {
+    Optional<Witness> known = witness;
+    if (known.isEmpty()) {
+      return;
+    }
+    Optional<String> refusal = decrypt(known.get().sealed(), known.get().context()).refusal();
+    usedAt = refusal.isEmpty() ? clock.instant() : Instant.MIN;
+    if (refusal.isPresent()) {
+      throw KmsException.outage(
+          "Vault's key %s no longer opens the key ring (%s): restore the key in Vault, and do not create it again"
+              .formatted(settings.key(), refusal.get()));
+    }
   }
 
   private VaultClient.Answer decrypt(String sealed, byte[] context) throws KmsException {
@@ -100,8 +121,7 @@ public final class VaultKey implements OuterKey {
   }
 
   private KmsException refused(String reason) {
-    return new KmsException(
-        FailureCode.KEY_NOT_FOUND,
+    return KmsException.lost(
         "Vault's key %s does not decrypt: %s".formatted(settings.key(), reason));
   }
 
@@ -112,16 +132,15 @@ public final class VaultKey implements OuterKey {
 
   @Override
   public synchronized Optional<String> problem(String sealed, byte[] context) {
+    witness = Optional.of(new Witness(sealed, context));
     Instant now = clock.instant();
     boolean isDue =
         problem.isPresent()
             ? !now.isBefore(checkedAt.plus(VaultClient.PAUSE))
-            : isAway()
-                || !now.isBefore(usedAt.plus(QUIET_CHECKS))
-                || !now.isBefore(checkedAt.plus(BUSY_CHECKS));
+            : isAway() || !now.isBefore(usedAt.plus(QUIET_CHECKS));
     if (isDue) {
       try {
-        Arrays.fill(open(sealed, context), (byte) 0);
+        requireSameKey();
         problem = Optional.empty();
       } catch (KmsException e) {
         problem = Optional.of(String.valueOf(e.getMessage()));

@@ -7,11 +7,13 @@ import io.sealift.http.ByteRange;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -39,6 +41,11 @@ final class Bucket implements SharedFiles, AutoCloseable {
   private static final int CONFLICT = 409;
   private static final int PRECONDITION_FAILED = 412;
   private static final int RANGE_NOT_SATISFIABLE = 416;
+
+  /** A small file is read within this time, with all tries. So a frozen server is noticed soon. */
+  private static final Duration QUICK = Duration.ofSeconds(12);
+
+  private static final int SMALL_BYTES = 4096;
 
   private final BucketUrl url;
   private final S3Client client;
@@ -71,7 +78,11 @@ final class Bucket implements SharedFiles, AutoCloseable {
 
   /** A file above the limit is cut, so its reader finds it damaged. */
   Optional<Content> read(String name, int maxBytes) throws StoreException {
-    try (ResponseInputStream<GetObjectResponse> body = client.getObject(get(name).build())) {
+    GetObjectRequest.Builder request = get(name);
+    if (maxBytes <= SMALL_BYTES) {
+      request.overrideConfiguration(call -> call.apiCallTimeout(QUICK));
+    }
+    try (ResponseInputStream<GetObjectResponse> body = client.getObject(request.build())) {
       byte[] bytes = body.readNBytes(maxBytes);
       Long length = body.response().contentLength();
       if (length != null && bytes.length < Math.min(length, maxBytes)) {
@@ -127,24 +138,31 @@ final class Bucket implements SharedFiles, AutoCloseable {
    * @param isConditional false for a server without conditions, which replaces the object
    */
   boolean create(String name, RequestBody body, boolean isConditional) throws StoreException {
-    return send(isConditional ? put(name).ifNoneMatch("*") : put(name), body);
+    return send(
+        isConditional ? put(name).ifNoneMatch("*") : put(name), body, Set.of(PRECONDITION_FAILED));
   }
 
   @Override
   public boolean replace(String name, Optional<String> expected, byte[] bytes)
       throws StoreException {
     RequestBody body = RequestBody.fromBytes(bytes);
-    return expected.isEmpty()
-        ? create(name, body, true)
-        : send(put(name).ifMatch(expected.get()), body);
+    return send(
+        expected.isEmpty() ? put(name).ifNoneMatch("*") : put(name).ifMatch(expected.get()),
+        body,
+        Set.of(PRECONDITION_FAILED, CONFLICT));
   }
 
-  private boolean send(PutObjectRequest.Builder request, RequestBody body) throws StoreException {
+  /**
+   * Returns false for these statuses. A conflict says nothing about the object: its writer must
+   * read it again.
+   */
+  private boolean send(PutObjectRequest.Builder request, RequestBody body, Set<Integer> refusals)
+      throws StoreException {
     try {
       client.putObject(request.build(), body);
       return true;
     } catch (SdkException e) {
-      if (status(e) != PRECONDITION_FAILED && status(e) != CONFLICT) {
+      if (!refusals.contains(status(e))) {
         throw BucketErrors.of("write to", url, e);
       }
       if (e.numAttempts() != null && e.numAttempts() > 1) {
@@ -214,5 +232,10 @@ final class Bucket implements SharedFiles, AutoCloseable {
   @Override
   public void close() {
     client.close();
+  }
+
+  @Override
+  public String toString() {
+    return url.toString();
   }
 }

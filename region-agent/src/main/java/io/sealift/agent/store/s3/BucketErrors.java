@@ -3,6 +3,8 @@ package io.sealift.agent.store.s3;
 import io.sealift.agent.store.StoreException;
 import io.sealift.copy.FailureCode;
 import io.sealift.protocol.ForeignText;
+import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
 import java.util.Objects;
@@ -38,7 +40,9 @@ final class BucketErrors {
   static Optional<String> mistake(@Nullable Throwable error) {
     for (Throwable cause = error; cause != null; cause = cause.getCause()) {
       if (cause instanceof S3Exception refusal) {
-        return refusal.isThrottlingException() || refusal.statusCode() >= 500
+        return refusal.isThrottlingException()
+                || refusal.statusCode() >= 500
+                || refusal.statusCode() == 409
             ? Optional.empty()
             : Optional.of(refused(refusal));
       } else if (cause instanceof BucketCredentials.MissingException) {
@@ -55,6 +59,7 @@ final class BucketErrors {
   private static String refused(S3Exception refusal) {
     return switch (code(refusal)) {
       case "NoSuchBucket" -> "the bucket does not exist; create it, or correct its name";
+      case "InvalidObjectState" -> "the object is archived; restore it on the server";
       case "RequestTimeTooSkewed" -> "the clocks of the agent and the server differ; set them";
       case "PermanentRedirect", "AuthorizationHeaderMalformed" ->
           "the bucket is in another region of the server; set s3.region";
@@ -86,5 +91,12 @@ final class BucketErrors {
 
   static String code(S3Exception refusal) {
     return Objects.toString(refusal.awsErrorDetails().errorCode(), "");
+  }
+
+  /** Whether a server answers like this for a lost or archived object. */
+  static boolean mayConcernOneObject(StoreException error) {
+    return error.getCause() instanceof S3Exception refusal
+        ? refusal.statusCode() == 500 || code(refusal).equals("InvalidObjectState")
+        : error.getCause() instanceof IOException cut && !(cut instanceof SocketTimeoutException);
   }
 }

@@ -16,6 +16,9 @@ final class BucketHealth {
   /** Requests cost money, so a healthy bucket is read only at every such check. */
   private static final int QUIET_CHECKS = 3;
 
+  /** Servers keep smaller objects with their metadata, and not on the disks for data. */
+  private static final int PROBE_BYTES = 64 << 10;
+
   private final Bucket bucket;
   private final String probe = ConditionProbe.newTestObject();
   private volatile Optional<String> readProblem = Optional.empty();
@@ -41,12 +44,7 @@ final class BucketHealth {
     }
     readProblem = problemOf(read);
     if (readProblem.isEmpty() && isWriteSuspect) {
-      writeProblem =
-          problemOf(
-              () -> {
-                bucket.write(probe, new byte[1]);
-                bucket.delete(probe);
-              });
+      writeProblem = problemOf(this::tryAll);
       isWriteSuspect = writeProblem.isPresent();
     }
     if (!problem().equals(before)) {
@@ -58,7 +56,14 @@ final class BucketHealth {
     }
   }
 
-  private static Optional<String> problemOf(Requests requests) {
+  /** Writes, reads and deletes an object. */
+  void tryAll() throws StoreException {
+    bucket.write(probe, new byte[PROBE_BYTES]);
+    var unused = bucket.read(probe);
+    bucket.delete(probe);
+  }
+
+  static Optional<String> problemOf(Requests requests) {
     try {
       requests.send();
       return Optional.empty();

@@ -19,6 +19,7 @@ import io.sealift.http.ByteRange;
 import io.sealift.protocol.SegmentFileName;
 import io.sealift.protocol.StoreIdentity;
 import io.sealift.protocol.StoreStatus;
+import io.sealift.ticket.SteadyClock;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -44,6 +45,7 @@ final class BucketStore implements SegmentStore {
   private final boolean isConditional;
   private final Optional<StoreId> storeId;
   private final BucketHealth health;
+  private final UnreadableObjects unreadable;
 
   /** Snapshots that were seen prepared and unfinished. This saves requests before each segment. */
   private final Cache<SnapshotId, Boolean> open =
@@ -61,6 +63,7 @@ final class BucketStore implements SegmentStore {
     this.isConditional = isConditional;
     this.storeId = location.identity().map(StoreIdentity::storeId);
     this.health = new BucketHealth(bucket);
+    this.unreadable = new UnreadableObjects(health::tryAll, new SteadyClock());
   }
 
   @Override
@@ -157,7 +160,7 @@ final class BucketStore implements SegmentStore {
   private void keepIfPrepared(SnapshotId snapshot, String written) throws StoreException {
     if (!has(ObjectNames.prepared(snapshot))) {
       open.invalidate(snapshot);
-      bucket.delete(written);
+      remove(written);
       throw StoreException.notPrepared(snapshot);
     }
   }
@@ -167,13 +170,8 @@ final class BucketStore implements SegmentStore {
     return find(() -> bucket.read(name, 1)).isPresent();
   }
 
-  @FunctionalInterface
-  private interface Lookup<T> {
-    Optional<T> get() throws StoreException;
-  }
-
   /** An object is missing only if the bucket still holds the store. */
-  private <T> Optional<T> find(Lookup<T> lookup) throws StoreException {
+  private <T> Optional<T> find(UnreadableObjects.Read<Optional<T>> lookup) throws StoreException {
     health.requireReadable();
     Optional<T> found = lookup.get();
     if (found.isEmpty()) {
@@ -194,6 +192,7 @@ final class BucketStore implements SegmentStore {
     return new ObjectReader(
         bucket.url(),
         segment,
+        unreadable,
         range ->
             find(() -> bucket.read(ObjectNames.segment(snapshot, file), range))
                 .orElseThrow(
@@ -230,7 +229,15 @@ final class BucketStore implements SegmentStore {
 
   @Override
   public Optional<byte[]> manifest(SnapshotId snapshot) throws StoreException {
-    return find(() -> bucket.read(ObjectNames.manifest(snapshot), StoreLayout.MAX_MANIFEST_BYTES))
+    return unreadable
+        .read(
+            "the manifest of snapshot " + snapshot,
+            0,
+            () ->
+                find(
+                    () ->
+                        bucket.read(
+                            ObjectNames.manifest(snapshot), StoreLayout.MAX_MANIFEST_BYTES)))
         .map(SharedFiles.Content::bytes);
   }
 
@@ -243,7 +250,7 @@ final class BucketStore implements SegmentStore {
   public void retain(SnapshotId snapshot, Set<SegmentFileName> files) throws StoreException {
     for (String name : bucket.names(ObjectNames.folder(snapshot))) {
       if (StoreLayout.isStray(ObjectNames.fileOf(name), files)) {
-        bucket.delete(name);
+        remove(name);
       }
     }
   }
@@ -252,10 +259,10 @@ final class BucketStore implements SegmentStore {
   public void delete(SnapshotId snapshot, Runnable progress) throws StoreException {
     requireMounted();
     open.invalidate(snapshot);
-    bucket.delete(ObjectNames.prepared(snapshot));
-    bucket.delete(ObjectNames.manifest(snapshot));
+    remove(ObjectNames.prepared(snapshot));
+    remove(ObjectNames.manifest(snapshot));
     for (String name : bucket.names(ObjectNames.folder(snapshot))) {
-      bucket.delete(name);
+      remove(name);
       progress.run();
     }
     requireMounted();
@@ -264,5 +271,9 @@ final class BucketStore implements SegmentStore {
   @Override
   public Runnable sweeper(SweepRules rules) {
     return new BucketSweeper(this, bucket, rules);
+  }
+
+  private void remove(String name) throws StoreException {
+    health.writing(() -> bucket.delete(name));
   }
 }

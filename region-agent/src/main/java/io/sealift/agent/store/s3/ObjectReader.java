@@ -36,6 +36,7 @@ final class ObjectReader implements StoredFile {
 
   private final BucketUrl url;
   private final String name;
+  private final UnreadableObjects unreadable;
   private final Ranges ranges;
   private final long lengthBytes;
 
@@ -47,8 +48,11 @@ final class ObjectReader implements StoredFile {
   private long rowStart;
 
   /** Requests the first range. {@code name} is the segment's name for users. */
-  ObjectReader(BucketUrl url, String name, Ranges ranges, ByteRange first) throws StoreException {
-    Bucket.Part part = ranges.get(first);
+  ObjectReader(
+      BucketUrl url, String name, UnreadableObjects unreadable, Ranges ranges, ByteRange first)
+      throws StoreException {
+    Bucket.Part part = unreadable.read(name, first.first(), () -> ranges.get(first));
+    this.unreadable = unreadable;
     this.url = url;
     this.name = name;
     this.ranges = ranges;
@@ -70,6 +74,11 @@ final class ObjectReader implements StoredFile {
       throw StoreException.ofSegment(
           name, new EOFException("the file ends at byte " + lengthBytes));
     }
+    // Named by its end, so that the successful start of its request does not count for it.
+    unreadable.read(name, position + target.remaining(), () -> fill(target, position));
+  }
+
+  private ByteBuffer fill(ByteBuffer target, long position) throws StoreException {
     if (position != next) {
       close();
       next = position;
@@ -91,6 +100,7 @@ final class ObjectReader implements StoredFile {
         }
       }
     }
+    return target;
   }
 
   private void request(long bytes) throws StoreException {

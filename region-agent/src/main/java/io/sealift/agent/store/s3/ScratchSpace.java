@@ -6,18 +6,36 @@ import io.sealift.copy.FailureException;
 import io.sealift.copy.StopSignal;
 import io.sealift.file.Directories;
 import io.sealift.file.DiskReserve;
+import io.sealift.schedule.Backoff;
+import io.sealift.schedule.Retries;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 
 /** The local space for segments before their upload. Safe for use by many threads. */
 final class ScratchSpace {
+  /** Then the attempt ends, so that users see why their copy waits. */
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+
   private final Path directory;
   private final long limitBytes;
   private final DiskReserve disk;
-  private long takenBytes;
+  private final Map<User, Long> taken = new HashMap<>();
+
+  /** The writer of a scratch file. Any thread may call it. */
+  interface User {
+    /** Whether its upload hangs. Java cannot end a write to a frozen server. */
+    boolean hangs();
+
+    /** Deletes the file, and frees its space. */
+    void close();
+  }
 
   ScratchSpace(Path directory, long limitBytes, long reserveBytes) throws StoreException {
     this.directory = directory;
@@ -44,7 +62,7 @@ final class ScratchSpace {
   }
 
   /** Waits until the bytes fit into the limit and onto the disk. */
-  void take(long bytes, StopSignal stop) throws FailureException {
+  void take(User user, long bytes, StopSignal stop) throws FailureException {
     if (bytes > limitBytes) {
       throw new StoreException(
           FailureCode.NO_SPACE,
@@ -52,8 +70,12 @@ final class ScratchSpace {
               .formatted((bytes >> 20) + 1));
     }
     try {
-      while (!tryTake(bytes)) {
+      Retries wait = new Retries(Backoff.NEARBY, PATIENCE);
+      while (!tryTake(user, bytes)) {
         stop.check();
+        if (wait.isOver()) {
+          throw new IOException("other segments fill its disk, or s3.scratch-limit");
+        }
       }
     } catch (IOException e) {
       throw failed(e);
@@ -62,11 +84,13 @@ final class ScratchSpace {
     }
   }
 
-  private synchronized boolean tryTake(long bytes) throws IOException, InterruptedException {
+  private synchronized boolean tryTake(User user, long bytes)
+      throws IOException, InterruptedException {
+    List.copyOf(taken.keySet()).stream().filter(User::hangs).forEach(User::close);
     for (boolean waited = false;
-        takenBytes + bytes > Math.min(limitBytes, disk.freeBytes());
+        taken.values().stream().reduce(bytes, Long::sum) > Math.min(limitBytes, disk.freeBytes());
         waited = true) {
-      if (takenBytes == 0) {
+      if (taken.isEmpty()) {
         throw new IOException("its disk is full");
       }
       if (waited) {
@@ -74,12 +98,12 @@ final class ScratchSpace {
       }
       wait(StopSignal.CHECK_MILLIS);
     }
-    takenBytes += bytes;
+    taken.put(user, bytes);
     return true;
   }
 
-  synchronized void free(long bytes) {
-    takenBytes -= bytes;
+  synchronized void free(User user) {
+    taken.remove(user);
     notifyAll();
   }
 

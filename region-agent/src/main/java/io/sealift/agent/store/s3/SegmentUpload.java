@@ -12,16 +12,18 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.time.Duration;
+import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.core.exception.AbortedException;
 import software.amazon.awssdk.core.sync.RequestBody;
 
 /** Collects a segment in a scratch file, because its head is written last. Then uploads it. */
-final class SegmentUpload implements AttemptFile {
+final class SegmentUpload implements AttemptFile, ScratchSpace.User {
   private static final Logger LOGGER = LoggerFactory.getLogger(SegmentUpload.class);
   private static final int BUFFER_BYTES = 128 << 10;
   private static final Duration MAX_PATIENCE = Duration.ofMinutes(1);
+  private static final Duration HUNG = Duration.ofMinutes(2);
 
   /** Stores the complete file. */
   @FunctionalInterface
@@ -35,7 +37,7 @@ final class SegmentUpload implements AttemptFile {
   private final FileChannel file;
   private final long startNanos = System.nanoTime();
   private StopSignal stop = StopSignal.NONE;
-  private long reservedBytes;
+  private volatile OptionalLong sentAtNanos = OptionalLong.empty();
   private long lengthBytes;
 
   SegmentUpload(ScratchSpace space, Destination destination) throws StoreException {
@@ -46,8 +48,7 @@ final class SegmentUpload implements AttemptFile {
 
   @Override
   public void reserve(long maxBytes, StopSignal signal) throws FailureException {
-    space.take(maxBytes, signal);
-    reservedBytes += maxBytes;
+    space.take(this, maxBytes, signal);
     stop = signal;
   }
 
@@ -90,6 +91,11 @@ final class SegmentUpload implements AttemptFile {
     }
   }
 
+  @Override
+  public boolean hangs() {
+    return sentAtNanos.stream().anyMatch(last -> System.nanoTime() - last > HUNG.toNanos());
+  }
+
   private void check() throws StoreException {
     try {
       stop.check();
@@ -112,6 +118,7 @@ final class SegmentUpload implements AttemptFile {
       } catch (FailureException e) {
         throw AbortedException.create("the upload was stopped", e);
       }
+      sentAtNanos = OptionalLong.of(System.nanoTime());
       int count = file.read(ByteBuffer.wrap(into, offset, length), position);
       position += Math.max(0, count);
       return count;
@@ -131,7 +138,6 @@ final class SegmentUpload implements AttemptFile {
     } catch (IOException e) {
       LOGGER.atWarn().setCause(e).log("a scratch file cannot be closed");
     }
-    space.free(reservedBytes);
-    reservedBytes = 0;
+    space.free(this);
   }
 }

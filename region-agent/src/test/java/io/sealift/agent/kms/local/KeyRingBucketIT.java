@@ -192,4 +192,15 @@ class KeyRingBucketIT extends KmsContract {
     assertThat(backup.restoreTo(place("two"), NOW).changes()).hasSize(2).endsWith("restored");
     kms().unwrap(wrapped, CONTEXT).close();
   }
+
+  @Test
+  void aRingUnderAPasswordIsRefusedInTheBucket() throws Exception {
+    agent(KeyRingPlace.in(home.resolve("one")));
+    Path local = home.resolve("one/keys.sealed");
+    place("one").files().write(RingFiles.RING, Optional.empty(), Files.readAllBytes(local));
+    Files.delete(local);
+
+    assertThatThrownBy(() -> agent(place("one")))
+        .hasMessageContaining("cannot open key ring s3://images/");
+  }
 }

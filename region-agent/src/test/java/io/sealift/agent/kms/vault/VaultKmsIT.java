@@ -160,4 +160,29 @@ class VaultKmsIT extends KeyVersionContract {
     assertRefused(FailureCode.KEY_NOT_FOUND, () -> ring.keyService().unwrap(wrapped, CONTEXT));
     assertThat(ring.outerProblem().orElseThrow()).contains("too old");
   }
+
+  @Test
+  void nothingIsEncryptedWhileTheKeyDoesNotOpenTheRing() throws Exception {
+    RegionKeyRing ring = ring("replaced");
+    assertThat(ring.outerProblem()).isEmpty();
+    vault.post("transit/keys/replaced/rotate", Map.of());
+    vault.post("transit/keys/replaced/config", Map.of("min_decryption_version", 2));
+
+    assertRefused(
+        FailureCode.KEY_SERVICE_UNAVAILABLE,
+        () -> wrapOnce(ring.keyService(), KeyReference.STORAGE, OWNER));
+    assertThat(ring.outerProblem().orElseThrow()).contains("do not create it again");
+  }
+
+  @Test
+  void anOlderBackupCountsAsNoneAndReplacesNoRingUnderAnotherKey() throws Exception {
+    withoutVault();
+    KeyRingCopy older = KeyRingCopy.read(KeyRingPlace.in(home));
+    older.noteBackup(KeyRingPlace.in(home), NOW);
+
+    assertThat(ring("contract").backup().unsavedKeys()).isPositive();
+    KeyRingPlace wrong = KeyRingPlace.of(vault.keys("wrong", home), Optional::empty);
+    assertThatThrownBy(() -> older.restoreTo(wrong, NOW))
+        .hasMessageContaining("check keys.vault.key");
+  }
 }

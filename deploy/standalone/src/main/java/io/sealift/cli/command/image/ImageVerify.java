@@ -43,7 +43,8 @@ public final class ImageVerify extends ClientCommand {
         Operations.ended(
             client,
             client.post(
-                "/v1/images/%s/verify".formatted(imageId), StrictJson.mapper().createObjectNode()));
+                "/v1/images/%s/verify".formatted(imageId), StrictJson.mapper().createObjectNode()),
+            printout);
     boolean verified = Operations.succeeded(operation);
     ObjectNode result =
         StrictJson.mapper().createObjectNode().put("imageId", imageId).put("verified", verified);

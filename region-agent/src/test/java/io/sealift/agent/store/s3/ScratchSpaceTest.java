@@ -1,0 +1,34 @@
+package io.sealift.agent.store.s3;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.sealift.agent.store.StoreException;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.StopSignal;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ScratchSpaceTest {
+  private record Upload(ScratchSpace space, boolean hangs) implements ScratchSpace.User {
+    @Override
+    public void close() {
+      space.free(this);
+    }
+  }
+
+  @Test
+  void onlyAnUploadThatHangsLosesItsSpace(@TempDir Path directory) throws Exception {
+    ScratchSpace space = new ScratchSpace(directory, 10, 0);
+    StopSignal impatient =
+        () -> {
+          throw new StoreException(FailureCode.CANCELLED, "it had to wait");
+        };
+    space.take(new Upload(space, true), 10, impatient);
+
+    space.take(new Upload(space, false), 10, impatient);
+
+    assertThatThrownBy(() -> space.take(new Upload(space, true), 1, impatient))
+        .hasMessage("it had to wait");
+  }
+}
