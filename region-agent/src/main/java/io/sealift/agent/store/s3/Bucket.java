@@ -50,6 +50,13 @@ final class Bucket implements SharedFiles, AutoCloseable {
   private final BucketUrl url;
   private final S3Client client;
 
+  /** The cause if nobody knows whether a conditional write has won. */
+  static final class LostAnswerException extends IOException {
+    LostAnswerException() {
+      super("an answer was lost");
+    }
+  }
+
   /** An object in a list. */
   record Entry(String name, Instant writtenAt) {}
 
@@ -167,7 +174,7 @@ final class Bucket implements SharedFiles, AutoCloseable {
       }
       if (e.numAttempts() != null && e.numAttempts() > 1) {
         // The faster writer may be this request's own first try.
-        throw BucketErrors.of("write to", url, new IOException("an answer was lost"));
+        throw BucketErrors.of("write to", url, new LostAnswerException());
       }
       return false;
     }

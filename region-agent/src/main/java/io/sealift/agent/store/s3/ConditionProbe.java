@@ -23,6 +23,7 @@ final class ConditionProbe {
   /** Few, because SeaweedFS lets each loser wait for a second. */
   private static final int WRITERS = 3;
 
+  private static final int MAX_TRIES = 5;
   private static final int NOT_IMPLEMENTED = 501;
 
   private final Bucket bucket;
@@ -35,9 +36,18 @@ final class ConditionProbe {
   /** Whether exactly one writer won each race. Fails if the bucket cannot be written. */
   static boolean holds(Bucket bucket) throws StoreException {
     ConditionProbe probe = new ConditionProbe(bucket);
-    boolean holds = probe.run();
-    bucket.delete(probe.name);
-    return holds;
+    for (int tries = 1; ; tries++) {
+      try {
+        boolean holds = probe.run();
+        bucket.delete(probe.name);
+        return holds;
+      } catch (StoreException e) {
+        if (tries == MAX_TRIES || !(e.getCause() instanceof Bucket.LostAnswerException)) {
+          throw e;
+        }
+        bucket.delete(probe.name);
+      }
+    }
   }
 
   private boolean run() throws StoreException {

@@ -33,13 +33,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.S3Object;
 
 /** A key ring in a real bucket, under a real Vault. Agents share nothing else. */
 class KeyRingBucketIT extends KmsContract {
@@ -48,18 +49,24 @@ class KeyRingBucketIT extends KmsContract {
 
   @TempDir Path home;
   private final ManualTime clock = new ManualTime(NOW);
-  private final MeterRegistry requests = new SimpleMeterRegistry();
-  @AutoClose private StoreLocation bucket;
+  private static final MeterRegistry REQUESTS = new SimpleMeterRegistry();
+  @AutoClose private static StoreLocation bucket;
 
   @BeforeAll
   static void start(@TempDir Path directory) throws Exception {
     vault = VaultServer.start(directory.resolve("vault"));
     s3 = S3Server.seaweed(directory.resolve("s3"));
+    bucket = new BucketLocation(s3.bucket("a"), directory, REQUESTS);
   }
 
   @BeforeEach
-  void openBucket() throws StoreException {
-    bucket = new BucketLocation(s3.bucket(UUID.randomUUID().toString()), home, requests);
+  void emptyBucket() throws StoreException {
+    try (S3Client client = s3.client()) {
+      for (S3Object file :
+          client.listObjectsV2(list -> list.bucket(S3Server.BUCKET).prefix("a/")).contents()) {
+        client.deleteObject(object -> object.bucket(S3Server.BUCKET).key(file.key()));
+      }
+    }
   }
 
   private KeyRingPlace place(String agent) throws IOException, InterruptedException {
@@ -84,7 +91,7 @@ class KeyRingBucketIT extends KmsContract {
   }
 
   private long requests() {
-    return requests.get(MetricNames.S3_REQUESTS).counters().stream()
+    return REQUESTS.get(MetricNames.S3_REQUESTS).counters().stream()
         .mapToLong(counter -> (long) counter.count())
         .sum();
   }
