@@ -164,6 +164,11 @@
             <goals>
               <goal>test-jar</goal>
             </goals>
+            <configuration>
+              <includes>
+                <include>io/sealift/agent/testing/**</include>
+              </includes>
+            </configuration>
           </execution>
         </executions>
       </plugin>
