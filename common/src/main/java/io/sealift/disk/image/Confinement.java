@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /**
  * The surroundings of one run of a program that reads an untrusted file, so that a defect in the
- * program does no damage (decision 0066). The program has no environment, and limits on memory and
+ * program does no damage (decision 0005). The program has no environment, and limits on memory and
  * file size. In the sandbox, it also has no terminal, capabilities, network or other files, and it
  * cannot change its input. Confined to one thread.
  */

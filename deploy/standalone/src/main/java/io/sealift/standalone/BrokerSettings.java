@@ -76,7 +76,7 @@ final class BrokerSettings {
     settings.put("group.consumer.min.session.timeout.ms", "1000");
     settings.put("group.consumer.min.heartbeat.interval.ms", "200");
     settings.put("group.share.delivery.count.limit", "5");
-    // Three heartbeats. Their interval must stay at Kafka's 5 s: docs/decisions/0055.
+    // Three heartbeats. Their interval must stay at Kafka's 5 s: docs/decisions/0001.
     settings.put("group.share.min.session.timeout.ms", "15000");
     settings.put("group.share.session.timeout.ms", "15000");
     ShareGroupLimits.leastFor(ClusterSettings.MAX_REGIONS)
@@ -104,7 +104,7 @@ final class BrokerSettings {
     settings.put("controller.quorum.fetch.timeout.ms", "500");
     settings.put("broker.heartbeat.interval.ms", "500");
     // If the controller considers a broker dead while it starts, the broker may never serve its
-    // groups again (decision 0031). A busy machine can be silent for seconds, so this timeout is
+    // groups again (decision 0001). A busy machine can be silent for seconds, so this timeout is
     // long. After a crash, the controller considers the broker alive during this time, and refuses
     // the restarted one.
     settings.put("broker.session.timeout.ms", "9000");
