@@ -26,10 +26,10 @@ class HelpTest {
   /** The lines of a code block, or a piece of code in a sentence. */
   private static final Pattern CODE = Pattern.compile("(?ms)^```\\w*$(.*?)^```$|`([^`]+)`");
 
-  /** Not the benchmark's command line, and not names of formats as {@code sealift grant v1}. */
+  /** Not the commands of the launcher, and not names of formats as {@code sealift grant v1}. */
   private static final Pattern COMMAND =
       Pattern.compile(
-          "(?m)^(?:\\./|docker compose run --rm )?sealift (?!bench|\\w+ v1)([^#|<>&;\n]+)");
+          "(?m)^(?:\\./|docker compose run --rm )?sealift (?!bench|test|\\w+ v1)([^#|<>&;\n]+)");
 
   @TempDir Path directory;
 

@@ -76,7 +76,8 @@ class LauncherTest {
     Path library = directory.resolve("deploy/standalone/target/lib");
     Files.delete(library.resolve(".built"));
     Path old = Files.createFile(library.resolve("kafka-clients-4.3.1.jar"));
-    program("mvn", "mkdir -p deploy/standalone/target/lib");
+    program("javac", "");
+program("mvn", "mkdir -p deploy/standalone/target/lib");
 
     printed("C.UTF-8", "exec bash \"$0\" image list");
 
@@ -84,7 +85,16 @@ class LauncherTest {
     assertThat(library.resolve(".built")).exists();
   }
 
-  private void program(String name, String script) throws Exception {
+  @Test
+void withoutJavaItPrintsTheInstallCommandAndRunsNothing() throws Exception {
+ Files.delete(directory.resolve("bin/java"));
+ program("apt-get", "echo was run");
+ String onlyOwnPrograms = "ln -s $(command -v readlink grep) \"${PATH%%:*}\"; PATH=${PATH%%:*}; ";
+
+ assertThat(printed("C.UTF-8", onlyOwnPrograms + "! $BASH \"$0\" demo 2>&1")).contains("java is not installed", "apt-get install").endsWith("maven");
+}
+
+private void program(String name, String script) throws Exception {
     Path file =
         Files.writeString(directory.resolve("bin").resolve(name), "#!/bin/sh\n" + script + "\n");
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The first commands of the README, in a shell, with a real qcow2 file. */
+/** The commands of the README, in a shell, with a real qcow2 file. */
 @Tag("smoke")
 class FirstCopyIT {
   private static final Path REPOSITORY = Path.of("..", "..").toAbsolutePath().normalize();
@@ -29,7 +29,7 @@ class FirstCopyIT {
     Shell.run("qemu-img", "convert", "-O", "qcow2", disk.toString(), image.toString());
     SealiftProcess.install(directory);
     List<String> commands = commandsOfReadme();
-    assertThat(commands).hasSize(3).first().asString().startsWith("./sealift up ");
+    assertThat(commands).hasSize(6).first().asString().startsWith("./sealift up ");
 
     try (SealiftProcess cluster = run(commands.get(0))) {
       cluster.awaitLine("  ./sealift image copy web --to south,west --wait");
@@ -56,7 +56,7 @@ class FirstCopyIT {
 
   private static List<String> commandsOfReadme() throws IOException {
     String readme = Files.readString(REPOSITORY.resolve("README.md"));
-    int begin = readme.indexOf("```\n") + 4;
-    return readme.substring(begin, readme.indexOf("\n```", begin)).lines().toList();
+    // DemoIT runs the demo.
+return readme.lines().filter(line -> line.startsWith("./sealift ") && !line.endsWith(" demo")).toList();
   }
 }
