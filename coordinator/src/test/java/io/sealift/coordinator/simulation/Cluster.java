@@ -10,11 +10,14 @@ import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.IdSource;
+import io.sealift.copy.KeyRingId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.AgentMessage;
 import io.sealift.protocol.CopyRequest;
 import io.sealift.protocol.DirectiveMessage;
+import io.sealift.protocol.KeyDescription;
+import io.sealift.protocol.KeyRingFindings;
 import io.sealift.protocol.PreparedSnapshot;
 import io.sealift.protocol.ReportMessage;
 import java.time.Duration;
@@ -285,7 +288,26 @@ final class Cluster {
       report(
           new ReportMessage.StoreInventory(
               region.agents.get(0).id, region.id, region.store.uncommitted()));
+      ownersState()
+          .map(region.keys::disabledUnnoticed)
+          .filter(keys -> !keys.isEmpty())
+          .ifPresent(keys -> reportNewer(region, keys));
     }
+  }
+
+  private void reportNewer(SimulatedRegion region, List<KeyDescription> keys) {
+    KeyRingFindings ring =
+        new KeyRingFindings(new KeyRingId(KeyRingId.PREFIX + "1"), List.of(), List.of(), keys);
+    report(
+        new ReportMessage.KeyRingChecked(
+            region.agents.get(0).id,
+            region.id,
+            Optional.empty(),
+            Optional.of(ring),
+            Optional.empty(),
+            false,
+            Optional.empty(),
+            false));
   }
 
   private void hurt() {

@@ -1,6 +1,10 @@
 package io.sealift.coordinator.simulation;
 
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.RegionKey;
 import io.sealift.copy.AccountId;
+import io.sealift.copy.CopyJobId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyReference;
@@ -12,6 +16,7 @@ import io.sealift.protocol.KeyState;
 import io.sealift.protocol.TaskMessage;
 import io.sealift.protocol.WrappedKey;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +29,7 @@ final class SimulatedKeys {
   private final RegionId region;
   private final TreeMap<String, KeyDescription> keys = new TreeMap<>();
   private final Set<TaskId> changes = new HashSet<>();
+  private final Map<KeyId, CopyJobId> lastChange = new HashMap<>();
   boolean down;
 
   SimulatedKeys(RegionId region) {
@@ -100,6 +106,7 @@ final class SimulatedKeys {
       if (!changes.add(task.head().taskId())) {
         return old; // A task that is delivered again changes nothing more.
       }
+      lastChange.put(old.keyId(), task.head().jobId());
       KeyState state =
           task.action() == TaskMessage.KeyAction.DISABLE ? KeyState.DISABLED : KeyState.ENABLED;
       keys.put(
@@ -139,5 +146,29 @@ final class SimulatedKeys {
 
   List<KeyDescription> all() {
     return List.copyOf(keys.values());
+  }
+
+  /**
+   * The keys that were disabled although their operation failed. A real agent finds them by their
+   * revisions, and reports them as newer.
+   */
+  List<KeyDescription> disabledUnnoticed(ClusterState journal) {
+    return keys.values().stream()
+        .filter(key -> key.state() == KeyState.DISABLED)
+        .filter(
+            key ->
+                Optional.ofNullable(lastChange.get(key.keyId()))
+                    .flatMap(journal::operation)
+                    .flatMap(Operation::failure)
+                    .isPresent())
+        .flatMap(
+            key ->
+                journal
+                    .key(key.keyId())
+                    .map(RegionKey::description)
+                    .filter(known -> known.state() == KeyState.ENABLED)
+                    .map(known -> known.reconciledWith(key))
+                    .stream())
+        .toList();
   }
 }

@@ -77,7 +77,7 @@ class LauncherTest {
     Files.delete(library.resolve(".built"));
     Path old = Files.createFile(library.resolve("kafka-clients-4.3.1.jar"));
     program("javac", "");
-program("mvn", "mkdir -p deploy/standalone/target/lib");
+    program("mvn", "mkdir -p deploy/standalone/target/lib");
 
     printed("C.UTF-8", "exec bash \"$0\" image list");
 
@@ -86,15 +86,18 @@ program("mvn", "mkdir -p deploy/standalone/target/lib");
   }
 
   @Test
-void withoutJavaItPrintsTheInstallCommandAndRunsNothing() throws Exception {
- Files.delete(directory.resolve("bin/java"));
- program("apt-get", "echo was run");
- String onlyOwnPrograms = "ln -s $(command -v readlink grep) \"${PATH%%:*}\"; PATH=${PATH%%:*}; ";
+  void withoutJavaItPrintsTheInstallCommandAndRunsNothing() throws Exception {
+    Files.delete(directory.resolve("bin/java"));
+    program("apt-get", "echo was run");
+    String onlyOwnPrograms =
+        "ln -s $(command -v readlink grep) \"${PATH%%:*}\"; PATH=${PATH%%:*}; ";
 
- assertThat(printed("C.UTF-8", onlyOwnPrograms + "! $BASH \"$0\" demo 2>&1")).contains("java is not installed", "apt-get install").endsWith("maven");
-}
+    assertThat(printed("C.UTF-8", onlyOwnPrograms + "! $BASH \"$0\" demo 2>&1"))
+        .contains("java is not installed", "apt-get install")
+        .endsWith("maven");
+  }
 
-private void program(String name, String script) throws Exception {
+  private void program(String name, String script) throws Exception {
     Path file =
         Files.writeString(directory.resolve("bin").resolve(name), "#!/bin/sh\n" + script + "\n");
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));

@@ -57,6 +57,9 @@ class FirstCopyIT {
   private static List<String> commandsOfReadme() throws IOException {
     String readme = Files.readString(REPOSITORY.resolve("README.md"));
     // DemoIT runs the demo.
-return readme.lines().filter(line -> line.startsWith("./sealift ") && !line.endsWith(" demo")).toList();
+    return readme
+        .lines()
+        .filter(line -> line.startsWith("./sealift ") && !line.endsWith(" demo"))
+        .toList();
   }
 }
