@@ -1,35 +1,68 @@
-# A tag vVERSION builds and publishes the archives and the container images of that version.
+# A tag vVERSION tests, builds and publishes the archives and the container images of that version.
 # REGISTRY is a variable of the repository: host and path of the registry for the images. Without it, no image is published.
 name: release
 on:
   push:
     tags: ["v*"]
 permissions:
-  contents: write
+  contents: read
+env:
+  TAG: ${{ github.ref_name }}
+  REGISTRY: ${{ vars.REGISTRY }}
+  GH_REPO: ${{ github.repository }}
 jobs:
-  release:
-    # Fixed versions of the system and of the JDK: the same tag always gives the same files.
+  tests:
+    uses: ./.github/workflows/tests.yml
+  draft:
+    needs: tests
     runs-on: ubuntu-24.04
-    env:
-      TAG: ${{ github.ref_name }}
-      REGISTRY: ${{ vars.REGISTRY }}
+    permissions:
+      contents: write
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
+      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
         with:
-          distribution: temurin
-          java-version: 17.0.19+10
-          cache: maven
+          persist-credentials: false
+      - uses: ./.github/actions/java
       - name: Compare the tag with the version in pom.xml
         # Without --non-recursive, each module would print its version.
         run: test "$TAG" = "v$(mvn -q -ntp --non-recursive help:evaluate -Dexpression=project.version -DforceStdout)"
-      - name: Build
-        run: mvn -B -ntp -Pdist -DskipTests package
+      - run: gh release create "$TAG" --draft --verify-tag --generate-notes
+        env:
+          GH_TOKEN: ${{ github.token }}
+  build:
+    needs: draft
+    strategy:
+      matrix:
+        system: [ubuntu-24.04, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.system }}
+    permissions:
+      contents: write
+      id-token: write
+      attestations: write
+    steps:
+      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/java
+      - run: mvn -B -ntp -Pdist -DskipTests package
       - name: Try the Debian package
         run: |
-          sudo apt-get install -y ./deploy/dist/target/sealift_*.deb
+          sudo apt-get update && sudo apt-get install -y ./deploy/dist/target/sealift_*.deb
           sealift demo --size 64MiB
-      - name: Publish the images
+      - name: Collect the files, with their bill of materials and checksums
+        run: |
+          mkdir release && cd release
+          cp ../deploy/dist/target/sealift[-_]*.{tar.gz,deb} .
+          cp ../deploy/standalone/target/bom.json "sealift-$(uname -m).cdx.json"
+          sha256sum sealift* >"SHA256SUMS-$(uname -m)"
+      - name: Sign the provenance of all files
+        uses: actions/attest-build-provenance@e8998f949152b193b063cb0ec769d69d929409be # v2.4.0
+        with:
+          subject-path: release/*
+      - run: gh release upload "$TAG" --clobber release/*
+        env:
+          GH_TOKEN: ${{ github.token }}
+      - name: Push the images of this processor
         if: vars.REGISTRY != ''
         env:
           REGISTRY_USER: ${{ secrets.REGISTRY_USER }}
@@ -37,13 +70,26 @@ jobs:
         run: |
           docker login --username "$REGISTRY_USER" --password-stdin "${REGISTRY%%/*}" <<<"$REGISTRY_PASSWORD"
           for role in coordinator region-agent; do
-            docker build --file deploy/images/Dockerfile --target "$role" --tag "$REGISTRY/$role:${TAG#v}" .
-            docker push "$REGISTRY/$role:${TAG#v}"
+            image=$REGISTRY/$role:${TAG#v}-$(uname -m)
+            docker build --file deploy/images/Dockerfile --target "$role" --tag "$image" .
+            docker push "$image"
           done
-      - name: Publish the archives
+  publish:
+    needs: build
+    runs-on: ubuntu-24.04
+    permissions:
+      contents: write
+    steps:
+      - name: Give the images of both processors one name
+        if: vars.REGISTRY != ''
+        env:
+          REGISTRY_USER: ${{ secrets.REGISTRY_USER }}
+          REGISTRY_PASSWORD: ${{ secrets.REGISTRY_PASSWORD }}
+        run: |
+          docker login --username "$REGISTRY_USER" --password-stdin "${REGISTRY%%/*}" <<<"$REGISTRY_PASSWORD"
+          for role in coordinator region-agent; do
+            docker buildx imagetools create --tag "$REGISTRY/$role:${TAG#v}" "$REGISTRY/$role:${TAG#v}"-{x86_64,aarch64}
+          done
+      - run: gh release edit "$TAG" --draft=false
         env:
           GH_TOKEN: ${{ github.token }}
-        run: |
-          cd deploy/dist/target
-          sha256sum sealift-*.tar.gz sealift_*.deb >SHA256SUMS
-          gh release create "$TAG" --verify-tag --generate-notes sealift-*.tar.gz sealift_*.deb SHA256SUMS

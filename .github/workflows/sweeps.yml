@@ -1,0 +1,28 @@
+# The long tests, each week and on request.
+name: sweeps
+on:
+  schedule:
+    - cron: "17 2 * * 0"
+  workflow_dispatch:
+permissions:
+  contents: read
+jobs:
+  sweep:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 240
+    strategy:
+      fail-fast: false
+      matrix:
+        test: [FaultSweepIT, ParserFuzzIT, CopySimulationTest]
+    steps:
+      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/java
+      - run: sudo apt-get update && sudo apt-get install -y qemu-utils acl
+      - if: matrix.test == 'FaultSweepIT'
+        run: |
+          "$CONDA/bin/conda" create -y -p "$RUNNER_TEMP/servers" --override-channels -c conda-forge seaweedfs=4.18 vault=2.0.1
+          echo "$RUNNER_TEMP/servers/bin" >>"$GITHUB_PATH"
+      # Full disks and power cuts need root.
+      - run: sudo -E env "PATH=$PATH" ./sealift test ${{ matrix.test }} -Dsealift.long=true -Dsealift.simulation.seeds=3000
