@@ -97,6 +97,7 @@ public sealed interface DirectiveMessage {
    * @param mayRotate whether keys may get new versions. False while the store may name versions
    *     that neither the journal nor the ring has
    * @param needed the keys that the store names, and that the journal does not know in that version
+   * @param needsVault whether the region has disks that only Vault opens
    */
   record KeyRingAccepted(
       RegionId region,
@@ -105,12 +106,13 @@ public sealed interface DirectiveMessage {
       boolean inOrder,
       boolean mayDestroy,
       boolean mayRotate,
-      List<KeyId> needed)
+      List<KeyId> needed,
+      boolean needsVault)
       implements DirectiveMessage {
     /** Returns the directive of a region that has no ring yet. */
     public static KeyRingAccepted none(RegionId region) {
       return new KeyRingAccepted(
-          region, Optional.empty(), Optional.empty(), false, false, false, List.of());
+          region, Optional.empty(), Optional.empty(), false, false, false, List.of(), false);
     }
 
     @Override

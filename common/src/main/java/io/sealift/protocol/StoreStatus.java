@@ -32,18 +32,4 @@ public record StoreStatus(
   public static StoreStatus directory(String path) {
     return new StoreStatus(Kind.DIRECTORY, path, Optional.empty(), Optional.empty());
   }
-
-  /**
-   * Why a region in a bucket can have only one agent. Empty if its agents can share their key ring
-   * there.
-   */
-  public static Optional<String> singleAgentReason(
-      boolean hasConditionalWrites, KeyProtection.Kind keys) {
-    if (!hasConditionalWrites) {
-      return Optional.of("its S3 server does not keep the conditions of writes");
-    }
-    return keys == KeyProtection.Kind.VAULT
-        ? Optional.empty()
-        : Optional.of("without Vault, its key ring cannot be shared in the bucket");
-  }
 }

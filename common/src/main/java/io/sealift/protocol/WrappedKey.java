@@ -1,6 +1,8 @@
 package io.sealift.protocol;
 
 import io.sealift.copy.KeyId;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 
 /**
  * A data key that was wrapped by a key of one region's key service. It can be unwrapped only there,
@@ -11,6 +13,11 @@ import io.sealift.copy.KeyId;
  * @param blob the wrapped key, or Vault's ciphertext of it, in base64; at most 4096 characters
  */
 public record WrappedKey(KeyId keyId, int keyVersion, String blob) {
+  /** Starts each ciphertext of Vault's transit engine. Its 6 bytes need no padding in base64. */
+  public static final String VAULT_START = "vault:";
+
+  private static final String VAULT_START_BASE64 =
+      Base64.getEncoder().encodeToString(VAULT_START.getBytes(StandardCharsets.US_ASCII));
   private static final int MAX_BLOB_CHARACTERS = 4096;
 
   public WrappedKey {
@@ -25,7 +32,6 @@ public record WrappedKey(KeyId keyId, int keyVersion, String blob) {
 
   /** Whether Vault has wrapped the key once more, so that the key ring alone cannot unwrap it. */
   public boolean needsVault() {
-    // "vault:" in base64.
-    return blob.startsWith("dmF1bHQ6");
+    return blob.startsWith(VAULT_START_BASE64);
   }
 }

@@ -13,6 +13,7 @@ import io.sealift.protocol.ReportMessage.KeyRingChecked;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
 import io.sealift.schedule.Schedule;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -192,6 +193,12 @@ final class KeyRingWatch implements AutoCloseable {
         if (accepted.ringId().filter(id -> !id.equals(findings.ringId())).isPresent()) {
           problem = Optional.of(advice("%s holds another key ring than region %s's"));
         }
+      } else if (Files.isDirectory(settings.storeDirectory().resolve("keys"))
+          && !ring.place().isInBucket()) {
+        problem =
+            Optional.of(
+                "the key ring came from a bucket: move the files in %s/keys to %s"
+                    .formatted(settings.storeDirectory(), ring.place()));
       } else {
         problem = Optional.of(advice("there is no key ring in %s, but region %s needs its keys"));
       }

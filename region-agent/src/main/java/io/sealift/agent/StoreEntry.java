@@ -2,6 +2,7 @@ package io.sealift.agent;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.agent.intake.KafkaReporter;
+import io.sealift.agent.kms.local.KeyRingPlace;
 import io.sealift.agent.store.StoreAdmission;
 import io.sealift.agent.store.StoreAdmission.Verdict;
 import io.sealift.agent.store.StoreException;
@@ -98,7 +99,7 @@ final class StoreEntry implements AutoCloseable {
     return new StoreStatus(
         StoreStatus.Kind.S3,
         location.toString(),
-        StoreStatus.singleAgentReason(opened.hasConditions(), keys.kind()),
+        KeyRingPlace.whyNotShared(opened.hasConditions(), keys.kind() == KeyProtection.Kind.VAULT),
         opened.store().problem());
   }
 

@@ -3,8 +3,10 @@ package io.sealift.coordinator.job;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.KeyRingRecord;
+import io.sealift.coordinator.state.ProtectionIndex;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.StoreKeys;
 import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.copy.KeyId;
@@ -49,6 +51,9 @@ public final class KeyDirectives {
           } else if (entity.orElse(null) instanceof KeyRingRecord ring) {
             rings.add(ring);
             keys.addAll(state.references().keysIn(ring.region()));
+          } else if (entity.orElse(null) instanceof Snapshot disk
+              && ProtectionIndex.needsVault(disk)) {
+            rings.add(KeyRingRecord.of(state, disk.region()));
           }
         });
     return of(state, keys, rings);
@@ -85,7 +90,8 @@ public final class KeyDirectives {
               needed.isEmpty()
                   && !Restore.holds(state, ring.region())
                   && !UnknownStore.isIn(state, ring.region()),
-              needed));
+              needed,
+              state.protection().dependsOnVault(ring.region())));
     }
     return directives;
   }

@@ -77,7 +77,8 @@ public final class ProtectionIndex {
     return image.isFinished() && image.status() != Image.Status.LOST;
   }
 
-  private static boolean needsVault(Snapshot snapshot) {
+  /** Whether only Vault opens this disk. */
+  public static boolean needsVault(Snapshot snapshot) {
     return snapshot.prepared().filter(prepared -> prepared.wrappedKey().needsVault()).isPresent();
   }
 

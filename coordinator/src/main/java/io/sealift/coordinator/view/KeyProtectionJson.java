@@ -48,8 +48,7 @@ public record KeyProtectionJson(
               ProtectionIndex index = state.protection();
               return new KeyProtectionJson(
                   kind,
-                  AgentJson.firstProblem(agents, agent -> agent.keyProtection().problem())
-                      .or(() -> withoutVault(index, weakest)),
+                  AgentJson.firstProblem(agents, agent -> agent.keyProtection().problem()),
                   index.unprotectedImages(weakest.region(), owners),
                   index.unprotectedSnapshots(weakest.region(), owners),
                   index.someUnprotected(weakest.region(), owners, MAX_EXAMPLES).stream()
@@ -59,15 +58,5 @@ public record KeyProtectionJson(
                                   image.imageId(), image.version().toString(), image.account()))
                       .toList());
             });
-  }
-
-  /** A restore can bring back the settings and the key ring from before Vault. */
-  private static Optional<String> withoutVault(ProtectionIndex index, AgentRegistered agent) {
-    return agent.keyProtection().kind() != KeyProtection.Kind.VAULT
-            && index.dependsOnVault(agent.region())
-        ? Optional.of(
-            "some images need Vault, but agent %s runs without it, so new images are not protected"
-                .formatted(agent.agentId()))
-        : Optional.empty();
   }
 }

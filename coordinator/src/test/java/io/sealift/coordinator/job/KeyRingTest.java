@@ -357,13 +357,13 @@ class KeyRingTest {
     assertThat(KeyDirectives.all(cluster.state))
         .endsWith(
             new KeyRingAccepted(
-                NORTH, Optional.of(RING), Optional.empty(), true, false, true, List.of()));
+                NORTH, Optional.of(RING), Optional.empty(), true, false, true, List.of(), false));
 
     changes.remove(Restore.KEY);
     assertThat(KeyDirectives.changed(cluster.state, changes.records()))
         .containsExactly(
             new KeyRingAccepted(
-                NORTH, Optional.of(RING), Optional.empty(), true, true, true, List.of()));
+                NORTH, Optional.of(RING), Optional.empty(), true, true, true, List.of(), false));
   }
 
   @Test

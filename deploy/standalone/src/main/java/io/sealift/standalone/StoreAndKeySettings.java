@@ -3,6 +3,7 @@ package io.sealift.standalone;
 import io.sealift.agent.KeyConfig;
 import io.sealift.agent.RegionAgentSettings;
 import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.kms.local.KeyRingPlace;
 import io.sealift.agent.kms.local.KeySettings;
 import io.sealift.agent.kms.vault.VaultKey;
 import io.sealift.agent.store.StoreException;
@@ -17,7 +18,6 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.StoreId;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.protocol.StoreIdentity;
-import io.sealift.protocol.StoreStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -110,7 +110,7 @@ public final class StoreAndKeySettings {
       try (StoreLocation location = RegionAgentSettings.storeLocation(Path.of(""), bucket())) {
         location.check(AgentNames.of(region, 1));
         Optional<String> reason =
-            StoreStatus.singleAgentReason(location.sharedFiles().isPresent(), keys.kind());
+            KeyRingPlace.whyNotShared(location.sharedFiles().isPresent(), keys.vault().isPresent());
         if (agents > 1 && reason.isPresent()) {
           throw new IOException(
               "region %s can have only one agent: %s".formatted(region, reason.get()));

@@ -3,10 +3,13 @@ package io.sealift.agent.envelope;
 import io.sealift.copy.AttemptId;
 import io.sealift.copy.SealId;
 import io.sealift.copy.SnapshotGeometry;
+import io.sealift.http.ByteRange;
 import io.sealift.protocol.SegmentReceipt;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.List;
 
 /**
  * The head of a segment file. It is well formed, but only {@link SegmentOpener} can prove that it
@@ -165,5 +168,20 @@ public final class SegmentHead {
     if (block < 0 || block >= blockCount) {
       throw new IllegalArgumentException("no block %d in segment %d".formatted(block, segment()));
     }
+  }
+
+  /** Returns where these blocks are in the file, in as few ranges as possible. */
+  public List<ByteRange> rangesOf(BitSet blocks) {
+    List<ByteRange> ranges = new ArrayList<>();
+    for (int from = blocks.nextSetBit(0); from >= 0; from = blocks.nextSetBit(from)) {
+      int to = from;
+      // Zero blocks have no bytes in the file, so they do not separate two ranges.
+      while (to < blockCount() && (blocks.get(to) || !isSealed(to))) {
+        to++;
+      }
+      ranges.add(new ByteRange(offset(from), to < blockCount() ? offset(to) : fileLength()));
+      from = to;
+    }
+    return ranges;
   }
 }

@@ -1,5 +1,6 @@
 package io.sealift.agent.kms;
 
+import io.sealift.protocol.WrappedKey;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
@@ -31,7 +32,7 @@ public interface OuterKey {
 
   /** Whether these bytes start like a result of {@link #seal}. */
   static boolean hasSealed(byte[] bytes) {
-    byte[] start = "vault:v".getBytes(StandardCharsets.US_ASCII);
+    byte[] start = WrappedKey.VAULT_START.getBytes(StandardCharsets.US_ASCII);
     return Arrays.equals(start, Arrays.copyOf(bytes, start.length));
   }
 }

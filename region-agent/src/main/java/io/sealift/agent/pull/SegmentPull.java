@@ -26,10 +26,10 @@ import io.sealift.protocol.SegmentReceipt;
 import io.sealift.protocol.SourceSnapshot;
 import io.sealift.protocol.Transfer;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -76,6 +76,10 @@ public final class SegmentPull implements AutoCloseable {
   private @Nullable SegmentBody body;
   private @Nullable AgentName serving;
   private long lastReadNanos;
+
+  /** All parts come from the same agent, which reads the segment from its bucket only once. */
+  private long order = ThreadLocalRandom.current().nextLong();
+
   private long receivedAtNanos = System.nanoTime();
 
   public SegmentPull(Sources sources, AttemptContext context, Wanted wanted, StageTimer timer) {
@@ -101,7 +105,10 @@ public final class SegmentPull implements AutoCloseable {
 
   /** Returns a pull of the same segment for another thread. Both count their bytes together. */
   SegmentPull another(StopSignal stopAnother) {
-    return new SegmentPull(sources, context, wanted, timer, stopAnother, receivedBytes);
+    SegmentPull another =
+        new SegmentPull(sources, context, wanted, timer, stopAnother, receivedBytes);
+    another.order = order;
+    return another;
   }
 
   Links.Link link() {
@@ -123,19 +130,7 @@ public final class SegmentPull implements AutoCloseable {
 
   /** Requests only these blocks from now on, which must be read in ascending order. */
   void need(SegmentHead head, BitSet blocks) {
-    List<ByteRange> ranges = new ArrayList<>();
-    for (int from = blocks.nextSetBit(0); from >= 0; from = blocks.nextSetBit(from)) {
-      int to = from;
-      // Zero blocks have no bytes in the file, so they do not separate two ranges.
-      while (to < head.blockCount() && (blocks.get(to) || !head.isSealed(to))) {
-        to++;
-      }
-      ranges.add(
-          new ByteRange(
-              head.offset(from), to < head.blockCount() ? head.offset(to) : head.fileLength()));
-      from = to;
-    }
-    needed = ranges;
+    needed = head.rangesOf(blocks);
   }
 
   /** Number of bytes received from the source so far. */
@@ -182,7 +177,7 @@ public final class SegmentPull implements AutoCloseable {
           .atWarn()
           .addKeyValue("source", wanted.name())
           .log("bad segment head, fetching it again");
-      disconnect();
+      chooseAgentAgain();
     }
     throw damaged("the head", 0);
   }
@@ -204,10 +199,19 @@ public final class SegmentPull implements AutoCloseable {
             .addKeyValue("source", wanted.name())
             .addKeyValue("blockIndex", block)
             .log("bad block, fetching it again");
-        disconnect();
+        chooseAgentAgain();
       }
     }
     throw damaged("block " + block, block);
+  }
+
+  private <T> T ask(SourceAgents.Call<T> call) throws FailureException {
+    return sources.agents().first(wanted.source().region(), order, stop, call);
+  }
+
+  private void chooseAgentAgain() {
+    disconnect();
+    order = ThreadLocalRandom.current().nextLong();
   }
 
   /** Opens the block that has arrived. */
@@ -234,13 +238,7 @@ public final class SegmentPull implements AutoCloseable {
     rate.request(request.plainAnswerBytes());
     try {
       return Optional.of(
-          sources
-              .agents()
-              .first(
-                  wanted.source().region(),
-                  stop,
-                  agent ->
-                      receive(agent, pull, request.maxAnswerBytes() + SealedMessage.OVERHEAD)));
+          ask(agent -> receive(agent, pull, request.maxAnswerBytes() + SealedMessage.OVERHEAD)));
     } catch (FailureException e) {
       if (e.code() != FailureCode.UNSUPPORTED
           && e.code() != FailureCode.SOURCE_CORRUPT
@@ -290,7 +288,7 @@ public final class SegmentPull implements AutoCloseable {
             "",
             wanted.ticket());
     try {
-      sources.agents().first(wanted.source().region(), stop, agent -> receive(agent, check, 1));
+      ask(agent -> receive(agent, check, 1));
       return new FailureException(FailureCode.TRANSFER_CORRUPT, what + " was altered on its way");
     } catch (FailureException e) {
       return switch (e.code()) {
@@ -359,15 +357,11 @@ public final class SegmentPull implements AutoCloseable {
             neededFrom(offset),
             wanted.ticket());
     SegmentBody opened =
-        sources
-            .agents()
-            .first(
-                wanted.source().region(),
-                stop,
-                agent -> {
-                  serving = agent.name();
-                  return sources.blocks().pull(agent, pull, stop);
-                });
+        ask(
+            agent -> {
+              serving = agent.name();
+              return sources.blocks().pull(agent, pull, stop);
+            });
     body = opened;
     timer.lap(StageTimer.Stage.SOURCE);
     return opened;

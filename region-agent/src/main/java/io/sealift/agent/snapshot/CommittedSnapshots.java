@@ -4,6 +4,7 @@ import io.sealift.agent.envelope.DataKey;
 import io.sealift.agent.envelope.EnvelopeException;
 import io.sealift.agent.envelope.Manifest;
 import io.sealift.agent.envelope.ManifestCodec;
+import io.sealift.agent.envelope.SegmentSealer;
 import io.sealift.agent.envelope.UnverifiedManifest;
 import io.sealift.agent.kms.EncryptionContext;
 import io.sealift.agent.kms.KeyWork;
@@ -123,7 +124,7 @@ public final class CommittedSnapshots implements NamedFiles {
     try {
       StoredFile file =
           first.isPresent()
-              ? store.open(snapshot, fileOf(receipt), first.get())
+              ? store.openPart(snapshot, fileOf(receipt), receipt.storedBytes(), first.get())
               : store.open(snapshot, fileOf(receipt));
       if (file.lengthBytes() == receipt.storedBytes()) {
         return file;
@@ -146,13 +147,15 @@ public final class CommittedSnapshots implements NamedFiles {
    * Opens a segment that the snapshot's manifest names. Fails with {@code SOURCE_CORRUPT} if the
    * file is damaged, or is not the one that the manifest names.
    */
-  private StoredSegment segment(OpenedSnapshot opened, SegmentReceipt receipt)
+  private StoredSegment segment(OpenedSnapshot opened, SegmentReceipt receipt, boolean isPulled)
       throws StoreException {
     Manifest manifest = opened.manifest();
     SnapshotId snapshot = manifest.snapshotId();
+    ByteRange head =
+        new ByteRange(0, SegmentSealer.headLength(manifest.geometry(), receipt.segment()));
     StoredSegment segment =
         StoredSegment.open(
-            file(snapshot, receipt),
+            file(snapshot, receipt, isPulled ? Optional.of(head) : Optional.empty()),
             opened.dataKey(),
             manifest.context(),
             snapshot,
@@ -182,6 +185,11 @@ public final class CommittedSnapshots implements NamedFiles {
    * @param failures gets the segment and the cause of a read that has failed
    */
   public StoredDisk disk(OpenedSnapshot opened, BiConsumer<Integer, StoreException> failures) {
+    return disk(opened, failures, false);
+  }
+
+  private StoredDisk disk(
+      OpenedSnapshot opened, BiConsumer<Integer, StoreException> failures, boolean isPulled) {
     Manifest manifest = opened.manifest();
     EncryptionContext context = EncryptionContext.of(manifest);
     return new StoredDisk(
@@ -193,7 +201,7 @@ public final class CommittedSnapshots implements NamedFiles {
             Optional<SegmentReceipt> receipt = manifest.segment(number);
             return receipt.isEmpty()
                 ? Optional.empty()
-                : Optional.of(segment(opened, receipt.get()));
+                : Optional.of(segment(opened, receipt.get(), isPulled));
           }
 
           @Override
@@ -211,6 +219,11 @@ public final class CommittedSnapshots implements NamedFiles {
             opened.close();
           }
         });
+  }
+
+  /** The disk for a part that another region pulls. If the copy fails, the segment is checked. */
+  StoredDisk pulledDisk(OpenedSnapshot opened) {
+    return disk(opened, (segment, cause) -> {}, true);
   }
 
   private StoreException gone(SnapshotId snapshot) {

@@ -35,8 +35,7 @@ public record SealedPart(int segment, String header) {
   public byte[] answer(CommittedSnapshots snapshots, SnapshotId snapshot, CopyJobId job)
       throws FailureException, MessageFormatException {
     OpenedSnapshot opened = snapshots.openAgain(snapshot);
-    // If the copy fails, the segment is checked.
-    try (StoredDisk disk = snapshots.disk(opened, (number, cause) -> {})) {
+    try (StoredDisk disk = snapshots.pulledDisk(opened)) {
       DataKey dataKey = opened.dataKey();
       byte[] request = openRequest(dataKey);
       if (opened.manifest().segment(segment).isEmpty()) {

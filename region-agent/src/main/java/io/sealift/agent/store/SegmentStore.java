@@ -92,6 +92,18 @@ public interface SegmentStore {
     return open(snapshot, file);
   }
 
+  /**
+   * The same, for one of the parts that another region pulls. The bytes may come from a buffer, so
+   * they prove nothing about the store.
+   *
+   * @param fileBytes the expected length of the whole file
+   */
+  default StoredFile openPart(
+      SnapshotId snapshot, SegmentFileName file, long fileBytes, ByteRange first)
+      throws StoreException {
+    return open(snapshot, file, first);
+  }
+
   /** Lists the files of one segment. Empty if the snapshot does not exist. */
   List<SegmentFileName> files(SnapshotId snapshot, int segment) throws StoreException;
 

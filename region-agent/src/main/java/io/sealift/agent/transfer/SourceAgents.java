@@ -14,7 +14,9 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -52,6 +54,12 @@ public record SourceAgents(AgentRegistry agents, InstantSource clock) {
    * agents, throws the last failure.
    */
   public <T> T first(RegionId region, StopSignal stop, Call<T> call) throws FailureException {
+    return first(region, ThreadLocalRandom.current().nextLong(), stop, call);
+  }
+
+  /** The same. Calls with the same {@code order}, a random number, ask the same agent first. */
+  public <T> T first(RegionId region, long order, StopSignal stop, Call<T> call)
+      throws FailureException {
     FailureException last =
         new FailureException(
             FailureCode.SOURCE_UNREACHABLE,
@@ -61,7 +69,7 @@ public record SourceAgents(AgentRegistry agents, InstantSource clock) {
         round < MAX_ROUNDS && System.nanoTime() - begin < PATIENCE.toNanos();
         round++) {
       pause(round == 0 ? 0 : Backoff.CONNECTION.after(round).toMillis(), stop);
-      for (AgentRegistered agent : candidates(region)) {
+      for (AgentRegistered agent : candidates(region, order)) {
         stop.check();
         try {
           return call.with(agent);
@@ -107,21 +115,26 @@ public record SourceAgents(AgentRegistry agents, InstantSource clock) {
    * answer within the last minutes, because an agent that lost Kafka may still serve its blocks.
    */
   public List<AgentRegistered> candidates(RegionId region) {
+    return candidates(region, ThreadLocalRandom.current().nextLong());
+  }
+
+  private List<AgentRegistered> candidates(RegionId region, long order) {
     Instant now = clock.instant();
     Instant live = now.minus(LIVE);
-    List<AgentRegistered> candidates = heard(region, live, Instant.MAX);
-    candidates.addAll(heard(region, now.minus(SILENT_BUT_ASKED), live));
+    List<AgentRegistered> candidates = heard(region, live, Instant.MAX, order);
+    candidates.addAll(heard(region, now.minus(SILENT_BUT_ASKED), live, order));
     return candidates;
   }
 
-  private List<AgentRegistered> heard(RegionId region, Instant after, Instant until) {
+  private List<AgentRegistered> heard(RegionId region, Instant after, Instant until, long order) {
     List<AgentRegistered> heard = new ArrayList<>();
     for (AgentRegistry.Heard entry : agents.of(region)) {
       if (entry.at().isAfter(after) && !entry.at().isAfter(until)) {
         heard.add(entry.agent());
       }
     }
-    Collections.shuffle(heard, ThreadLocalRandom.current());
+    heard.sort(Comparator.comparing(AgentRegistered::agentId));
+    Collections.shuffle(heard, new Random(order));
     return heard;
   }
 

@@ -236,4 +236,19 @@ class BucketRegionsIT {
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(process.waitFor()).as(output).isZero();
   }
+
+  @Test
+  void aCompressedCopyReadsEachSegmentOnce() throws Exception {
+    Path disk = new TestDisk(4, 1, 128).write(work.resolve("large.raw"));
+    String image = client.importImage(NORTH, "parts", disk);
+    double before = cluster.metrics(NORTH, 1).value("sealift_s3_requests_total");
+
+    String job = client.submit(ClusterClient.copy(image, NORTH, WEST).put("transfer", "compact"));
+    client.awaitSucceeded(job);
+
+    // Without a buffer, 16 parts need 48 requests. The rest is for manifests and checks of health.
+    assertThat(cluster.metrics(NORTH, 1).value("sealift_s3_requests_total") - before)
+        .isLessThan(32);
+    terminal.assertExportIsSame(client.imageOf(job, WEST), WEST, disk);
+  }
 }

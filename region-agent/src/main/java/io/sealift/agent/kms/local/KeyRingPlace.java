@@ -61,6 +61,16 @@ public final class KeyRingPlace {
     this.clock = clock;
   }
 
+  /** Why a region in a bucket can have only one agent. Empty if its ring is shared there. */
+  public static Optional<String> whyNotShared(boolean hasConditionalWrites, boolean hasVault) {
+    if (!hasConditionalWrites) {
+      return Optional.of("its S3 server does not keep the conditions of writes");
+    }
+    return hasVault
+        ? Optional.empty()
+        : Optional.of("without Vault, its key ring cannot be shared in the bucket");
+  }
+
   /** For a command, which has no metrics. */
   public static KeyRingPlace of(KeySettings settings, Store store) {
     return new KeyRingPlace(settings, store, new SimpleMeterRegistry(), new SteadyClock());
@@ -102,15 +112,15 @@ public final class KeyRingPlace {
       throw KmsException.outage(String.valueOf(e.getMessage()));
     }
     // An agent that lacks the settings for Vault must be refused, and not use an old local ring.
-    return bucket.isPresent()
-            && (outer.isPresent()
-                || bucket
+    boolean hasVault =
+        outer.isPresent()
+            || (bucket.isPresent()
+                && bucket
                     .get()
                     .read(RingFiles.RING)
                     .filter(ring -> OuterKey.hasSealed(ring.bytes()))
-                    .isPresent())
-        ? bucket.get()
-        : directory;
+                    .isPresent());
+    return whyNotShared(bucket.isPresent(), hasVault).isEmpty() ? bucket.orElseThrow() : directory;
   }
 
   /** The ring's place before it moves into the bucket. */

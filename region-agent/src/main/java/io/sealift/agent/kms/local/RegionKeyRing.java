@@ -204,6 +204,13 @@ public final class RegionKeyRing {
   }
 
   private KeyRing ofRegion(KeyRing ring) throws KmsException {
+    // A restore can bring back the settings and the key ring from before Vault.
+    if (known.ring().needsVault() && place.outer().isEmpty()) {
+      throw new KmsException(
+          FailureCode.KEY_SERVICE_UNAVAILABLE,
+          "region %s has images under Vault: set keys.outer = vault and its keys.vault settings"
+              .formatted(region()));
+    }
     if (!ring.region().equals(region())) {
       throw new KmsException(
           FailureCode.KEY_SERVICE_UNAVAILABLE,
@@ -227,6 +234,6 @@ public final class RegionKeyRing {
   public KeyRingAccepted createAlone(IdSource ids) throws KmsException {
     create(ids);
     Optional<KeyRingId> id = Optional.of(check().ringId());
-    return new KeyRingAccepted(region(), id, Optional.empty(), true, false, true, List.of());
+    return new KeyRingAccepted(region(), id, Optional.empty(), true, false, true, List.of(), false);
   }
 }

@@ -181,6 +181,9 @@ final class StoredRing {
     boolean hasOuterKey = OuterKey.hasSealed(file.bytes());
     List<String> passwords =
         place.takesPassword(file.bytes()) ? place.passwords().all() : List.of();
+    if (!hasOuterKey && place.isInBucket()) {
+      throw new IOException("Vault does not protect it, so it may be forged: run sealift restore");
+    }
     if (last != null
         && last.passwords().equals(passwords)
         && Arrays.equals(last.file().bytes(), file.bytes())) {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -49,8 +50,9 @@ final class Bucket implements SharedFiles, AutoCloseable {
 
   private final BucketUrl url;
   private final S3Client client;
+  private final AtomicLong failedWrites = new AtomicLong();
 
-  /** The cause if nobody knows whether a conditional write has won. */
+  /** The cause if it is unknown whether a conditional write has won. */
   static final class LostAnswerException extends IOException {
     LostAnswerException() {
       super("an answer was lost");
@@ -135,7 +137,7 @@ final class Bucket implements SharedFiles, AutoCloseable {
     try {
       client.putObject(put(name).build(), RequestBody.fromBytes(bytes));
     } catch (SdkException e) {
-      throw BucketErrors.of("write to", url, e);
+      throw writeFailed("write to", e);
     }
   }
 
@@ -170,14 +172,27 @@ final class Bucket implements SharedFiles, AutoCloseable {
       return true;
     } catch (SdkException e) {
       if (!refusals.contains(status(e))) {
-        throw BucketErrors.of("write to", url, e);
+        throw writeFailed("write to", e);
       }
       if (e.numAttempts() != null && e.numAttempts() > 1) {
         // The faster writer may be this request's own first try.
-        throw BucketErrors.of("write to", url, new LostAnswerException());
+        throw writeFailed("write to", new LostAnswerException());
       }
       return false;
     }
+  }
+
+  private StoreException writeFailed(String action, Exception cause) {
+    StoreException failure = BucketErrors.of(action, url, cause);
+    if (failure.code().isOutage()) {
+      failedWrites.incrementAndGet();
+    }
+    return failure;
+  }
+
+  /** How many writes and deletions have met an outage. */
+  long failedWrites() {
+    return failedWrites.get();
   }
 
   private PutObjectRequest.Builder put(String name) {
@@ -194,7 +209,7 @@ final class Bucket implements SharedFiles, AutoCloseable {
       client.deleteObject(request -> request.bucket(url.bucket()).key(url.key(name)));
     } catch (SdkException e) {
       if (!(e instanceof S3Exception refusal && BucketErrors.code(refusal).equals("NoSuchKey"))) {
-        throw BucketErrors.of("delete from", url, e);
+        throw writeFailed("delete from", e);
       }
     }
   }

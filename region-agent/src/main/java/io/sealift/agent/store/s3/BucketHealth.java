@@ -23,8 +23,9 @@ final class BucketHealth {
   private final String probe = ConditionProbe.newTestObject();
   private volatile Optional<String> readProblem = Optional.empty();
   private volatile Optional<String> writeProblem = Optional.empty();
-  private volatile boolean isWriteSuspect;
+
   private long checks;
+  private long explainedWrites;
 
   /** Some requests to the bucket. */
   @FunctionalInterface
@@ -39,13 +40,14 @@ final class BucketHealth {
   /** Tries a read. After a failed write, also tries a write. Called by one thread. */
   void check(Requests read) {
     Optional<String> before = problem();
+    boolean isWriteSuspect = bucket.failedWrites() > explainedWrites || writeProblem.isPresent();
     if (++checks % QUIET_CHECKS != 0 && before.isEmpty() && !isWriteSuspect) {
       return;
     }
     readProblem = problemOf(read);
     if (readProblem.isEmpty() && isWriteSuspect) {
+      explainedWrites = bucket.failedWrites();
       writeProblem = problemOf(this::tryAll);
-      isWriteSuspect = writeProblem.isPresent();
     }
     if (!problem().equals(before)) {
       problem()
@@ -69,17 +71,6 @@ final class BucketHealth {
       return Optional.empty();
     } catch (StoreException e) {
       return Optional.of(String.valueOf(e.getMessage()));
-    }
-  }
-
-  void writing(Requests write) throws StoreException {
-    try {
-      write.send();
-    } catch (StoreException e) {
-      if (e.code().isOutage()) {
-        isWriteSuspect = true;
-      }
-      throw e;
     }
   }
 

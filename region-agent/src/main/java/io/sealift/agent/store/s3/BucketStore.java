@@ -46,6 +46,7 @@ final class BucketStore implements SegmentStore {
   private final Optional<StoreId> storeId;
   private final BucketHealth health;
   private final UnreadableObjects unreadable;
+  private final BufferedObjects buffered;
 
   /** Snapshots that were seen prepared and unfinished. This saves requests before each segment. */
   private final Cache<SnapshotId, Boolean> open =
@@ -63,6 +64,7 @@ final class BucketStore implements SegmentStore {
     this.isConditional = isConditional;
     this.storeId = location.identity().map(StoreIdentity::storeId);
     this.health = new BucketHealth(bucket);
+    this.buffered = new BufferedObjects(scratch, new SteadyClock());
     this.unreadable = new UnreadableObjects(health::tryAll, new SteadyClock());
   }
 
@@ -83,6 +85,7 @@ final class BucketStore implements SegmentStore {
   /** Never reports the store as lost: a server that starts may lack its objects for a while. */
   @Override
   public boolean checkHealth() {
+    buffered.closeIdle();
     health.check(this::requireMounted);
     return true;
   }
@@ -117,7 +120,7 @@ final class BucketStore implements SegmentStore {
   @Override
   public void prepare(SnapshotId snapshot) throws StoreException {
     requireMounted();
-    health.writing(() -> bucket.write(ObjectNames.prepared(snapshot), new byte[0]));
+    bucket.write(ObjectNames.prepared(snapshot), new byte[0]);
   }
 
   @Override
@@ -140,13 +143,10 @@ final class BucketStore implements SegmentStore {
     return new SegmentUpload(
         scratch,
         (file, isRepeated) -> {
-          health.writing(
-              () -> {
-                if (!bucket.create(name, file, isConditional && !isRepeated)) {
-                  throw new StoreException(
-                      FailureCode.STORE_FAILED, "cannot write %s: it exists".formatted(name));
-                }
-              });
+          if (!bucket.create(name, file, isConditional && !isRepeated)) {
+            throw new StoreException(
+                FailureCode.STORE_FAILED, "cannot write %s: it exists".formatted(name));
+          }
           keepIfPrepared(snapshot, name);
         });
   }
@@ -160,7 +160,7 @@ final class BucketStore implements SegmentStore {
   private void keepIfPrepared(SnapshotId snapshot, String written) throws StoreException {
     if (!has(ObjectNames.prepared(snapshot))) {
       open.invalidate(snapshot);
-      remove(written);
+      bucket.delete(written);
       throw StoreException.notPrepared(snapshot);
     }
   }
@@ -182,7 +182,24 @@ final class BucketStore implements SegmentStore {
 
   @Override
   public StoredFile open(SnapshotId snapshot, SegmentFileName file) throws StoreException {
+    // This may be the check of a block that arrived damaged. Its next pull must not get it again.
+    buffered.forget(ObjectNames.segment(snapshot, file));
     return open(snapshot, file, HEAD);
+  }
+
+  @Override
+  public StoredFile openPart(
+      SnapshotId snapshot, SegmentFileName file, long fileBytes, ByteRange first)
+      throws StoreException {
+    health.requireReadable();
+    Optional<StoredFile> shared =
+        first.length() == fileBytes
+            ? Optional.empty()
+            : buffered.open(
+                ObjectNames.segment(snapshot, file),
+                fileBytes,
+                () -> open(snapshot, file, new ByteRange(0, fileBytes)));
+    return shared.isPresent() ? shared.get() : open(snapshot, file, first);
   }
 
   @Override
@@ -250,7 +267,7 @@ final class BucketStore implements SegmentStore {
   public void retain(SnapshotId snapshot, Set<SegmentFileName> files) throws StoreException {
     for (String name : bucket.names(ObjectNames.folder(snapshot))) {
       if (StoreLayout.isStray(ObjectNames.fileOf(name), files)) {
-        remove(name);
+        bucket.delete(name);
       }
     }
   }
@@ -259,10 +276,11 @@ final class BucketStore implements SegmentStore {
   public void delete(SnapshotId snapshot, Runnable progress) throws StoreException {
     requireMounted();
     open.invalidate(snapshot);
-    remove(ObjectNames.prepared(snapshot));
-    remove(ObjectNames.manifest(snapshot));
+    bucket.delete(ObjectNames.prepared(snapshot));
+    bucket.delete(ObjectNames.manifest(snapshot));
+    buffered.forget(ObjectNames.folder(snapshot));
     for (String name : bucket.names(ObjectNames.folder(snapshot))) {
-      remove(name);
+      bucket.delete(name);
       progress.run();
     }
     requireMounted();
@@ -271,9 +289,5 @@ final class BucketStore implements SegmentStore {
   @Override
   public Runnable sweeper(SweepRules rules) {
     return new BucketSweeper(this, bucket, rules);
-  }
-
-  private void remove(String name) throws StoreException {
-    health.writing(() -> bucket.delete(name));
   }
 }

@@ -17,9 +17,21 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** The local space for segments before their upload. Safe for use by many threads. */
+/**
+ * The local space for segments before their upload, and while they are sent in parts. Safe for use
+ * by many threads.
+ */
 final class ScratchSpace {
+  private static final Logger LOGGER = LoggerFactory.getLogger(ScratchSpace.class);
+
+  /** Each spare file keeps a connection to the S3 server. */
+  private static final int MAX_SPARE_FILES = 64;
+
   /** Then the attempt ends, so that users see why their copy waits. */
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -27,6 +39,7 @@ final class ScratchSpace {
   private final long limitBytes;
   private final DiskReserve disk;
   private final Map<User, Long> taken = new HashMap<>();
+  private final Map<FileChannel, Long> spare = new HashMap<>();
 
   /** The writer of a scratch file. Any thread may call it. */
   interface User {
@@ -61,6 +74,38 @@ final class ScratchSpace {
     }
   }
 
+  /**
+   * Opens a file for optional work, and counts these bytes until it is closed. Empty unless half of
+   * the space stays free for uploads.
+   */
+  synchronized Optional<FileChannel> newSpareFile(long bytes) {
+    try {
+      if (usedBytes() + bytes > Math.min(limitBytes, disk.freeBytes()) / 2
+          || spare.size() == MAX_SPARE_FILES) {
+        return Optional.empty();
+      }
+      FileChannel file = newFile();
+      spare.put(file, bytes);
+      return Optional.of(file);
+    } catch (IOException | StoreException e) {
+      LOGGER.atDebug().setCause(e).log("no scratch file for a segment that is sent");
+      return Optional.empty();
+    }
+  }
+
+  private long usedBytes() {
+    spare.keySet().removeIf(file -> !file.isOpen());
+    return Stream.concat(taken.values().stream(), spare.values().stream()).reduce(0L, Long::sum);
+  }
+
+  static void delete(FileChannel file) {
+    try {
+      file.close();
+    } catch (IOException e) {
+      LOGGER.atWarn().setCause(e).log("a scratch file cannot be closed");
+    }
+  }
+
   /** Waits until the bytes fit into the limit and onto the disk. */
   void take(User user, long bytes, StopSignal stop) throws FailureException {
     if (bytes > limitBytes) {
@@ -88,9 +133,9 @@ final class ScratchSpace {
       throws IOException, InterruptedException {
     List.copyOf(taken.keySet()).stream().filter(User::hangs).forEach(User::close);
     for (boolean waited = false;
-        taken.values().stream().reduce(bytes, Long::sum) > Math.min(limitBytes, disk.freeBytes());
+        usedBytes() + bytes > Math.min(limitBytes, disk.freeBytes());
         waited = true) {
-      if (taken.isEmpty()) {
+      if (usedBytes() == 0) {
         throw new IOException("its disk is full");
       }
       if (waited) {

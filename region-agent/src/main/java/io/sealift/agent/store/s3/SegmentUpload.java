@@ -13,14 +13,12 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.time.Duration;
 import java.util.OptionalLong;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.core.exception.AbortedException;
 import software.amazon.awssdk.core.sync.RequestBody;
 
 /** Collects a segment in a scratch file, because its head is written last. Then uploads it. */
 final class SegmentUpload implements AttemptFile, ScratchSpace.User {
-  private static final Logger LOGGER = LoggerFactory.getLogger(SegmentUpload.class);
+
   private static final int BUFFER_BYTES = 128 << 10;
   private static final Duration MAX_PATIENCE = Duration.ofMinutes(1);
   private static final Duration HUNG = Duration.ofMinutes(2);
@@ -133,11 +131,7 @@ final class SegmentUpload implements AttemptFile, ScratchSpace.User {
 
   @Override
   public void close() {
-    try {
-      file.close();
-    } catch (IOException e) {
-      LOGGER.atWarn().setCause(e).log("a scratch file cannot be closed");
-    }
+    ScratchSpace.delete(file);
     space.free(this);
   }
 }

@@ -77,7 +77,7 @@ class RegionKeyRingTest {
   private void mayDestroy(boolean may) {
     known.heard(
         new KeyRingAccepted(
-            REGION, Optional.of(ringId), Optional.empty(), true, may, true, List.of()));
+            REGION, Optional.of(ringId), Optional.empty(), true, may, true, List.of(), false));
   }
 
   private void journal(KeyDescription key, Integer... lost) {
@@ -288,6 +288,24 @@ class RegionKeyRingTest {
   private void storeNeeds(KeyId... keys) {
     known.heard(
         new KeyRingAccepted(
-            REGION, Optional.of(ringId), Optional.empty(), false, true, false, List.of(keys)));
+            REGION,
+            Optional.of(ringId),
+            Optional.empty(),
+            false,
+            true,
+            false,
+            List.of(keys),
+            false));
+  }
+
+  @Test
+  void aRingFromBeforeVaultIsRefusedAndEncryptsNothing() {
+    known.heard(
+        new KeyRingAccepted(
+            REGION, Optional.of(ringId), Optional.empty(), true, true, true, List.of(), true));
+
+    assertThatThrownBy(ring::check).hasMessageContaining("set keys.outer = vault");
+    assertThatThrownBy(() -> kms.generateDataKey(KeyReference.STORAGE, OWNER, CONTEXT))
+        .hasMessageContaining("set keys.outer = vault");
   }
 }

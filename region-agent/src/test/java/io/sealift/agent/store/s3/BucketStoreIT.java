@@ -20,6 +20,7 @@ import io.sealift.copy.AttemptId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.StopSignal;
+import io.sealift.http.ByteRange;
 import io.sealift.protocol.SegmentFileName;
 import io.sealift.telemetry.MetricNames;
 import java.nio.ByteBuffer;
@@ -240,5 +241,54 @@ class BucketStoreIT extends SegmentStoreContract {
     assertThat(store.files(SNAPSHOT, 0)).hasSize(2);
     sweeper.run();
     assertThat(store.files(SNAPSHOT, 0)).containsExactly(FILE);
+  }
+
+  @Test
+  void partsInAnyOrderShareOneRequestButAScrubReadsTheBucket() throws Exception {
+    byte[] content = new byte[(4 << 20) + 7];
+    SplittableRandom random = new SplittableRandom(2);
+    random.nextBytes(content);
+    SegmentStore store = open();
+    write(store, ATTEMPT, content);
+    double before = requests("GetObject");
+
+    for (int part = 0; part < 100; part++) {
+      int at = random.nextInt(content.length);
+      ByteBuffer piece = ByteBuffer.allocate(Math.min(300_000, content.length - at));
+      try (StoredFile file =
+          store.openPart(
+              SNAPSHOT, FILE, content.length, new ByteRange(at, (long) at + piece.capacity()))) {
+        file.read(piece, at);
+      }
+      assertThat(piece.flip()).isEqualTo(ByteBuffer.wrap(content, at, piece.capacity()));
+    }
+    assertThat(requests("GetObject") - before).isEqualTo(1);
+
+    try (Bucket bucket = new Bucket(settings(), meters)) {
+      bucket.delete(ObjectNames.segment(SNAPSHOT, FILE));
+    }
+    assertFails(() -> store.open(SNAPSHOT, FILE), FailureCode.SOURCE_CORRUPT, "is missing");
+    assertFails(
+        () -> store.openPart(SNAPSHOT, FILE, content.length, new ByteRange(0, 1)),
+        FailureCode.SOURCE_CORRUPT,
+        "is missing");
+  }
+
+  @Test
+  void buffersLeaveHalfOfTheScratchSpaceAndReturnTheirsWhenIdle() throws Exception {
+    SegmentStore store = open();
+    write(store, ATTEMPT, new byte[100]);
+    AtomicReference<Instant> now = new AtomicReference<>(Instant.EPOCH);
+    BufferedObjects buffered = new BufferedObjects(new ScratchSpace(directory, 399, 0), now::get);
+    UnreadableObjects.Read<StoredFile> whole = () -> store.open(SNAPSHOT, FILE);
+
+    buffered.open("first", 100, whole).orElseThrow().close();
+    buffered.closeIdle();
+    assertThat(buffered.open("second", 100, whole)).isEmpty();
+
+    now.set(Instant.EPOCH.plus(BufferedObjects.IDLE));
+    buffered.closeIdle();
+    buffered.open("second", 100, whole).orElseThrow().close();
+    buffered.forget("");
   }
 }

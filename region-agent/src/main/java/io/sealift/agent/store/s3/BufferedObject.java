@@ -1,0 +1,101 @@
+package io.sealift.agent.store.s3;
+
+import io.sealift.agent.store.StoreException;
+import io.sealift.agent.store.StoredFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.BitSet;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A segment in a bucket that is read in many parts, roughly in order. One request delivers it into
+ * a scratch file, only as far as it is read. Safe for use by many threads.
+ */
+final class BufferedObject implements StoredFile {
+  private static final int PIECE_BYTES = 64 << 10;
+
+  /** Parts overtake each other. A gap of up to 16 MiB is read, and a larger one is skipped. */
+  private static final int MAX_GAP_PIECES = 256;
+
+  private final StoredFile source;
+  private final FileChannel file;
+  private final BitSet present = new BitSet();
+  private int next;
+  private volatile @Nullable StoreException failure;
+
+  BufferedObject(StoredFile source, FileChannel file) {
+    this.source = source;
+    this.file = file;
+  }
+
+  @Override
+  public long lengthBytes() {
+    return source.lengthBytes();
+  }
+
+  /** After one failure, all reads fail at once. So they do not wait for a timeout one by one. */
+  boolean hasFailed() {
+    return failure != null;
+  }
+
+  @Override
+  public synchronized void read(ByteBuffer target, long position) throws StoreException {
+    StoreException earlier = failure;
+    if (earlier != null) {
+      throw new StoreException(earlier.code(), String.valueOf(earlier.getMessage()), earlier);
+    }
+    long end = position + target.remaining();
+    try {
+      if (end > lengthBytes() || !readBuffered(target, end)) {
+        source.read(target, end - target.remaining());
+      }
+    } catch (StoreException e) {
+      failure = e;
+      throw e;
+    }
+  }
+
+  /** Returns false if the scratch file does not work. A copy does not depend on it. */
+  private boolean readBuffered(ByteBuffer target, long end) throws StoreException {
+    try {
+      int wanted = present.nextClearBit((int) ((end - target.remaining()) / PIECE_BYTES));
+      if ((long) wanted * PIECE_BYTES < end) {
+        receive(wanted >= next && wanted - next <= MAX_GAP_PIECES ? next : wanted, end);
+      }
+      while (target.hasRemaining()) {
+        if (file.read(target, end - target.remaining()) < 0) {
+          return false;
+        }
+      }
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  private void receive(int firstPiece, long end) throws IOException, StoreException {
+    ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES);
+    for (next = firstPiece; (long) next * PIECE_BYTES < end; next++) {
+      long start = (long) next * PIECE_BYTES;
+      source.read(piece.clear().limit((int) Math.min(PIECE_BYTES, lengthBytes() - start)), start);
+      for (piece.flip(); piece.hasRemaining(); ) {
+        file.write(piece, start + piece.position());
+      }
+      present.set(next);
+    }
+  }
+
+  @Override
+  public Optional<Path> localFile() {
+    return Optional.empty();
+  }
+
+  @Override
+  public void close() {
+    source.close();
+    ScratchSpace.delete(file);
+  }
+}
