@@ -55,26 +55,21 @@ final class CommandTree {
   /** Environment: how the user calls the program, so that printed command lines work. */
   private static final String CALLED_AS = "SEALIFT_COMMAND";
 
+  /** Environment: the commands that the launcher of a source tree adds, as text for the help. */
+  private static final String SOURCE_COMMANDS = "SEALIFT_SOURCE_COMMANDS";
+
   /** These show other commands. */
   private static final Set<String> NEED_ALL = Set.of("help", "completion");
 
   private static final List<CommandHelp.Group> GROUPS =
       List.of(
-          heading("Everyday", "image", "disk", "job", "snapshot", "key", "status", "console"),
-          heading("Clusters", "up", "demo", "server", "join", "login", "context"),
-          heading("Administration", "region", "agent", "account", "resource-group"),
+          heading("Images", "image", "disk", "job", "snapshot", "key"),
           heading(
-              "Operations",
-              "init",
-              "kafka",
-              "coordinator",
-              "region-agent",
-              "backup",
-              "restore",
-              "confirm-restore",
-              "rebuild",
-              "request"),
-          heading("More", "help", "completion", "version"));
+              "Clusters", "demo", "up", "server", "join", "login", "context", "status", "console"),
+          heading("Administration", "region", "agent", "account", "resource-group"),
+          heading("Recovery", "backup", "restore", "confirm-restore", "rebuild"),
+          heading("Services", "init", "kafka", "coordinator", "region-agent"),
+          heading("More", "request", "completion", "version", "help"));
 
   private final Map<String, String> environment;
   private final InputStream input;
@@ -103,7 +98,7 @@ final class CommandTree {
 
   private CommandLine build(List<String> words) {
     CommandLine root = program().build(words);
-    CommandHelp.complete(root, GROUPS);
+    CommandHelp.complete(root, GROUPS, environment.getOrDefault(SOURCE_COMMANDS, ""));
     CommandFailures failures = new CommandFailures();
     // Otherwise a file named @x, found by a wildcard, could add options.
     root.setExpandAtFiles(false);
@@ -120,7 +115,7 @@ final class CommandTree {
     CommandGroup program =
         new CommandGroup(
             environment.getOrDefault(CALLED_AS, PROGRAM),
-            "Copies machine images between regions, encrypted with each region's own key.");
+            "Puts each new VM image on all your sites (regions). Only changes travel.");
     program.add("image", objects::image);
     program.add("disk", objects::disk);
     program.add("job", objects::job);

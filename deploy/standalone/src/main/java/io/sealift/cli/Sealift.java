@@ -20,7 +20,7 @@ public final class Sealift {
   }
 
   /** Creates the program with the commands that these arguments need. */
-  static CommandLine programFor(
+  public static CommandLine programFor(
       Map<String, String> environment, InputStream input, String... arguments) {
     return new CommandTree(environment, input).buildFor(arguments);
   }

@@ -11,8 +11,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,23 +20,35 @@ import picocli.CommandLine;
 /** What the program says about itself. */
 class HelpTest {
   private static final int COLUMNS = 80;
-
-  /** The lines of a code block, or a piece of code in a sentence. */
-  private static final Pattern CODE = Pattern.compile("(?ms)^```\\w*$(.*?)^```$|`([^`]+)`");
-
-  /** Not the commands of the launcher, and not names of formats as {@code sealift grant v1}. */
-  private static final Pattern COMMAND =
-      Pattern.compile(
-          "(?m)^(?:\\./|docker compose run --rm )?sealift (?!bench|test|\\w+ v1)([^#|<>&;\n]+)");
+  private static final int LINES = 24;
 
   @TempDir Path directory;
 
   @Test
-  void withoutACommandTheProgramShowsAllCommands() {
-    CliRun run = CliRun.of(Map.of());
+  void oneScreenExplainsTheEverydayCommandsAndNamesAllOthers() {
+    Map<String, String> launcher =
+        Map.of("SEALIFT_COMMAND", "./sealift", "SEALIFT_SOURCE_COMMANDS", "test, bench");
+
+    String help = CliRun.of(launcher, "help").out();
+
+    assertThat(help)
+        .isEqualTo(CliRun.of(launcher).out())
+        .isEqualTo(CliRun.of(launcher, "--help").out())
+        .containsSubsequence("Everyday:", "image import", "Administration:", "test, bench");
+    assertThat(help.lines()).hasSizeLessThan(LINES).allMatch(line -> line.length() <= COLUMNS);
+    for (String command : all().getSubcommands().keySet()) {
+      assertThat(help).containsPattern("(?m)[:,] +" + command + "(,|$)");
+    }
+    assertThat(help.lines().filter(line -> line.startsWith("  ")))
+        .map(line -> "help " + line.strip().replaceFirst("  .*", ""))
+        .allMatch(line -> CliRun.of(Map.of(), line.split(" ", -1)).exitCode() == 0);
+  }
+
+  @Test
+  void theLongHelpExplainsAllCommands() {
+    CliRun run = CliRun.of(Map.of(), "help", "--all");
 
     assertThat(run.exitCode()).isZero();
-    assertThat(run.out()).isEqualTo(CliRun.of(Map.of(), "--help").out());
     assertThat(run.out()).contains("SEALIFT_ENDPOINT", "sealift image copy web --to south,west");
     assertThat(run.out().lines()).allMatch(line -> line.length() <= COLUMNS);
     for (String command : all().getSubcommands().keySet()) {
@@ -72,44 +82,6 @@ class HelpTest {
       }
     }
     command.getSubcommands().values().forEach(HelpTest::requireExamples);
-  }
-
-  @Test
-  void theDocumentsNameOnlyCommandsAndOptionsThatExist() throws IOException {
-    List<Path> pages = new ArrayList<>(List.of(Path.of("../../README.md")));
-    try (Stream<Path> files = Files.walk(Path.of("../../docs"))) {
-      files.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
-    }
-    List<String> found = new ArrayList<>();
-    for (Path page : pages) {
-      CODE.matcher(Files.readString(page))
-          .results()
-          .map(
-              code ->
-                  code.group(1) == null
-                      ? code.group(2).replace('\n', ' ')
-                      : code.group(1).replace("\\\n", " "))
-          .flatMap(code -> COMMAND.matcher(code).results())
-          .forEach(command -> found.add(command.group(1)));
-    }
-
-    assertThat(found).hasSizeGreaterThan(100);
-    CommandLine program = all();
-    assertThat(found.stream().filter(line -> !exists(program, line))).isEmpty();
-  }
-
-  private static boolean exists(CommandLine program, String line) {
-    CommandLine command = program;
-    for (String word : line.strip().split(" +", -1)) {
-      if (command.getSubcommands().containsKey(word)) {
-        command = command.getSubcommands().get(word);
-      } else if (word.matches("-.+")
-          ? command.getCommandSpec().findOption(word.replaceFirst("=.*", "")) == null
-          : !command.getSubcommands().isEmpty()) {
-        return false;
-      }
-    }
-    return true;
   }
 
   @Test

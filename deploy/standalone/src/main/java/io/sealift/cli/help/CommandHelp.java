@@ -18,6 +18,7 @@ import picocli.CommandLine.Spec;
 /** The parts of {@code --help} that all commands share: groups, variables, examples, exit codes. */
 public final class CommandHelp {
   private static final String ROW = "  %-26s %s";
+  private static final String SHORT_LIST = "shortList";
   private static final int NAME_COLUMNS = 16;
 
   /** The variables that choose a cluster, with their meaning. */
@@ -42,13 +43,24 @@ public final class CommandHelp {
     }
   }
 
-  /** Gives the program and all its commands their standard options and their help. */
-  public static void complete(CommandLine root, List<Group> groups) {
+  /**
+   * Gives the program and all its commands their standard options and their help.
+   *
+   * @param sourceCommands the names of the launcher's own commands, or an empty text
+   */
+  public static void complete(CommandLine root, List<Group> groups, String sourceCommands) {
     completeOne(root);
     root.getHelpSectionMap()
         .put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, new CommandList(groups));
+    root.getHelpSectionMap().put(SHORT_LIST, new ShortCommandList(groups, sourceCommands));
     root.getCommandSpec()
         .usageMessage()
+        .sectionKeys(
+            List.of(
+                UsageMessageSpec.SECTION_KEY_SYNOPSIS_HEADING,
+                UsageMessageSpec.SECTION_KEY_SYNOPSIS,
+                UsageMessageSpec.SECTION_KEY_DESCRIPTION,
+                SHORT_LIST))
         .commandListHeading("")
         .customSynopsis(root.getCommandName() + " COMMAND [OPTIONS]");
   }
@@ -83,7 +95,7 @@ public final class CommandHelp {
                   + " and others,"
                   + " see '"
                   + spec.root().name()
-                  + " --help'"));
+                  + " help --all'"));
     }
     List<String> examples = Examples.of(spec);
     if (!examples.isEmpty()) {

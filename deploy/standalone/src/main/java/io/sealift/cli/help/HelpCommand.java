@@ -7,6 +7,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -18,6 +19,9 @@ public final class HelpCommand implements Callable<Integer> {
       arity = "0..*",
       description = "The command, as 'image copy'; without it, all commands are listed.")
   private List<String> words = List.of();
+
+  @Option(names = "--all", description = "Describe all commands, the variables and the exit codes.")
+  private boolean all;
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -33,6 +37,10 @@ public final class HelpCommand implements Callable<Integer> {
                 .formatted(String.join(" ", words), spec.qualifiedName()));
       }
       command = next;
+    }
+    if (all) {
+      // Only the program itself leaves out sections.
+      command.setHelpSectionKeys(spec.usageMessage().sectionKeys());
     }
     command.usage(spec.commandLine().getOut());
     return ExitCode.DONE.value();

@@ -56,9 +56,9 @@ class RecipesIT {
             "sealift account create images > owner.env",
             "sealift account key-create images --allow pull --region south > host.env"));
     administrator.run(PageCommands.of(FROM_CI, "Prepare the runner"));
-    owner = new Terminal(work, environment(work.resolve("owner.env")));
-    pushKey = environment(work.resolve("ci.env"));
-    pullKey = environment(work.resolve("host.env"));
+    owner = new Terminal(work, administrator.withFile(work.resolve("owner.env")).environment());
+    pushKey = administrator.withFile(work.resolve("ci.env")).environment();
+    pullKey = administrator.withFile(work.resolve("host.env")).environment();
     owner.here(
         "image",
         "import",
@@ -83,14 +83,6 @@ class RecipesIT {
   @AfterAll
   void stop() {
     cluster.close();
-  }
-
-  private Map<String, String> environment(Path key) throws IOException {
-    Map<String, String> variables = new HashMap<>(cluster.client().environment());
-    Files.readAllLines(key).stream()
-        .map(line -> line.split("=", 2))
-        .forEach(pair -> variables.put(pair[0], pair[1]));
-    return variables;
   }
 
   private static JsonNode yaml(String section) throws IOException {
