@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -46,11 +47,13 @@ public final class StandaloneCluster implements AutoCloseable {
   private final Coordinator coordinator;
   private final Consumer<String> notices;
   private final Set<RegionId> stopped = ConcurrentHashMap.newKeySet();
+  private final WaitingRegions waiting;
 
   private StandaloneCluster(
       ClusterSettings settings, Map<RegionId, StoreChange> changes, Consumer<String> notices)
       throws IOException, InterruptedException, TimeoutException {
     this.notices = notices;
+    this.waiting = new WaitingRegions(notices, this::regionStopped);
     boolean started = false;
     try {
       directory = opened(ClusterDirectory.open(settings.directory()));
@@ -77,10 +80,12 @@ public final class StandaloneCluster implements AutoCloseable {
 
   /**
    * Starts the cluster, and returns when its API is available. If a region's store or key ring is
-   * missing, the region has no agents, and the other regions work without it.
+   * missing, the region has no agents, and the other regions work without it. If its S3 server or
+   * Vault fails, its agents start as soon as the server works.
    *
    * @param changes new settings of regions; the directory remembers them
-   * @param notices receives one line when a region has no agents, at the start or later
+   * @param notices receives one line when a region has no agents, at the start or later, and one
+   *     when its wait ends; on any thread
    */
   public static StandaloneCluster start(
       ClusterSettings settings, Map<RegionId, StoreChange> changes, Consumer<String> notices)
@@ -88,9 +93,13 @@ public final class StandaloneCluster implements AutoCloseable {
     return new StandaloneCluster(settings, changes, notices);
   }
 
-  /** The regions that have no agents because their stores or key rings are missing. */
+  /**
+   * The regions that have no agents because their stores or key rings are missing or unavailable.
+   */
   public Set<RegionId> stoppedRegions() {
-    return Set.copyOf(stopped);
+    Set<RegionId> all = new HashSet<>(waiting.regions());
+    all.addAll(stopped);
+    return all;
   }
 
   /** Makes the current state durable, so that the cluster starts again after a power cut. */
@@ -154,28 +163,31 @@ public final class StandaloneCluster implements AutoCloseable {
   private void startAgents(ClusterSettings settings, ClusterDirectory directory)
       throws IOException {
 
-    List<Runnable> starts = new ArrayList<>();
+    List<WaitingRegions.Start> regions = new ArrayList<>();
     for (RegionId region : settings.regions()) {
       StoreAndKeySettings own = directory.files().saved(region).read();
-      try {
-        // An agent would wait for its servers, and hold up all other regions.
-        own.check(region, settings.agentsPerRegion());
-      } catch (IOException e) {
-        regionStopped(region, e.getMessage() + "; correct this, and start again");
-        continue;
-      }
+      List<Runnable> ofRegion = new ArrayList<>();
       for (int number = 1; number <= settings.agentsPerRegion(); number++) {
         int ordinal = number;
         Telemetry telemetry = opened(new Telemetry());
-        starts.add(
+        ofRegion.add(
             () ->
                 startAgent(settings, own, region, ordinal, telemetry)
                     .ifPresent(agent -> agents.put(AgentNames.of(region, ordinal), agent)));
       }
+      regions.add(new WaitingRegions.Start(region, own, ofRegion));
     }
     parts.push(
         () ->
             AllAtOnce.run(agents.values().stream().<Runnable>map(agent -> agent::close).toList()));
+    // Closed before the agents, so that none starts after them.
+    parts.push(waiting);
+    List<Runnable> starts = new ArrayList<>();
+    for (WaitingRegions.Start region : regions) {
+      if (waiting.canStartNow(region)) {
+        starts.addAll(region.agents());
+      }
+    }
     try {
       AllAtOnce.run(starts);
     } catch (UncheckedIOException e) {

@@ -144,7 +144,7 @@ class StoreSetupIT {
   }
 
   @Test
-  void upRemembersItsServersAlsoAfterARestore() throws Exception {
+  void upRemembersItsServersAlsoAfterARestoreAndWaitsForThem() throws Exception {
     Path root = work.resolve("cluster");
     Terminal user = new Terminal(work, root);
     Path disk = DiskImages.writeSparse(work.resolve("web.raw"), 1, 2, 2);
@@ -170,10 +170,16 @@ class StoreSetupIT {
 
     user.json(words("restore" + backups));
 
+    vault.seal();
     try (SealiftProcess up = user.start("up", "--json")) {
       up.awaitLine(SealiftProcess.READY);
+      assertThat(up.err()).contains("region a has no agent yet");
+      vault.unseal();
+
       awaitStatus(user, "S3, ok", "Vault, ok");
       user.assertExportIsSame(image, "a", disk);
+    } finally {
+      vault.unseal();
     }
   }
 }
