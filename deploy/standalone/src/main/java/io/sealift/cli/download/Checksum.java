@@ -37,16 +37,20 @@ public record Checksum(String hex) {
         : Optional.empty();
   }
 
-  /** The checksum of the bytes that a digest from {@link #newDigest} has seen. */
+  /** The checksum of the bytes that a digest from {@link #newDigest()} has seen. */
   public static Checksum of(MessageDigest digest) {
     return new Checksum(HexFormat.of().formatHex(digest.digest()));
   }
 
   /** An empty digest of this algorithm. */
   public MessageDigest newDigest() {
+    return newDigest("SHA-" + bits());
+  }
+
+  static MessageDigest newDigest(String algorithm) {
 
     try {
-      return MessageDigest.getInstance("SHA-" + bits());
+      return MessageDigest.getInstance(algorithm);
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException(e);
     }

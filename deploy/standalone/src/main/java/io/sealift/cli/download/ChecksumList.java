@@ -2,14 +2,11 @@ package io.sealift.cli.download;
 
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
-import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -20,12 +17,6 @@ import java.util.stream.Stream;
 public final class ChecksumList {
   /** The size of the largest list. */
   public static final int MAX_BYTES = 4 << 20;
-
-  private static final String HEX = "(?<hex>[0-9a-fA-F]{128}|[0-9a-fA-F]{64})";
-  private static final Pattern GNU = Pattern.compile(HEX + "[ \\t]++\\*?(?<name>.+)");
-  private static final Pattern BSD =
-      Pattern.compile("(?i)SHA(?:2?-)?(?<bits>256|512) ?\\((?<name>.+)\\) ?= ?" + HEX);
-  private static final int MAX_LINE = 4_500;
 
   private ChecksumList() {}
 
@@ -39,23 +30,23 @@ public final class ChecksumList {
    *     other
    */
   public static Checksum find(byte[] list, String name) throws CommandFailure {
-    String text = new String(list, StandardCharsets.UTF_8);
+    String text = ChecksumLine.textOf(list);
     // As Alpine's NAME.sha512.
-    if (text.strip().matches(HEX)) {
+    if (text.strip().matches("[0-9a-fA-F]{128}|[0-9a-fA-F]{64}")) {
       return new Checksum(text.strip());
     }
     Set<Checksum> exact = new HashSet<>();
     Set<Checksum> inDirectories = new HashSet<>();
     boolean hasEntries = false;
     for (Iterator<String> lines = signedLines(text).iterator(); lines.hasNext(); ) {
-      Optional<Matcher> entry = entry(lines.next());
+      Optional<ChecksumLine> entry = entry(lines.next());
       if (entry.isPresent()) {
         hasEntries = true;
-        String listed = entry.get().group("name");
-        if (listed.equals(name) || listed.equals("./" + name)) {
-          exact.add(new Checksum(entry.get().group("hex")));
+        String listed = entry.get().name();
+        if (listed.equals(name)) {
+          exact.add(new Checksum(entry.get().hex()));
         } else if (name.isEmpty() || listed.endsWith("/" + name)) {
-          inDirectories.add(new Checksum(entry.get().group("hex")));
+          inDirectories.add(new Checksum(entry.get().hex()));
         }
       }
     }
@@ -78,7 +69,7 @@ public final class ChecksumList {
 
   private static Stream<String> signedLines(String text) {
     String start = "-----BEGIN PGP SIGNED MESSAGE-----";
-    Stream<String> lines = text.replace("\uFEFF", "").lines().map(String::strip);
+    Stream<String> lines = text.lines().map(String::strip);
     return text.lines().anyMatch(line -> line.strip().equals(start))
         ? lines
             .dropWhile(line -> !line.equals(start))
@@ -88,18 +79,10 @@ public final class ChecksumList {
         : lines;
   }
 
-  private static Optional<Matcher> entry(String line) {
-    if (line.length() > MAX_LINE) {
-      return Optional.empty();
-    }
-    Matcher gnu = GNU.matcher(line);
-    if (gnu.matches()) {
-      return Optional.of(gnu);
-    }
-    Matcher bsd = BSD.matcher(line);
-    return bsd.matches() && Integer.parseInt(bsd.group("bits")) == bsd.group("hex").length() * 4
-        ? Optional.of(bsd)
-        : Optional.empty();
+  private static Optional<ChecksumLine> entry(String line) {
+    return ChecksumLine.gnu(line)
+        .or(() -> ChecksumLine.bsd(line))
+        .filter(entry -> !entry.algorithm().equals(ChecksumLine.SHA_1));
   }
 
   private static CommandFailure refused(String reason) {

@@ -3,6 +3,7 @@ package io.sealift.cli.input;
 import static io.sealift.disk.image.ImageRefusedException.refuseIf;
 
 import io.sealift.cli.client.Urls;
+import io.sealift.cli.download.ChecksumLine;
 import io.sealift.cli.input.OvfDescription.FileReference;
 import io.sealift.cli.input.OvfDescription.VirtualDisk;
 import io.sealift.cli.terminal.Amounts;
@@ -199,9 +200,9 @@ final class OvaArchive {
   }
 
   /** A manifest lists each chunk of a file, or the whole file, or both. */
-  private void check(Map<String, OvaManifest.Sum> sums) throws IOException, ImageRefusedException {
+  private void check(Map<String, ChecksumLine> sums) throws IOException, ImageRefusedException {
     Set<String> checked = new HashSet<>();
-    for (Map.Entry<String, OvaManifest.Sum> sum : sums.entrySet()) {
+    for (Map.Entry<String, ChecksumLine> sum : sums.entrySet()) {
       String name = sum.getKey();
       List<String> members = stored(name);
       refuseIf(

@@ -30,6 +30,8 @@ class ChecksumListTest {
         "SHA2-256(d.img)= A",
         "\uFEFFA\td.img",
         SIGNED,
+        "\uFEFF" + SIGNED + "|B  d.img",
+        "\uFEFF|A",
         "B  d.img|" + SIGNED + "|B  d.img"
       })
   void theEntryOfTheFileIsFound(String list) throws CommandFailure {
