@@ -171,4 +171,15 @@ class ServerInitTest {
           .hasSameTextualContentAs(server().resolve("tls/ca/ca.pem"));
     }
   }
+
+  @Test
+  void aNewValueAlsoReplacesALineThatTheUserAppended() throws IOException {
+    setUp();
+    Path file = server().resolve("coordinator.properties");
+    Files.writeString(file, Files.readString(file) + "log.format = text\n");
+
+    run("server init --host localhost --region north --set log.format=json --dir " + server());
+
+    assertThat(file).content().contains("log.format = json").doesNotContain("log.format = text");
+  }
 }

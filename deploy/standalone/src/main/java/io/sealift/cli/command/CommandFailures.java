@@ -10,8 +10,11 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.util.Optional;
 import picocli.CommandLine;
 
@@ -102,7 +105,7 @@ public final class CommandFailures
       return "no permission: " + denied.getFile();
     }
     if (problem instanceof FileSystemException file) {
-      return "%s: %s".formatted(file.getFile(), file.getReason());
+      return "%s: %s".formatted(file.getFile(), reason(file));
     }
     if (problem instanceof UncheckedIOException unchecked && unchecked.getCause() != null) {
       return message(unchecked.getCause());
@@ -121,6 +124,22 @@ public final class CommandFailures
     String text = problem.getMessage() == null ? "" : firstLine(problem.getMessage());
     boolean expected = problem instanceof IOException;
     return expected && !text.isEmpty() ? text : problem.getClass().getSimpleName() + ": " + text;
+  }
+
+  /** For some errors, Java has only the exception's type. */
+  private static String reason(FileSystemException problem) {
+    if (problem.getReason() != null) {
+      return problem.getReason();
+    }
+    if (problem instanceof FileAlreadyExistsException) {
+      return "a file with this name exists";
+    }
+    if (problem instanceof DirectoryNotEmptyException) {
+      return "the directory is not empty";
+    }
+    return problem instanceof NotDirectoryException
+        ? "is not a directory"
+        : problem.getClass().getSimpleName();
   }
 
   private static String firstLine(String text) {

@@ -67,7 +67,8 @@ public enum Role {
   }
 
   public boolean isSetIn(Map<String, String> environment) {
-    return environment.containsKey(ConfigKey.variable(setting));
+    return environment.containsKey(ConfigKey.variable(setting))
+        || environment.containsKey(ConfigKey.variable(setting + ".file"));
   }
 
   String command() {

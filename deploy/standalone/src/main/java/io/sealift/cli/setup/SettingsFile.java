@@ -95,7 +95,9 @@ final class SettingsFile {
       Matcher old =
           Pattern.compile("(?m)^" + start + Pattern.quote(name) + "[ \\t=:].*$").matcher(text);
       if (old.find()) {
-        text = old.replaceFirst(Matcher.quoteReplacement(line));
+        // A file may have the setting twice, and its last line counts.
+        String replacement = Matcher.quoteReplacement(line);
+        text = start.equals("#") ? old.replaceFirst(replacement) : old.replaceAll(replacement);
         return;
       }
     }

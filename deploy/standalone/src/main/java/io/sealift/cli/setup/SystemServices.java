@@ -96,16 +96,34 @@ public record SystemServices(MachineLayout layout) {
     }
   }
 
-  /** The units can write only below the package's directory. */
   private void allowDirectories(SettingsFile settings) throws IOException {
+    allowDirectories(settings, OVERRIDES);
+  }
+
+  /**
+   * Writes additions to the units, which can otherwise write only below the package's directory.
+   */
+  void allowDirectories(SettingsFile settings, Path overrides) throws IOException {
+    allow(overrides, settings.role().service(), settings.directories());
+    if (settings.role() == Role.AGENT) {
+      // A backup notes its time in the key ring's directory.
+      Path ring = Path.of(settings.get(SetupOptions.KEY_RING));
+      allow(
+          overrides,
+          "sealift-backup",
+          settings.directories().stream().filter(ring::equals).toList());
+    }
+  }
+
+  private void allow(Path overrides, String service, List<Path> directories) throws IOException {
     String paths =
-        settings.directories().stream()
+        directories.stream()
             .filter(path -> !path.startsWith(layout.data()))
             .map(
                 path ->
                     '"' + path.toString().replaceAll("[\\\\\"]", "\\\\$0").replace("%", "%%") + '"')
             .collect(Collectors.joining(" "));
-    Path file = OVERRIDES.resolve(settings.role().service() + ".service.d/directories.conf");
+    Path file = overrides.resolve(service + ".service.d/directories.conf");
     if (paths.isEmpty()) {
       Files.deleteIfExists(file);
     } else {
