@@ -163,6 +163,8 @@ final class BenchOptions {
   /** Whether to run the case with this name. */
   boolean wantsCase(String name) {
     return only.isEmpty()
-        || only.stream().anyMatch(text -> name.toLowerCase(Locale.ROOT).contains(text));
+        || only.stream()
+            .anyMatch(
+                text -> name.toLowerCase(Locale.ROOT).contains(text.toLowerCase(Locale.ROOT)));
   }
 }
