@@ -77,9 +77,9 @@ class_path() {
   case "${1-}" in
     image | disk | job | snapshot | key | status | region | agent | account | resource-group | context | login | version)
       # These compare and compress blocks, and unpack files.
-      case "${2-}" in import | export | serve | create | @*) jars+=("$library"/{caffeine,hash4j,zstd-jni}-*.jar) ;; esac
+      case "${2-}" in import | export | serve | create) jars+=("$library"/{caffeine,hash4j,zstd-jni}-*.jar) ;; esac
       case "${2-}" in serve) jars+=("$library"/{vertx,netty}-*.jar) ;; esac
-      case "${2-}" in import | @*) jars+=("$library"/{commons-{codec,compress,io,lang3},xz}-*.jar) ;; esac ;;
+      case "${2-}" in import) jars+=("$library"/{commons-{codec,compress,io,lang3},xz}-*.jar) ;; esac ;;
     *) jars+=("$library/*") ;;
   esac
   # The ciphers' jar is signed. On the class path, Java would check the signature at each start, and not archive it.

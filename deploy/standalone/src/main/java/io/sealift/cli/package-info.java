@@ -1,6 +1,6 @@
 /**
- * The command line: its list of commands, and the program's start. Keeps out what each command
- * does.
+ * The command line: its list of commands, and the program's start. The commands are in the packages
+ * below.
  */
 @NullMarked
 package io.sealift.cli;

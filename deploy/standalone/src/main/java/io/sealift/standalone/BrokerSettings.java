@@ -97,9 +97,6 @@ final class BrokerSettings {
     settings.put("share.coordinator.load.buffer.size", "1048576");
     settings.put("queued.max.requests", "64");
     settings.put("socket.listen.backlog.size", "50");
-    // Kafka's default. On a single node, a controlled shutdown has no other broker to hand its
-    // partitions to.
-    settings.put("controlled.shutdown.enable", "true");
     settings.put("controller.quorum.election.timeout.ms", "200");
     settings.put("controller.quorum.fetch.timeout.ms", "500");
     settings.put("broker.heartbeat.interval.ms", "500");

@@ -1,5 +1,6 @@
 package io.sealift.standalone;
 
+import io.sealift.coordinator.account.AccessKeyFile;
 import io.sealift.copy.RegionId;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
@@ -21,6 +22,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The directory of a cluster in one process. It contains {@code kafka/ coordinator/
@@ -87,8 +89,7 @@ public final class ClusterDirectory implements AutoCloseable {
     }
   }
 
-  private static @org.jspecify.annotations.Nullable FileLock tryLock(FileChannel channel)
-      throws IOException {
+  private static @Nullable FileLock tryLock(FileChannel channel) throws IOException {
     try {
       return channel.tryLock();
     } catch (OverlappingFileLockException e) {
@@ -173,12 +174,7 @@ public final class ClusterDirectory implements AutoCloseable {
   void writeClientEnvironment(String endpoint, AccessKey key) throws IOException {
     AtomicFile.writePrivate(
         root.resolve("client.env"),
-        """
-        SEALIFT_ENDPOINT=%s
-        SEALIFT_ACCESS_KEY_ID=%s
-        SEALIFT_ACCESS_KEY_SECRET=%s
-        """
-            .formatted(endpoint, key.id(), key.secret()));
+        "SEALIFT_ENDPOINT=" + endpoint + "\n" + AccessKeyFile.lines(key));
   }
 
   /** Writes the properties for Kafka's clients. Only the owner can read the file. */

@@ -5,7 +5,7 @@ public sealed interface Outcome permits Series, Outcome.Value, Outcome.NotMeasur
   /** The name in the table. */
   String name();
 
-  /** A size or time of a large cluster was measured. */
+  /** A single number, such as a size, a time or a ratio. */
   record Value(String name, double value, String unit) implements Outcome {}
 
   /** The case was not measured, for this reason. */

@@ -49,7 +49,7 @@ public final class BenchCluster implements AutoCloseable {
   private final ClusterSettings plan;
   private Running running;
 
-  /** One run of the cluster. The next run uses another port. */
+  /** One run of the cluster. */
   private record Running(StandaloneCluster cluster, RestClient client) {
     static Running start(ClusterSettings plan)
         throws IOException, InterruptedException, TimeoutException {
@@ -112,7 +112,7 @@ public final class BenchCluster implements AutoCloseable {
     running.cluster().close();
   }
 
-  /** Starts the stopped cluster again, on another port. */
+  /** Starts the stopped cluster again. */
   public void resume() throws IOException, InterruptedException, TimeoutException {
     running = Running.start(plan);
     awaitAgents();

@@ -18,7 +18,7 @@ record ChildProcess(String name, Process process, Path resultFile) implements Au
   private static final long POLL_MILLIS = 200;
   private static final JsonMapper JSON = new JsonMapper();
 
-  /** Returns the text that the class passed to {@link #finish}. */
+  /** Returns the result that the class passed to {@link #finish}. */
   static <T> T run(Class<T> type, Class<?> program, String options, String... arguments)
       throws IOException, InterruptedException, TimeoutException {
     try (ChildProcess child = start(program, options, arguments)) {
@@ -64,7 +64,7 @@ record ChildProcess(String name, Process process, Path resultFile) implements Au
     }
   }
 
-  /** Waits for the text that the class passes to {@link #finish}. */
+  /** Waits for the result that the class passes to {@link #finish}. */
   <T> T result(Class<T> type) throws IOException, InterruptedException, TimeoutException {
     long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(PATIENCE_MINUTES);
     while (!Files.readString(resultFile).endsWith("\n")) {

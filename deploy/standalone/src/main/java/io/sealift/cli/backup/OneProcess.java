@@ -77,8 +77,7 @@ record OneProcess(ClusterFiles files, KafkaOptions options, List<String> savedRe
             + (kafka.isExternal() ? " --kafka " + kafka.settings().bootstrapServers() : ""));
     if (!confirm) {
       steps.add("# If it runs, and a region has no agent, stop it first.");
-    }
-    if (confirm) {
+    } else {
       steps.add(program + " confirm-restore" + directory);
       steps.add(
           "# Until then, only the new access key in %s works."

@@ -1,7 +1,4 @@
-/**
- * The REST API of a coordinator, called with an account's access key. Keeps out what commands do
- * with the answers.
- */
+/** Finds a cluster, and calls its REST API with an access key. Contains no commands. */
 @NullMarked
 package io.sealift.cli.client;
 

@@ -49,7 +49,8 @@ public abstract class FollowingCommand extends ClientCommand {
   }
 
   /** Shows the job's progress, and returns the job when it has ended. */
-  final JsonNode follow(RestClient client, String jobId) throws IOException, InterruptedException {
+  protected final JsonNode follow(RestClient client, String jobId)
+      throws IOException, InterruptedException {
     return follow(client, jobId, region -> true);
   }
 
@@ -92,7 +93,7 @@ public abstract class FollowingCommand extends ClientCommand {
   }
 
   /** Prints how the job ended. */
-  final ExitCode printEnd(JsonNode job, String jobId, Printout printout) {
+  protected final ExitCode printEnd(JsonNode job, String jobId, Printout printout) {
     String name = job.has("name") ? Wording.version(job) : jobId;
     printout.line(
         "%s: %s%s".formatted(name, Wording.constant(job.path("state").asText()), sent(job)));

@@ -7,11 +7,9 @@ import io.sealift.cli.terminal.Amounts;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
-import io.sealift.config.ConfigType;
 import io.sealift.coordinator.state.WeeklyHours;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -88,11 +86,8 @@ public final class RegionSet extends ClientCommand {
         return 0L;
       }
       try {
-        return ConfigType.duration(Duration.ofSeconds(1), Duration.ofDays(366))
-            .parser()
-            .apply(text)
-            .toSeconds();
-      } catch (IllegalArgumentException e) {
+        return TimeArgument.parse(text, 1, 366).toSeconds();
+      } catch (TypeConversionException e) {
         throw new TypeConversionException("must be off, or 1s to 366d with a unit s, m, h or d");
       }
     }

@@ -15,7 +15,7 @@ public final class Regions {
   private Regions() {}
 
   /** All regions. */
-  static List<String> all(RestClient client) throws IOException, InterruptedException {
+  public static List<String> all(RestClient client) throws IOException, InterruptedException {
     List<String> all = new ArrayList<>();
     client
         .get("/v1/regions", Map.of())

@@ -1,6 +1,6 @@
 /**
- * The commands that call a coordinator, and the failure messages of all commands. Contains neither
- * the transfer of disk images nor the roles of a cluster.
+ * The base, arguments and failure messages of commands that call a coordinator. Also the commands
+ * that list, show and copy several kinds of objects, and those without a group below this package.
  */
 @NullMarked
 package io.sealift.cli.command;

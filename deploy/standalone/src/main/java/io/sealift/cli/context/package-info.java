@@ -1,4 +1,7 @@
-/** Choosing a cluster: log in, list and delete saved contexts, and show a cluster's state. */
+/**
+ * The cluster that commands use: log in, choose a saved context, show its state, and open its
+ * console.
+ */
 @NullMarked
 package io.sealift.cli.context;
 

@@ -33,7 +33,7 @@ public sealed class LocalFileException extends IOException {
     }
   }
 
-  /** A running VM has locked the file. */
+  /** A VM, a file system or a loop device uses the file. */
   public static final class InUse extends LocalFileException {
     InUse(String message) {
       super(message);

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * A block device that an export overwrites in place. While it is open, nobody can mount it, and no
+ * A block device that an export overwrites in place. While it is open, it cannot be mounted, and no
  * VM can start with it. Only for 64-bit Linux. Thread-safe.
  */
 public final class OutputDevice implements AutoCloseable {

@@ -7,6 +7,7 @@ import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.disk.FileDisk;
 import io.sealift.disk.layout.DiskLayout;
+import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -40,7 +41,7 @@ import org.slf4j.LoggerFactory;
 public final class PartialDisk implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(PartialDisk.class);
   private static final FileAttribute<?> OWNER_ONLY =
-      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+      PosixFilePermissions.asFileAttribute(AtomicFile.PRIVATE);
 
   private final Path file;
   private final Path stateFile;

@@ -161,8 +161,7 @@ final class SegmentTransfers {
         attempt =
             e instanceof ServiceOutageException && !hasStoodFor(BUSY_PATIENCE) ? 0 : attempt + 1;
         // A new offer contains the certificate of a restarted agent. If that one does not match
-        // either,
-        // retrying does not help. A full store needs a person.
+        // either, retrying does not help. A full store needs a person.
         hopeless += e instanceof SSLException || e instanceof RegionFullException ? 1 : 0;
         if (hopeless == FEW_ATTEMPTS
             || attempt == MAX_ATTEMPTS

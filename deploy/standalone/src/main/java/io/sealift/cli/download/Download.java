@@ -4,6 +4,7 @@ import io.sealift.cli.terminal.Amounts;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.ProgressDisplay;
+import io.sealift.file.Directories;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -286,7 +287,7 @@ public final class Download implements AutoCloseable {
   /** Deletes the file, and all files beside it. */
   public void delete() throws IOException {
     if (lock.isPresent()) {
-      DownloadDirectory.delete(entry);
+      Directories.delete(entry);
     }
   }
 

@@ -18,13 +18,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFileAttributes;
-import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,16 +75,16 @@ public final class DownloadDirectory {
   }
 
   private static DownloadDirectory open(Path root) throws IOException {
-    Set<PosixFilePermission> ownerOnly = PosixFilePermissions.fromString("rwx------");
+
     try {
-      Files.createDirectory(root, PosixFilePermissions.asFileAttribute(ownerOnly));
+      Files.createDirectory(root, PosixFilePermissions.asFileAttribute(Directories.OWNER_ONLY));
     } catch (FileAlreadyExistsException e) {
       // From an earlier run, or from another user.
     }
     PosixFileAttributes found =
         Files.readAttributes(root, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
     if (!found.isDirectory()
-        || !found.permissions().equals(ownerOnly)
+        || !found.permissions().equals(Directories.OWNER_ONLY)
         || !Directories.isOwn(root, root)) {
       throw new AccessDeniedException(root.toString());
     }
@@ -129,7 +127,7 @@ public final class DownloadDirectory {
         if (entry.toFile().lastModified() < limit.toEpochMilli()) {
           try (@Nullable FileLock lock = tryLock(locks, entry)) {
             if (lock != null) {
-              delete(entry);
+              Directories.delete(entry);
             }
           }
         }
@@ -142,18 +140,6 @@ public final class DownloadDirectory {
       return locks.tryLock(Long.parseLong(entry.getFileName().toString(), 16), 1, false);
     } catch (OverlappingFileLockException e) {
       return null;
-    }
-  }
-
-  /** Deletes a subdirectory with its files, if it exists. */
-  static void delete(Path entry) throws IOException {
-    if (Files.isDirectory(entry)) {
-      try (DirectoryStream<Path> files = Files.newDirectoryStream(entry)) {
-        for (Path file : files) {
-          Files.delete(file);
-        }
-      }
-      Files.delete(entry);
     }
   }
 }

@@ -9,7 +9,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import picocli.CommandLine.Option;
 
-/** The option {@code --regions} of all {@code init} commands. */
+/**
+ * The option {@code --regions} of {@code init certificates}, and the check of typed region names.
+ */
 public final class RegionOption {
   @Option(
       names = "--regions",
@@ -28,13 +30,18 @@ public final class RegionOption {
   public static List<RegionId> parse(String option, List<String> names) throws CommandFailure {
     Set<RegionId> ids = new TreeSet<>();
     for (String name : names) {
-      try {
-        ids.add(new RegionId(name.strip()));
-      } catch (IllegalArgumentException e) {
-        throw new CommandFailure(
-            ExitCode.USAGE, "%s: '%s': %s".formatted(option, name, e.getMessage()), e);
-      }
+      ids.add(parse(option, name));
     }
     return new ArrayList<>(ids);
+  }
+
+  /** The region that an option or argument names. */
+  public static RegionId parse(String option, String name) throws CommandFailure {
+    try {
+      return new RegionId(name.strip());
+    } catch (IllegalArgumentException e) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "%s: '%s': %s".formatted(option, name, e.getMessage()), e);
+    }
   }
 }

@@ -111,7 +111,7 @@ final class OvfDescription {
     return List.copyOf(disks.values());
   }
 
-  /** Whether another disk has the first place at the controller of this one. */
+  /** Whether another disk is the first one at this disk's controller. */
   boolean isAttachedLater(VirtualDisk disk) {
     List<Map<String, String>> drives =
         items().stream().filter(item -> diskOf(item).isPresent()).toList();

@@ -7,6 +7,7 @@ import io.sealift.cli.client.RestClient;
 import io.sealift.cli.client.RestFailure;
 import io.sealift.cli.command.CommandFailures;
 import io.sealift.cli.context.StatusCommand;
+import io.sealift.cli.init.RegionOption;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.config.ByteSize;
@@ -53,7 +54,7 @@ final class ClusterStart {
       throws IOException, CommandFailure {
     List<RegionId> ids = new ArrayList<>();
     for (String region : regions.isEmpty() ? existingRegions(directory) : regions) {
-      ids.add(region(region.strip()));
+      ids.add(RegionOption.parse("--regions", region));
     }
     try {
       return new ClusterSettings(directory, ids, port, kafka, agents, reserve);
@@ -65,15 +66,6 @@ final class ClusterStart {
   private static List<String> existingRegions(Path directory) throws IOException {
     List<String> names = new ClusterFiles(directory).regionNames();
     return names.isEmpty() ? DEFAULT_REGIONS : names;
-  }
-
-  private static RegionId region(String name) throws CommandFailure {
-    try {
-      return new RegionId(name);
-    } catch (IllegalArgumentException e) {
-      throw new CommandFailure(
-          ExitCode.USAGE, "--regions: '%s': %s".formatted(name, e.getMessage()), e);
-    }
   }
 
   /** Starts the cluster. Problems of a region are printed as lines, then and later. */

@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 /**
  * Where a machine has its files.
  *
- * @param settings has the settings of the roles, and their certificates in {@code tls}
- * @param data has all that the roles write
+ * @param settings contains the settings of the roles, and their certificates in {@code tls}
+ * @param data contains the files that the roles write
  */
 public record MachineLayout(Path settings, Path data) {
   /** The directories of the Debian package. */

@@ -3,6 +3,7 @@ package io.sealift.cli.setup;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.command.Regions;
 import io.sealift.cli.init.RegionOption;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
@@ -11,7 +12,6 @@ import io.sealift.copy.RegionId;
 import io.sealift.kafka.Principals;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
-import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -37,13 +37,8 @@ public final class RegionAdd extends ClientCommand {
   @Override
   protected ExitCode run(RestClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    RegionId id = RegionOption.parse("REGION", List.of(region)).get(0);
-    boolean exists =
-        client
-            .get("/v1/regions", Map.of())
-            .path("regions")
-            .valueStream()
-            .anyMatch(known -> known.path("region").asText().equals(region));
+    RegionId id = RegionOption.parse("REGION", region);
+    boolean exists = Regions.all(client).contains(id.value());
     JsonNode added =
         client.postRepeatable(
             "/v1/regions", StrictJson.mapper().createObjectNode().put("region", region));

@@ -66,7 +66,7 @@ record RegionFit(SettingsFile agent, JsonNode status, boolean force) {
     }
   }
 
-  /** Refuses a wrong store if either side is a bucket, which nobody can mount. */
+  /** Refuses a wrong store if either side is a bucket, which cannot be mounted. */
   private void requireNoBucket(Path directory) throws IOException, CommandFailure {
     String url = agent.get(StoreAndKeySettings.URL);
     if (!mayBeLost() && (!url.isEmpty() || status.at("/store/kind").asText().equals("S3"))) {

@@ -44,7 +44,7 @@ public final class RegionRemove extends ClientCommand {
   @Override
   protected ExitCode run(RestClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    String path = "/v1/regions/" + RegionOption.parse("REGION", List.of(region)).get(0);
+    String path = "/v1/regions/" + RegionOption.parse("REGION", region);
     ObjectNode losses = (ObjectNode) client.get(path + "/removal", Map.of());
     print(losses, printout);
     if (dryRun) {

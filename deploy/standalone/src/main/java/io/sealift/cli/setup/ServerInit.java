@@ -92,7 +92,7 @@ public final class ServerInit implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException, CommandFailure {
-    RegionId own = RegionOption.parse("--region", List.of(region)).get(0);
+    RegionId own = RegionOption.parse("--region", region);
     requireHost();
     MachineLayout layout = options.layout();
     SavedContexts contexts = SavedContexts.of(environment);

@@ -1,4 +1,7 @@
-/** Makes this machine a server or a site: its certificates, settings and services. */
+/**
+ * Adds and removes sites: the region in the cluster, and its machine's certificates, settings and
+ * services.
+ */
 @NullMarked
 package io.sealift.cli.setup;
 

@@ -5,7 +5,7 @@ import static io.sealift.system.cluster.TestCluster.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.cli.command.AcceptKeyRingCommand;
+import io.sealift.cli.command.recovery.AcceptKeyRingCommand;
 import io.sealift.cli.context.StatusCommand;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -35,7 +35,7 @@ import com.aliyun.kms20160120.models.TagResourceRequest;
 import com.aliyun.kms20160120.models.UpdateAliasRequest;
 import com.aliyun.kms20160120.models.UpdateKeyDescriptionRequest;
 import com.aliyun.kms20160120.models.UpdateRotationPolicyRequest;
-import io.sealift.cli.command.KeyAction;
+import io.sealift.cli.command.key.KeyAction;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import static io.sealift.system.cluster.TestCluster.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.cli.command.AcceptStoreCommand;
+import io.sealift.cli.command.recovery.AcceptStoreCommand;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.awaitility.Awaitility;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.cli.command.RebuildCommand;
+import io.sealift.cli.command.recovery.RebuildCommand;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.Topics;
 import io.sealift.protocol.StrictJson;

@@ -9,7 +9,6 @@ import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
-import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -48,10 +47,7 @@ public final class AccountCreate extends ClientCommand {
   protected ExitCode run(RestClient client, Printout printout)
       throws IOException, InterruptedException {
     ObjectNode body =
-        StrictJson.mapper()
-            .createObjectNode()
-            .put("accountId", accountId)
-            .put("role", role.name().toUpperCase(Locale.ROOT));
+        StrictJson.mapper().createObjectNode().put("accountId", accountId).put("role", role.name());
     show(client.post("/v1/accounts", body), printout);
     return ExitCode.DONE;
   }

@@ -1,4 +1,4 @@
-/** The commands that import, export and verify images. */
+/** The commands that import, export, serve and verify images. */
 @NullMarked
 package io.sealift.cli.command.image;
 

@@ -7,6 +7,7 @@ import io.sealift.cli.client.RestClient;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.KeyChoice;
 import io.sealift.cli.command.RegionAndKey;
+import io.sealift.cli.command.Regions;
 import io.sealift.cli.command.TimeArgument;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
@@ -176,8 +177,7 @@ public final class ImageReplicate extends ClientCommand {
     single.removeAll(all);
     if (!all.isEmpty() && !all.get(0).equals(ALL)) {
       String key = RegionAndKey.parse(all.get(0)).key();
-      for (JsonNode each : client.get("/v1/regions", Map.of()).path("regions")) {
-        String region = each.path("region").asText();
+      for (String region : Regions.all(client)) {
         if (single.stream().noneMatch(text -> text.startsWith(region + "="))) {
           single.remove(region);
           single.add(region + "=" + key);

@@ -1,5 +1,6 @@
 /**
- * The commands about versions and replication rules. Commands that move disks are in {@code image}.
+ * The commands about versions, their shares and replication rules. Commands that move disks are in
+ * {@code image}.
  */
 @NullMarked
 package io.sealift.cli.command.version;

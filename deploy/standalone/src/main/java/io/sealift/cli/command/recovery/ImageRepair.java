@@ -1,9 +1,12 @@
-package io.sealift.cli.command;
+package io.sealift.cli.command.recovery;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.client.RestClient;
+import io.sealift.cli.command.FollowingCommand;
+import io.sealift.cli.command.ObjectArgument;
+import io.sealift.cli.command.ObjectFinder;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;

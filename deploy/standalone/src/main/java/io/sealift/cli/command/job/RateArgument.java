@@ -1,5 +1,6 @@
-package io.sealift.cli.command;
+package io.sealift.cli.command.job;
 
+import io.sealift.cli.command.ByteCount;
 import picocli.CommandLine.ITypeConverter;
 
 /** Reads a rate as {@link ByteCount} does. {@code none} is 0 for the API. */

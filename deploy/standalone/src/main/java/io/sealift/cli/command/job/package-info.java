@@ -1,0 +1,5 @@
+/** The commands that show, follow and change jobs. Other commands start them. */
+@NullMarked
+package io.sealift.cli.command.job;
+
+import org.jspecify.annotations.NullMarked;
