@@ -64,7 +64,8 @@ final class RecordBudget {
     }
 
     Summary ofOthers() {
-      return new Summary(OTHERS, REFUSED_REQUESTS, outcome);
+      return new Summary(
+          OTHERS, outcome == Outcome.ACCEPTED ? "requests accepted" : REFUSED_REQUESTS, outcome);
     }
 
     AuditEntry entry(long count) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
@@ -68,6 +69,9 @@ final class ConfigFile {
   static String reason(IOException problem) {
     if (problem instanceof CharacterCodingException) {
       return "is not UTF-8 text";
+    }
+    if (problem instanceof AccessDeniedException denied) {
+      return "this user may not read " + denied.getFile();
     }
     String message = problem.getMessage();
     return message == null ? "cannot be read" : message;

@@ -3,7 +3,10 @@ package io.sealift.copy;
 /**
  * The valid forms of ids. An id becomes part of a path or a topic name only in one of these forms.
  */
-final class IdFormat {
+public final class IdFormat {
+  /** A regular expression without groups for the id of an account, an agent or a region. */
+  public static final String NAME = "[a-z0-9](?:[a-z0-9-]{0,38}[a-z0-9])?";
+
   private static final int MAX_RANDOM_PART = 32;
   private static final int MAX_NAME = 40;
 

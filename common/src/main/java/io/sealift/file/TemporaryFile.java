@@ -51,12 +51,21 @@ public final class TemporaryFile implements AutoCloseable {
     }
     try (DirectoryStream<Path> open = Files.newDirectoryStream(descriptors)) {
       for (Path descriptor : open) {
-        if (Files.exists(descriptor) && Files.isSameFile(descriptor, file)) {
+        if (leadsTo(descriptor, file)) {
           return Optional.of(descriptor);
         }
       }
     }
     return Optional.empty();
+  }
+
+  private static boolean leadsTo(Path descriptor, Path file) {
+    try {
+      return Files.isSameFile(descriptor, file);
+    } catch (IOException e) {
+      // Another thread has closed this descriptor after it was listed.
+      return false;
+    }
   }
 
   /**

@@ -108,4 +108,14 @@ class RecordBudgetTest {
         .extracting(AuditEntry::count)
         .isEqualTo(Optional.of(2L));
   }
+
+  @Test
+  void theSummaryOfOthersDoesNotCallAcceptedActionsRefused() {
+    for (int address = 0; address < 1_000; address++) {
+      taken(1, unsigned(address, "Throttling"), NOW);
+    }
+    taken(RecordBudget.MOST_ACCEPTED + 1, of("mallory", Outcome.ACCEPTED), NOW);
+
+    assertThat(budget.summaries().get(1_000).what().action()).isEqualTo("requests accepted");
+  }
 }

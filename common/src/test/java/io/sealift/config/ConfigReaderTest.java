@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.sealift.copy.RegionId;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -267,5 +268,11 @@ class ConfigReaderTest {
   private Path secretFile(String permissions) throws IOException {
     Path file = Files.writeString(directory.resolve("password"), "top secret\n");
     return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions));
+  }
+
+  @Test
+  void anUnreadableFileGetsAReason() {
+    assertThat(ConfigFile.reason(new AccessDeniedException("/secret")))
+        .isEqualTo("this user may not read /secret");
   }
 }

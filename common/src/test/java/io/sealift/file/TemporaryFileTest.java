@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -31,6 +36,25 @@ class TemporaryFileTest {
     try (TemporaryFile file = TemporaryFile.create(directory)) {
       assertThat(directory).isEmptyDirectory();
       assertThat(file.path()).isEmptyFile();
+    }
+  }
+
+  @Test
+  void otherThreadsMayCloseTheirFilesMeanwhile() throws Exception {
+    Callable<Boolean> creating =
+        () -> {
+          for (int i = 0; i < 100; i++) {
+            TemporaryFile.create(directory).close();
+          }
+          return true;
+        };
+    ExecutorService threads = Executors.newCachedThreadPool();
+    try {
+      for (Future<Boolean> ended : threads.invokeAll(Collections.nCopies(8, creating))) {
+        assertThat(ended.get()).isTrue();
+      }
+    } finally {
+      threads.shutdown();
     }
   }
 }

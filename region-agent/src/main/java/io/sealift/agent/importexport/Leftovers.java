@@ -5,6 +5,7 @@ import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.file.FileStore;
 import io.sealift.agent.store.file.StoreLock;
 import io.sealift.copy.AgentId;
+import io.sealift.copy.IdFormat;
 import io.sealift.file.AtomicFile;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -58,17 +59,28 @@ public final class Leftovers {
   /** Deletes the files that dead agents left. Errors are logged, and the next sweep tries again. */
   public void sweep() {
     try (DirectoryStream<Path> all = Files.newDirectoryStream(folders)) {
-      for (Path folder : all) {
-        String name = folder.getFileName().toString();
-        if (name.startsWith(DEAD)) {
-          delete(folder);
-        } else {
-          sweep(folder, new AgentId(name));
-        }
+      all.forEach(this::sweep);
+    } catch (IOException e) {
+      logFailure(e);
+    }
+  }
+
+  /** A foreign or damaged entry must not prevent the sweep of the others. */
+  private void sweep(Path folder) {
+    String name = folder.getFileName().toString();
+    try {
+      if (name.startsWith(DEAD)) {
+        delete(folder);
+      } else if (name.matches(IdFormat.NAME)) {
+        sweep(folder, new AgentId(name));
       }
     } catch (IOException | StoreException | IllegalArgumentException e) {
-      LOGGER.atWarn().setCause(e).log("leftovers of dead agents cannot be deleted");
+      logFailure(e);
     }
+  }
+
+  private static void logFailure(Exception cause) {
+    LOGGER.atWarn().setCause(cause).log("leftovers of dead agents cannot be deleted");
   }
 
   private void sweep(Path folder, AgentId agent) throws IOException, StoreException {

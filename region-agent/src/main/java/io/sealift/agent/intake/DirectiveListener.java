@@ -76,6 +76,11 @@ public final class DirectiveListener implements RecordHandler {
   }
 
   @Override
+  public void recordsLost(String topic) {
+    age.recreated(topic);
+  }
+
+  @Override
   public void handle(ConsumerRecord<String, byte[]> record) {
     String key = String.valueOf(record.key());
     byte @Nullable [] value = record.value();

@@ -1,5 +1,6 @@
 package io.sealift.agent.intake;
 
+import io.sealift.copy.IdFormat;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.RecordAge;
 import io.sealift.kafka.RecordHandler;
@@ -26,9 +27,15 @@ public record RemovalListener(
   }
 
   @Override
+  public void recordsLost(String topic) {
+    age.recreated(topic);
+    next.recordsLost(topic);
+  }
+
+  @Override
   public void handle(ConsumerRecord<String, byte[]> record) {
     String key = String.valueOf(record.key());
-    if (key.matches(DirectiveMessage.RegionRemoved.KIND + "[a-z0-9]([a-z0-9-]{0,38}[a-z0-9])?")) {
+    if (key.matches(DirectiveMessage.RegionRemoved.KIND + IdFormat.NAME)) {
       RegionId region = new RegionId(key.substring(DirectiveMessage.RegionRemoved.KIND.length()));
       if (record.value() == null) {
         agents.added(region, steady.instant().minus(age.of(record)));

@@ -2,6 +2,7 @@ package io.sealift.agent.transfer;
 
 import io.sealift.copy.AgentId;
 import io.sealift.copy.AgentName;
+import io.sealift.copy.IdFormat;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.AgentRegistry;
@@ -24,7 +25,7 @@ public record AgentAuthenticator(
   // coordinators' time late.
   private static final long MAX_VALID_SECONDS = 300;
   private static final Pattern FORM =
-      Pattern.compile("([a-z0-9][a-z0-9-]{0,38}[a-z0-9])\\.(\\d{1,12})\\.([A-Za-z0-9_-]{1,128})");
+      Pattern.compile("(" + IdFormat.NAME + ")\\.(\\d{1,12})\\.([A-Za-z0-9_-]{1,128})");
 
   /**
    * Returns the registration of the agent that signed the call. Fails unless it is an agent of this

@@ -102,4 +102,19 @@ class LeftoversTest {
     assertThat(names(bucket)).containsExactly(".hidden.part", "vm.raw");
     assertThat(names(directory.resolve("store/scratch/first"))).isEmpty();
   }
+
+  @Test
+  void foreignFilesDoNotEndTheSweep() throws Exception {
+    Path scratch = Files.createDirectories(directory.resolve("store/scratch"));
+    for (int i = 0; i < 10; i++) {
+      Files.createFile(scratch.resolve("_foreign" + i));
+      Files.createDirectory(scratch.resolve("dead" + i));
+    }
+
+    try (StoreLock lock = StoreLock.acquire(directory.resolve("store"), SECOND)) {
+      exchange(lock.agentId()).leftovers().sweep();
+    }
+
+    assertThat(names(scratch)).hasSize(11).noneMatch(name -> name.contains("dead"));
+  }
 }

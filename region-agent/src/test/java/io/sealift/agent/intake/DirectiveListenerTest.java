@@ -11,7 +11,10 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.Right;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.StoreId;
+import io.sealift.kafka.RecordAge;
+import io.sealift.kafka.RecordHandler;
 import io.sealift.kafka.Topics;
+import io.sealift.protocol.AgentRegistry;
 import io.sealift.protocol.DirectiveMessage;
 import io.sealift.protocol.JsonMessageCodec;
 import io.sealift.protocol.StoreIdentity;
@@ -22,9 +25,11 @@ import io.sealift.ticket.TicketVerifier;
 import io.sealift.ticket.TransferTicket;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -105,5 +110,19 @@ class DirectiveListenerTest {
     record("ticket-key/c2", successor.announcement());
 
     isRefused("ticket is signed by an unknown key");
+  }
+
+  @Test
+  void aKeyInARecreatedTopicIsNewEvenIfTheBrokersClockIsWrong() throws Exception {
+    InstantSource clock = InstantSource.system();
+    RecordHandler first =
+        new RemovalListener(new AgentRegistry(), clock, new RecordAge(clock), listener);
+    first.readingFrom(Map.of(new TopicPartition(Topics.DIRECTIVES, 0), 100L));
+
+    first.recordsLost(Topics.DIRECTIVES);
+    // The record's timestamp is decades old.
+    record("ticket-key/c1", signer.announcement());
+
+    assertThat(tickets.verify(ticket)).isInstanceOf(TransferTicket.Download.class);
   }
 }

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Optional;
@@ -26,12 +27,14 @@ public record DirectoryLocation(Path root) implements StoreLocation {
   }
 
   @Override
-  public boolean isEmpty() {
+  public boolean isEmpty() throws StoreException {
     try (DirectoryStream<Path> all =
         Files.newDirectoryStream(root.resolve(StoreLayout.SNAPSHOTS))) {
       return !all.iterator().hasNext();
-    } catch (IOException e) {
+    } catch (NoSuchFileException e) {
       return true;
+    } catch (IOException e) {
+      throw StoreException.of("list the region's store", e);
     }
   }
 

@@ -23,6 +23,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
@@ -95,8 +96,17 @@ public final class FileStore implements SegmentStore {
   }
 
   @Override
-  public boolean isCommitted(SnapshotId snapshot) {
-    return Files.exists(directory(snapshot).resolve(StoreLayout.MANIFEST));
+  public boolean isCommitted(SnapshotId snapshot) throws StoreException {
+    // Files.exists would take an error for a missing manifest, which allows a deletion.
+    try {
+      Files.readAttributes(
+          directory(snapshot).resolve(StoreLayout.MANIFEST), BasicFileAttributes.class);
+      return true;
+    } catch (NoSuchFileException e) {
+      return false;
+    } catch (IOException e) {
+      throw StoreException.of("read the manifest of snapshot " + snapshot, e);
+    }
   }
 
   @Override

@@ -46,4 +46,17 @@ class FileStoreTest extends SegmentStoreContract {
         .isInstanceOfSatisfying(
             StoreException.class, refused -> assertThat(refused.isDamage()).isFalse());
   }
+
+  @Test
+  void anUnreadableStoreIsNeitherEmptyNorUnfinished() throws Exception {
+    SegmentStore store = open();
+    Path snapshots = directory.resolve("snapshots");
+    Files.delete(snapshots);
+    Files.createSymbolicLink(snapshots, snapshots);
+
+    assertThatThrownBy(() -> store.isCommitted(SNAPSHOT)).isInstanceOf(StoreException.class);
+    assertThatThrownBy(new DirectoryLocation(directory)::isEmpty)
+        .isInstanceOf(StoreException.class);
+    Files.delete(snapshots);
+  }
 }
