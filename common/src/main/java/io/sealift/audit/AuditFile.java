@@ -102,21 +102,22 @@ final class AuditFile implements AuditDestination {
    */
   private void rename() {
     int last = 1;
-    while (last < kept && Files.exists(numbered(last))) {
+    while (last < kept && Files.exists(numbered(file, last))) {
       last++;
     }
     try {
       for (int number = last; number > 0; number--) {
-        Path newer = number == 1 ? file : numbered(number - 1);
-        Files.move(newer, numbered(number), StandardCopyOption.REPLACE_EXISTING);
+        Path newer = numbered(file, number - 1);
+        Files.move(newer, numbered(file, number), StandardCopyOption.REPLACE_EXISTING);
       }
     } catch (IOException e) {
       LOGGER.atWarn().setCause(e).log("full audit file cannot be renamed");
     }
   }
 
-  private Path numbered(int number) {
-    return file.resolveSibling(file.getFileName() + "." + number);
+  /** The file itself has the number 0. Older files have higher numbers. */
+  static Path numbered(Path file, int number) {
+    return number == 0 ? file : file.resolveSibling(file.getFileName() + "." + number);
   }
 
   @Override

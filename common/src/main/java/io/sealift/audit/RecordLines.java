@@ -74,7 +74,7 @@ final class RecordLines implements Closeable {
   }
 
   private @Nullable ReversedLinesFileReader open() throws IOException {
-    Path each = number == 0 ? file : file.resolveSibling(file.getFileName() + "." + number);
+    Path each = AuditFile.numbered(file, number);
     if (!Files.exists(each)) {
       return null;
     }

@@ -64,9 +64,7 @@ public final class CertificateDirectory {
     Path directory = root.resolve(AUTHORITY);
     Directories.create(root);
     if (!Files.exists(directory)) {
-      Directories.create(
-          directory,
-          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+      Directories.create(directory, PosixFilePermissions.asFileAttribute(Directories.OWNER_ONLY));
     }
     List<X509Certificate> trusted = new ArrayList<>();
     TlsCertificate created =
@@ -97,7 +95,7 @@ public final class CertificateDirectory {
   }
 
   /**
-   * Creates a key and a certificate in a role's directory, unless it has the cluster's for these
+   * Creates a role's key and certificate. Keeps a certificate of this authority that names these
    * hosts.
    */
   public void ensure(String name, String commonName, Set<String> hosts) throws IOException {

@@ -60,7 +60,7 @@ final class CertificateTemplate {
   /** Signs the certificate with an authority's key. It expires no later than the authority. */
   X509Certificate signedBy(
       TlsCertificate authority, PublicKey holder, Instant now, Duration valid) {
-    Instant end = authority.certificate().getNotAfter().toInstant();
+    Instant end = authority.expiresAt();
     try {
       with(
           Extension.authorityKeyIdentifier,

@@ -14,7 +14,7 @@ import org.bouncycastle.crypto.params.KeyParameter;
  *
  * <pre>
  *   offset  length  field
- *        0       4  format version, 3
+ *        0       4  format version, 4
  *        4       4  iterations
  *        8      16  salt
  *       24      12  nonce

@@ -26,9 +26,7 @@ public record SnapshotGeometry(long sizeBytes, int blockSizeBytes, long segmentS
     if (sizeBytes < 1 || sizeBytes > MAX_SIZE_BYTES) {
       throw new IllegalArgumentException("disk size must be 1 byte to 32 TiB: " + sizeBytes);
     }
-    if (blockSizeBytes < MIN_BLOCK_BYTES
-        || blockSizeBytes > MAX_BLOCK_BYTES
-        || Integer.bitCount(blockSizeBytes) != 1) {
+    if (!isBlockSize(blockSizeBytes)) {
       throw new IllegalArgumentException(
           "block size must be a power of two from 4 KiB to 4 MiB: " + blockSizeBytes);
     }
@@ -51,6 +49,11 @@ public record SnapshotGeometry(long sizeBytes, int blockSizeBytes, long segmentS
       segmentBytes *= 2;
     }
     return new SnapshotGeometry(sizeBytes, DEFAULT_BLOCK_BYTES, segmentBytes);
+  }
+
+  /** Whether a disk's blocks may have this size. */
+  public static boolean isBlockSize(int bytes) {
+    return bytes >= MIN_BLOCK_BYTES && bytes <= MAX_BLOCK_BYTES && Integer.bitCount(bytes) == 1;
   }
 
   public int segmentCount() {

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
 /**
- * Names one region's store, the directory that its agents share. Form: {@code st-} and up to 32
- * lower-case letters or digits.
+ * Names one region's store, the directory or bucket that its agents share. Form: {@code st-} and up
+ * to 32 lower-case letters or digits.
  */
 public record StoreId(@JsonValue String value) {
   public static final String PREFIX = "st-";

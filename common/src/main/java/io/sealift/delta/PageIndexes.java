@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps the page indexes of older versions, because all segments of a disk need the same one. All
  * indexes together have a limit, so that large disks cannot exhaust the memory. Each index is
- * filled by a thread of its own, so that it takes no transfer's slot. Safe for use by many threads.
+ * filled by a separate thread, so that it takes no transfer's slot. Safe for use by many threads.
  */
 public final class PageIndexes {
   private static final Logger LOGGER = LoggerFactory.getLogger(PageIndexes.class);

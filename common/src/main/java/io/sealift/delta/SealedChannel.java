@@ -191,7 +191,7 @@ public final class SealedChannel implements AutoCloseable {
     return frame;
   }
 
-  /** Neither "wait" nor a trickle of bytes may hold this side for ever. */
+  /** Neither "wait" nor a trickle of bytes may block this side without a limit. */
   private void requireProgress() throws FailureException {
     if (System.nanoTime() - awaitedNanos >= maxWork.toNanos()) {
       throw new FailureException(

@@ -1,6 +1,6 @@
 /**
- * Sends only what changed: one sender, one receiver and their messages, for copies, imports and
- * exports. Has no sockets. Only indexes have threads of their own.
+ * Sends only changed data: one sender, one receiver and their messages, for copies, imports and
+ * exports. Has no sockets. Only indexes start threads.
  */
 @NullMarked
 package io.sealift.delta;

@@ -82,7 +82,7 @@ public final class AtomicFile {
       Files.deleteIfExists(fresh);
     }
     // Also if the file existed: the other process may have died before its own sync.
-    syncDirectory(file);
+    Directories.sync(Directories.of(file));
     return first;
   }
 
@@ -102,11 +102,11 @@ public final class AtomicFile {
     Files.deleteIfExists(fresh);
     try {
       // Other users can never read a private file, not even while it is written.
-      T told = writeFresh(fresh, content, PosixFilePermissions.asFileAttribute(PRIVATE));
+      T result = writeFresh(fresh, content, PosixFilePermissions.asFileAttribute(PRIVATE));
       Files.setPosixFilePermissions(fresh, mode);
       Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-      syncDirectory(file);
-      return told;
+      Directories.sync(Directories.of(file));
+      return result;
     } finally {
       Files.deleteIfExists(fresh);
     }
@@ -117,16 +117,9 @@ public final class AtomicFile {
     try (FileChannel channel =
         FileChannel.open(
             fresh, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), attributes)) {
-      T told = content.writeTo(Channels.newOutputStream(channel));
+      T result = content.writeTo(Channels.newOutputStream(channel));
       channel.force(true);
-      return told;
-    }
-  }
-
-  private static void syncDirectory(Path file) throws IOException {
-    Path directory = file.toAbsolutePath().getParent();
-    if (directory != null) {
-      Directories.sync(directory);
+      return result;
     }
   }
 }

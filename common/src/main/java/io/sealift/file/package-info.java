@@ -1,4 +1,7 @@
-/** Writes files completely or not at all, and creates files that disappear with their process. */
+/**
+ * Local files and directories: durable writes, temporary files, free space and resources in jars.
+ * Does not know their content.
+ */
 @NullMarked
 package io.sealift.file;
 

@@ -1,6 +1,10 @@
 package io.sealift.kafka;
 
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 
@@ -21,5 +25,12 @@ public final class AdminAnswers {
           ? refused
           : new KafkaException(e.getCause());
     }
+  }
+
+  /** Returns the settings that have a value. */
+  static Map<String, String> settings(Config config) {
+    return config.entries().stream()
+        .filter(entry -> entry.value() != null)
+        .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
   }
 }

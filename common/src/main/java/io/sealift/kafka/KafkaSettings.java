@@ -216,8 +216,7 @@ public final class KafkaSettings {
 
   /** Whether the traffic between clients and servers is encrypted, or stays on this machine. */
   public static boolean isPrivate(String servers, Map<String, String> client) {
-    String protocol = client.getOrDefault(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG, "");
-    return WITH_TLS.contains(protocol.toUpperCase(Locale.ROOT))
+    return hasTls(client)
         || Arrays.stream(servers.split(",", -1))
             .map(server -> server.strip().replaceFirst(":\\d+$", ""))
             .allMatch(Loopback::isLoopback);
@@ -231,10 +230,12 @@ public final class KafkaSettings {
   }
 
   public boolean hasTls() {
-    return WITH_TLS.contains(
-        extra
-            .getOrDefault(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG, "")
-            .toUpperCase(Locale.ROOT));
+    return hasTls(extra);
+  }
+
+  private static boolean hasTls(Map<String, String> client) {
+    String protocol = client.getOrDefault(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG, "");
+    return WITH_TLS.contains(protocol.toUpperCase(Locale.ROOT));
   }
 
   /** Returns the same settings for other brokers. */

@@ -6,8 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.slf4j.Logger;
@@ -47,7 +45,7 @@ public final class ShareGroupLimits {
     Map<String, Map<String, String>> settings = new TreeMap<>();
     try {
       AdminAnswers.value(admin.describeConfigs(brokers).all())
-          .forEach((broker, config) -> settings.put(broker.name(), values(config)));
+          .forEach((broker, config) -> settings.put(broker.name(), AdminAnswers.settings(config)));
     } catch (AuthorizationException e) {
       // "sealift init kafka" has checked them with the rights of an administrator.
       return List.of();
@@ -62,17 +60,6 @@ public final class ShareGroupLimits {
     for (String problem : problems(admin, regions)) {
       LOGGER.atWarn().addKeyValue("reason", problem).log("a broker allows too few agents");
     }
-  }
-
-  private static Map<String, String> values(Config config) {
-    Map<String, String> values = new TreeMap<>();
-    for (String name : List.of(GROUP_SIZE, SESSIONS)) {
-      ConfigEntry entry = config.get(name);
-      if (entry != null && entry.value() != null) {
-        values.put(name, entry.value());
-      }
-    }
-    return values;
   }
 
   static List<String> problems(String broker, Map<String, String> values, int regions) {

@@ -13,11 +13,8 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.record.TimestampType;
 
-/**
- * The required properties of one topic: its partitions, and the configuration that it is created
- * with.
- */
-record TopicDescription(String name, int partitions, Map<String, String> config) {
+/** The configuration of one topic. Every topic is created with one partition. */
+record TopicDescription(String name, Map<String, String> config) {
   private static final Duration HOUR = Duration.ofHours(1);
   private static final Duration SHORT = Duration.ofDays(1);
   private static final Duration WEEK = Duration.ofDays(7);
@@ -38,26 +35,26 @@ record TopicDescription(String name, int partitions, Map<String, String> config)
 
   static List<TopicDescription> all(Collection<RegionId> regions, short replicationFactor) {
     List<TopicDescription> topics = new ArrayList<>();
-    topics.add(unpacked(bounded(kept(Topics.COPY_REQUESTS, 1, WEEK))));
-    topics.add(bounded(kept(Topics.DEAD_LETTERS, 1, WEEK)));
-    topics.add(bounded(kept(Topics.COMMANDS, 1, WEEK)));
+    topics.add(unpacked(bounded(kept(Topics.COPY_REQUESTS, WEEK))));
+    topics.add(bounded(kept(Topics.DEAD_LETTERS, WEEK)));
+    topics.add(bounded(kept(Topics.COMMANDS, WEEK)));
     topics.add(
-        kept(Topics.NONCES, 1, HOUR)
+        kept(Topics.NONCES, HOUR)
             .with(TopicConfig.SEGMENT_MS_CONFIG, HOUR.dividedBy(6).toMillis()));
-    topics.add(bounded(kept(Topics.JOB_EVENTS, 1, MONTH)));
+    topics.add(bounded(kept(Topics.JOB_EVENTS, MONTH)));
     topics.add(compacted(Topics.DIRECTIVES));
     topics.add(
         compacted(Topics.JOURNAL)
             .with(TopicConfig.DELETE_RETENTION_MS_CONFIG, Absence.TOMBSTONES.toMillis())
             .with(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, KafkaSettings.MAX_RECORD_BYTES));
     topics.add(
-        kept(Topics.ARCHIVE, 1, DECADES)
+        kept(Topics.ARCHIVE, DECADES)
             .with(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, KafkaSettings.MAX_RECORD_BYTES));
     for (RegionId region : regions) {
       topics.add(
-          kept(Topics.copyTasks(region), 1, SHORT)
+          kept(Topics.copyTasks(region), SHORT)
               .with(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, KafkaSettings.MAX_RECORD_BYTES));
-      topics.add(unpacked(bounded(kept(Topics.reports(region), 1, SHORT))));
+      topics.add(unpacked(bounded(kept(Topics.reports(region), SHORT))));
       for (String topic : List.of(Topics.agents(region), Topics.addresses(region))) {
         topics.add(unpacked(bounded(forgetful(compacted(topic)))));
       }
@@ -68,10 +65,9 @@ record TopicDescription(String name, int partitions, Map<String, String> config)
         .toList();
   }
 
-  private static TopicDescription kept(String name, int partitions, Duration retention) {
+  private static TopicDescription kept(String name, Duration retention) {
     return new TopicDescription(
         name,
-        partitions,
         Map.of(
             TopicConfig.CLEANUP_POLICY_CONFIG,
             TopicConfig.CLEANUP_POLICY_DELETE,
@@ -84,7 +80,6 @@ record TopicDescription(String name, int partitions, Map<String, String> config)
   private static TopicDescription compacted(String name) {
     return new TopicDescription(
         name,
-        1,
         Map.of(
             TopicConfig.CLEANUP_POLICY_CONFIG,
             TopicConfig.CLEANUP_POLICY_COMPACT,
@@ -129,7 +124,7 @@ record TopicDescription(String name, int partitions, Map<String, String> config)
   private TopicDescription with(String property, Object value) {
     Map<String, String> changed = new HashMap<>(config);
     changed.put(property, String.valueOf(value));
-    return new TopicDescription(name, partitions, changed);
+    return new TopicDescription(name, changed);
   }
 
   // With a replica on another broker, a record survives the loss of a page cache. A single broker
@@ -145,7 +140,7 @@ record TopicDescription(String name, int partitions, Map<String, String> config)
   }
 
   NewTopic toNewTopic(short replicationFactor) {
-    return new NewTopic(name, partitions, replicationFactor).configs(config);
+    return new NewTopic(name, 1, replicationFactor).configs(config);
   }
 
   /**

@@ -11,11 +11,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterShareGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
@@ -134,18 +132,13 @@ public final class TopicProvisioner {
       Config config = configs.get(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()));
       var description = descriptions.get(topic.name());
       if (config != null && description != null) {
-        problems.addAll(topic.problems(description.partitions().size(), values(config)));
+        problems.addAll(
+            topic.problems(description.partitions().size(), AdminAnswers.settings(config)));
       }
     }
     if (!problems.isEmpty()) {
       throw new TopicMismatchException(problems);
     }
-  }
-
-  private static Map<String, String> values(Config config) {
-    return config.entries().stream()
-        .filter(entry -> entry.value() != null)
-        .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
   }
 
   private interface Request<T> {

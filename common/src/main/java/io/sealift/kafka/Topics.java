@@ -31,7 +31,7 @@ public final class Topics {
   /** The prefix of all topics with agents' addresses. */
   public static final String ALL_ADDRESSES = "sealift.addresses.";
 
-  private static final String ALL_PROGRESS = "sealift.reports.";
+  private static final String ALL_REPORTS = "sealift.reports.";
 
   /** The whole state of the cluster, compacted; one partition. */
   public static final String JOURNAL = "sealift.journal";
@@ -62,7 +62,7 @@ public final class Topics {
 
   /** Reports from the agents of one region. Only these agents may write them. */
   public static String reports(RegionId region) {
-    return ALL_PROGRESS + region;
+    return ALL_REPORTS + region;
   }
 
   /** Registrations of the agents of one region, compacted. Only these agents may write them. */
@@ -84,7 +84,7 @@ public final class Topics {
    * @throws IllegalArgumentException if the topic does not belong to a region
    */
   public static RegionId regionOf(String topic) {
-    return Stream.of(ALL_AGENTS, ALL_ADDRESSES, ALL_PROGRESS)
+    return Stream.of(ALL_AGENTS, ALL_ADDRESSES, ALL_REPORTS)
         .filter(topic::startsWith)
         .map(start -> new RegionId(topic.substring(start.length())))
         .findFirst()

@@ -1,4 +1,7 @@
-/** Topic names, and the handling of Kafka's clients. Does not know what messages mean. */
+/**
+ * Topics, their access rules, and the handling of Kafka's clients. Of all messages, it interprets
+ * only the registrations of agents.
+ */
 @NullMarked
 package io.sealift.kafka;
 

@@ -41,9 +41,9 @@ public sealed interface AgentMessage extends RegionMessage {
    * The agent is running. Sent when the agent starts, and then every two seconds.
    *
    * @param store the agent's store, which a coordinator has accepted
-   * @param blockEndpoint serves sealed segments to other agents that have a ticket
-   * @param controlEndpoint serves grants, uploads and downloads over TLS, with the certificate
-   *     below
+   * @param blockEndpoint serves sealed segments to other agents, and carries users' transfers
+   * @param controlEndpoint serves grants and announcements of transfers over TLS, with the
+   *     certificate below
    * @param certificateSha256 digest of the control endpoint's certificate, 64 hexadecimal digits;
    *     clients accept only this certificate
    * @param grantPublicKey X25519 key for HPKE, raw 32 bytes in base64

@@ -8,7 +8,7 @@ import java.util.Optional;
  * and the bucket is a folder in the account's folder. The object is a file in the bucket, perhaps
  * in further folders.
  *
- * @param format {@code raw}, {@code qcow2}, {@code vmdk} or {@code vhd}
+ * @param format the label of an {@code ImageFormat}, such as {@code qcow2}
  * @param diskBytes size of the disk to create, if it differs from the size of the file's content
  */
 public record BucketFile(

@@ -1,6 +1,6 @@
 /**
- * The messages that roles exchange over Kafka, one sealed family per topic, and their JSON codec.
- * Does not use Kafka's clients.
+ * The messages that roles exchange over Kafka and the agents' ports, and their JSON codec. Each
+ * topic has one sealed family. Does not use Kafka's clients.
  */
 @NullMarked
 package io.sealift.protocol;

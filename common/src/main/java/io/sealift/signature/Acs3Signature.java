@@ -85,7 +85,7 @@ public final class Acs3Signature {
     return added;
   }
 
-  private static String canonicalQuery(List<Map.Entry<String, String>> query) {
+  static String canonicalQuery(List<Map.Entry<String, String>> query) {
     // Sort by name first: "ResourceId.1" comes before "ResourceId.10", although '0' is less than
     // '='.
     return query.stream()

@@ -3,7 +3,6 @@ package io.sealift.signature;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -32,16 +31,9 @@ public final class RpcSignature {
 
   private static String stringToSign(String method, Stream<Map.Entry<String, String>> parameters) {
     String canonical =
-        parameters
-            .filter(pair -> !pair.getKey().equals(PARAMETER))
-            .sorted(Map.Entry.<String, String>comparingByKey().thenComparing(Map.Entry::getValue))
-            .map(pair -> encode(pair.getKey()) + "=" + encode(pair.getValue()))
-            .collect(Collectors.joining("&"));
-    return method + "&%2F&" + encode(canonical);
-  }
-
-  private static String encode(String text) {
-    return Acs3Signature.percentEncode(text);
+        Acs3Signature.canonicalQuery(
+            parameters.filter(pair -> !pair.getKey().equals(PARAMETER)).toList());
+    return method + "&%2F&" + Acs3Signature.percentEncode(canonical);
   }
 
   /** Returns the signature in base64. */

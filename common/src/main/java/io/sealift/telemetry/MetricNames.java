@@ -179,20 +179,20 @@ public final class MetricNames {
   @Metric(
       kind = GAUGE,
       unit = "bytes",
-      tags = "account, region",
+      tags = "account; region",
       meaning = "Data that the account stores in the region, as its quota counts it.")
   public static final String ACCOUNT_STORED = "sealift.account.stored";
 
   @Metric(
       kind = GAUGE,
       unit = "bytes",
-      tags = "account, region",
+      tags = "account; region",
       meaning = "The account's quota in the region; absent if there is none.")
   public static final String ACCOUNT_QUOTA = "sealift.account.quota";
 
   @Metric(
       kind = GAUGE,
-      tags = "account, region",
+      tags = "account; region",
       meaning = "Images that other accounts share with the account; absent if there are none.")
   public static final String SHARED_IMAGES = "sealift.shared.images";
 
@@ -214,19 +214,19 @@ public final class MetricNames {
 
   @Metric(
       kind = GAUGE,
-      tags = "region, problem",
+      tags = "region; problem",
       meaning = "1 while the key ring of the region is `outdated` or `missing`, otherwise 0.")
   public static final String KEY_RING_PROBLEM = "sealift.key.ring.problem";
 
   @Metric(
       kind = GAUGE,
-      tags = "region, kind",
+      tags = "region; kind",
       meaning = "1 while an agent cannot use the store (`directory` or `s3`), otherwise 0.")
   public static final String STORE_PROBLEM = "sealift.store.problem";
 
   @Metric(
       kind = GAUGE,
-      tags = "region, kind",
+      tags = "region; kind",
       meaning = "1 while an agent cannot use the key protection, such as `vault`, otherwise 0.")
   public static final String KEY_PROTECTION_PROBLEM = "sealift.key.protection.problem";
 
@@ -289,7 +289,7 @@ public final class MetricNames {
       meaning =
           "Remaining validity of the certificates that this process uses. kafka-broker is the"
               + " certificate of the bootstrap servers that expires first. A coordinator checks it"
-              + " once an hour.")
+              + " every 15 seconds.")
   public static final String CERTIFICATE_REMAINING = "sealift.certificate.remaining";
 
   @Metric(

@@ -67,7 +67,7 @@ public sealed interface TransferTicket {
    * prepared}, and reports them for the task in {@code head}.
    *
    * @param base an older version in the region. Its blocks need not be uploaded again
-   * @param roomBytes what was left of the account's quota in the region; empty without a quota
+   * @param roomBytes the rest of the account's quota in the region; empty without a quota
    */
   record Upload(
       AccountId account,

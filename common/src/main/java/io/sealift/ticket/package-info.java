@@ -1,5 +1,6 @@
 /**
- * Signed, short-lived permissions to move the bytes of one snapshot. Does not transfer anything.
+ * Signed, short-lived permissions for requests to agents, and the clocks for their expiry. Does not
+ * transfer anything.
  */
 @NullMarked
 package io.sealift.ticket;

@@ -32,7 +32,7 @@ public record TlsCertificate(List<X509Certificate> chain, PrivateKey key) {
   }
 
   public Instant expiresAt() {
-    return certificate().getNotAfter().toInstant();
+    return Expiry.of(certificate());
   }
 
   public KeyManagerFactory keyManagers() {

@@ -91,13 +91,13 @@ public final class RegionAgentConfig {
           "agent.block-port",
           ConfigType.integer(0, MAX_PORT),
           "0",
-          "Port for encrypted segments, used by other agents. 0 means any free port.");
+          "Port for encrypted blocks, used by agents and clients. 0 means any free port.");
   private static final ConfigKey<Integer> CONTROL_PORT =
       ConfigKey.withDefault(
           "agent.control-port",
           ConfigType.integer(0, MAX_PORT),
           "0",
-          "Port for data keys, uploads and downloads. 0 means any free port.");
+          "Port for data keys, and to announce uploads and downloads. 0 means any free port.");
   private static final ConfigKey<Integer> ADVERTISED_BLOCK_PORT =
       ConfigKey.optional(
           "agent.advertised-block-port",

@@ -72,7 +72,7 @@ public record RegionAgentSettings(
   /**
    * The directory for image files to import and export, shared by the region's agents.
    *
-   * @param converter converts other formats; without it, the agents read and write raw files only
+   * @param converter without it, the agents import only raw files, and export only raw and qcow2
    */
   public record ImportExport(Path directory, Optional<QemuImg> converter) {}
 

@@ -26,7 +26,7 @@ final class Confinement implements AutoCloseable {
 
   /**
    * Options of {@code bwrap}. There are no devices, because root could change their modes even
-   * without capabilities. The empty pipe of standard input stands in for {@code /dev/null}.
+   * without capabilities. The empty pipe of standard input replaces {@code /dev/null}.
    */
   private static final String SANDBOX =
       """
@@ -135,7 +135,6 @@ final class Confinement implements AutoCloseable {
     return process;
   }
 
-  /** With {@code bwrap --clearenv}, the environment would still be in {@code /proc/1/environ}. */
   /** Starts a program that reads no foreign format. It has secrets, so it writes no core dump. */
   static Process startTrusted(List<String> command) throws IOException {
     return withoutEnvironment(
@@ -144,6 +143,7 @@ final class Confinement implements AutoCloseable {
         .start();
   }
 
+  /** With {@code bwrap --clearenv}, the environment would still be in {@code /proc/1/environ}. */
   private static ProcessBuilder withoutEnvironment(List<String> command) {
     ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().clear();

@@ -42,7 +42,7 @@ public enum ImageFormat {
     return Arrays.stream(values()).filter(format -> format.label().equals(label)).findFirst();
   }
 
-  /** The format that the extension of a file's name stands for. */
+  /** Finds a format by the extension of a file's name. */
   public static Optional<ImageFormat> ofFileName(String name) {
     return Arrays.stream(values())
         .filter(format -> name.toLowerCase(Locale.ROOT).endsWith("." + format.label()))

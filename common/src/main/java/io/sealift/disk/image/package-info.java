@@ -1,6 +1,6 @@
 /**
- * Foreign disk image files: checks their type, decides whether they are safe to read, and converts
- * them with {@code qemu-img} under limits. Does not handle Sealift's own files.
+ * Disk image files of hypervisors: checks their type, decides whether they are safe to read, and
+ * converts or writes them with {@code qemu-img}. Does not handle the files of a store.
  */
 @NullMarked
 package io.sealift.disk.image;

@@ -1,9 +1,9 @@
 package io.sealift.agent.attempt;
 
 import io.sealift.copy.CopyJobId;
-import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.StopSignal;
+import io.sealift.schedule.Interrupts;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -86,8 +86,7 @@ public final class CopySlots {
       }
       take(job, stop);
     } catch (InterruptedException e) {
-      self.interrupt();
-      throw new FailureException(FailureCode.AGENT_STOPPING, "cannot go on: the agent stops", e);
+      throw Interrupts.agentStopping(e);
     } finally {
       waiting.remove(self);
       notifyAll();

@@ -13,9 +13,6 @@ final class SegmentHeadParser {
   static final int RESERVED_OFFSET = 20;
   static final int LENGTH_MASK = 0xFFFFFF;
 
-  private static final int MIN_BLOCK_BYTES = 4 << 10;
-  private static final int MAX_BLOCK_BYTES = 4 << 20;
-
   private final byte[] bytes;
   private final ByteBuffer view;
 
@@ -30,12 +27,7 @@ final class SegmentHeadParser {
     require(bytes[4] == SegmentFormat.VERSION, "format version: must be 1");
     require(bytes[5] == SegmentFormat.SUITE_AES_256_GCM_HKDF_SHA256, "suite: must be 1");
     require(view.getShort(6) == 0, "flags: must be 0");
-    int blockSize = blockSize();
-    require(
-        blockSize >= MIN_BLOCK_BYTES
-            && blockSize <= MAX_BLOCK_BYTES
-            && Integer.bitCount(blockSize) == 1,
-        "block size: out of range");
+    require(SnapshotGeometry.isBlockSize(blockSize()), "block size: out of range");
     require(view.getInt(SEGMENT_OFFSET) >= 0, "segment number: out of range");
     require(view.getInt(RESERVED_OFFSET) == 0, "reserved bytes: must be 0");
     return sealId();

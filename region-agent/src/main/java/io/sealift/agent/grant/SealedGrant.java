@@ -1,6 +1,5 @@
 package io.sealift.agent.grant;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import io.sealift.agent.envelope.DataKey;
 import io.sealift.copy.SealId;
 import org.bouncycastle.crypto.InvalidCipherTextException;
@@ -16,10 +15,7 @@ import org.bouncycastle.crypto.hpke.HPKEContextWithEncapsulation;
  */
 // The arrays are not copied: a grant is short-lived and contains no readable secret.
 @SuppressWarnings("ArrayRecordComponent")
-public record SealedGrant(
-    @JsonProperty(required = true) SealId sealId,
-    @JsonProperty(required = true) byte[] encapsulation,
-    @JsonProperty(required = true) byte[] ciphertext) {
+public record SealedGrant(SealId sealId, byte[] encapsulation, byte[] ciphertext) {
   static final int ENCAPSULATION_LENGTH = 32;
   static final int CIPHERTEXT_LENGTH = 48;
 

@@ -15,6 +15,7 @@ import io.sealift.copy.TraceParent;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.LimitedBody;
 import io.sealift.protocol.StrictJson;
+import io.sealift.schedule.Interrupts;
 import io.sealift.tls.PinnedClients;
 import java.io.IOException;
 import java.net.URI;
@@ -141,8 +142,7 @@ public final class SourceClient {
               .formatted(agent.agentId(), agent.controlEndpoint(), reason(e)),
           e);
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new FailureException(FailureCode.AGENT_STOPPING, "cannot go on: the agent stops", e);
+      throw Interrupts.agentStopping(e);
     } finally {
       answer.cancel(true);
     }

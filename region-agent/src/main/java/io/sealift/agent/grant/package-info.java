@@ -1,7 +1,7 @@
 /**
- * Grants give a source snapshot's data key to one agent. The key is sealed with HPKE, requested
- * over HTTPS, and cached for minutes. The agent that grants a key decides elsewhere who may have
- * it.
+ * Gets a source snapshot's data key and manifest from its region over HTTPS, and caches them. A
+ * grant seals the key for one agent with HPKE. The package {@code server} decides which agent may
+ * have it.
  */
 @NullMarked
 package io.sealift.agent.grant;

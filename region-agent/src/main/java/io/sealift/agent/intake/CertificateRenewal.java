@@ -2,6 +2,7 @@ package io.sealift.agent.intake;
 
 import io.sealift.authority.RoleCertificate;
 import io.sealift.copy.AgentName;
+import io.sealift.file.Directories;
 import io.sealift.protocol.AgentMessage;
 import io.sealift.protocol.DirectiveMessage;
 import io.sealift.schedule.Schedule;
@@ -79,7 +80,7 @@ public final class CertificateRenewal implements AutoCloseable {
   private void store(String text) {
     try {
       X509Certificate renewed = Pem.certificates("the renewal", text).get(0);
-      if (new RoleCertificate(own.file().toAbsolutePath().resolveSibling("")).renew(renewed)) {
+      if (new RoleCertificate(Directories.of(own.file())).renew(renewed)) {
         wasRenewed = true;
         ExpiryLog.renewed(own.file(), Expiry.of(renewed));
         show();

@@ -34,15 +34,15 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
   // Longer than the producer's delivery timeout, so that the producer decides.
   private static final long PUBLISH_SECONDS = 45;
   private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(5);
-  private final JsonMessageCodec<ReportMessage> progress = JsonMessageCodec.of(ReportMessage.class);
+  private final JsonMessageCodec<ReportMessage> reports = JsonMessageCodec.of(ReportMessage.class);
   private final JsonMessageCodec<AgentMessage> agents = JsonMessageCodec.of(AgentMessage.class);
-  private final String progressTopic;
+  private final String reportsTopic;
   private final String agentsTopic;
   private final String addressesTopic;
   private final SteadyClient<KafkaProducer<String, byte[]>> producer;
 
   public KafkaReporter(KafkaSettings kafka, RegionId region) {
-    this.progressTopic = Topics.reports(region);
+    this.reportsTopic = Topics.reports(region);
     this.agentsTopic = Topics.agents(region);
     this.addressesTopic = Topics.addresses(region);
     Map<String, Object> properties = kafka.producer();
@@ -136,7 +136,7 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
     } else {
       throw new IllegalArgumentException("no key for a " + message.getClass().getSimpleName());
     }
-    return new ProducerRecord<>(progressTopic, key, progress.encode(message));
+    return new ProducerRecord<>(reportsTopic, key, reports.encode(message));
   }
 
   private void sendAndForget(ProducerRecord<String, byte[]> record) {

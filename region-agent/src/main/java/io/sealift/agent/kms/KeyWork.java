@@ -3,10 +3,10 @@ package io.sealift.agent.kms;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.TraceParent;
+import io.sealift.protocol.StrictJson;
 import io.sealift.protocol.TaskHead;
 import io.sealift.protocol.TaskMessage;
 import io.sealift.ticket.TransferTicket;
-import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -31,7 +31,7 @@ public record KeyWork(
     } else if (task instanceof TaskMessage.ChangeKey change) {
       account = Optional.of(change.account());
     }
-    return of(kindOf(task), account, task.head());
+    return of(StrictJson.nameOf(task.getClass()), account, task.head());
   }
 
   private static KeyWork of(String purpose, Optional<AccountId> account, TaskHead head) {
@@ -58,13 +58,5 @@ public record KeyWork(
 
   public KeyWork in(TraceParent its) {
     return new KeyWork(purpose, account, job, taskId, Optional.of(its));
-  }
-
-  /** The kind of a task in words, for example {@code copy-segment}. */
-  public static String kindOf(TaskMessage task) {
-    return task.getClass()
-        .getSimpleName()
-        .replaceAll("(?<=.)(?=\\p{Upper})", "-")
-        .toLowerCase(Locale.ROOT);
   }
 }

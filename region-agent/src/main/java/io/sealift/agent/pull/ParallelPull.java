@@ -3,13 +3,13 @@ package io.sealift.agent.pull;
 import io.sealift.agent.attempt.AttemptContext;
 import io.sealift.agent.attempt.LinkConnections;
 import io.sealift.agent.attempt.TransferMemory;
-import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.StopSignal;
 import io.sealift.delta.OlderVersion;
 import io.sealift.delta.SegmentReceiver;
 import io.sealift.disk.Blocks;
 import io.sealift.disk.SegmentWriter;
+import io.sealift.schedule.Interrupts;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.List;
@@ -93,8 +93,7 @@ public final class ParallelPull {
       }
       return part;
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new FailureException(FailureCode.AGENT_STOPPING, "cannot go on: the agent stops", e);
+      throw Interrupts.agentStopping(e);
     }
   }
 

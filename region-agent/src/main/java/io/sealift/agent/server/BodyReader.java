@@ -12,6 +12,7 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.StopSignal;
+import io.sealift.schedule.Interrupts;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.impl.ConnectionBase;
@@ -204,8 +205,7 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
     try {
       return waiting.poll(StopSignal.CHECK_MILLIS, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new FailureException(FailureCode.AGENT_STOPPING, "agent is stopping", e);
+      throw Interrupts.agentStopping(e);
     }
   }
 

@@ -29,6 +29,8 @@ import java.util.function.Consumer;
  * users, and key uses and file inspections for coordinators. Every request needs TLS and a ticket.
  */
 public final class ControlServer extends HttpPort {
+  private static final int MAX_BODY_BYTES = 96 << 10;
+
   private final Handlers handlers;
   private final UserTransfers transfers;
   private final Endpoint blockPort;
@@ -120,12 +122,20 @@ public final class ControlServer extends HttpPort {
   private static void receiveShort(
       HttpServerRequest request, Answers answers, Consumer<byte[]> receiver) {
     try {
-      KeyUseHandler.requireShort(request);
+      requireShort(request);
     } catch (HttpRefusalException e) {
       answers.refuse(e);
       return;
     }
     request.body().onSuccess(body -> receiver.accept(body.getBytes())).onFailure(answers::fail);
+  }
+
+  /** Refuses a body that is too long, or that has no declared length. */
+  private static void requireShort(HttpServerRequest request) throws HttpRefusalException {
+    String length = TicketGate.header(request, "Content-Length");
+    if (!length.matches("[0-9]{1,6}") || Integer.parseInt(length) > MAX_BODY_BYTES) {
+      throw new HttpRefusalException(413, "the body must have a length of at most 96 KiB");
+    }
   }
 
   static String json(Object value) throws JsonProcessingException {

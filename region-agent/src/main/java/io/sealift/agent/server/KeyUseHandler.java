@@ -29,20 +29,9 @@ record KeyUseHandler(TicketGate gate, Kms kms, SecureRandom random) {
 
   private static final Logger LOGGER = LoggerFactory.getLogger(KeyUseHandler.class);
 
-  /** The announcement of a transfer contains the fingerprints of up to 4096 blocks. */
-  private static final int MAX_BODY_BYTES = 96 << 10;
-
   private static final int MAX_GENERATED_BYTES = 1024;
   // Real ids are much longer, so no real data key is ever wrapped for this snapshot.
   private static final SnapshotId NO_SNAPSHOT = new SnapshotId("s-0");
-
-  /** Refuses a body that is too long, or that has no declared length. */
-  static void requireShort(HttpServerRequest request) throws HttpRefusalException {
-    String length = TicketGate.header(request, "Content-Length");
-    if (!length.matches("[0-9]{1,6}") || Integer.parseInt(length) > MAX_BODY_BYTES) {
-      throw new HttpRefusalException(413, "the body must have a length of at most 96 KiB");
-    }
-  }
 
   KeyUse.Done handle(HttpServerRequest request, byte[] body, TraceParent trace)
       throws HttpRefusalException, KmsException {

@@ -4,6 +4,7 @@ import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.StopSignal;
 import io.sealift.delta.SealedChannel;
+import io.sealift.schedule.Interrupts;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
@@ -74,8 +75,7 @@ final class RequestWire implements SealedChannel.Wire, AutoCloseable {
     } catch (ExecutionException e) {
       throw broken("the client closed the connection");
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new FailureException(FailureCode.AGENT_STOPPING, "agent is stopping", e);
+      throw Interrupts.agentStopping(e);
     }
   }
 

@@ -18,7 +18,7 @@ final class UnreportedBytes {
    * Counts a segment until {@link #free}. A single one may always start, so that the engine fails
    * its import with the reason.
    *
-   * @param roomBytes what is left of the quota, if there is one
+   * @param roomBytes the rest of the quota, if there is one
    * @throws HttpRefusalException if the segment must wait for others
    */
   synchronized void take(AccountId account, long bytes, Optional<Long> roomBytes)

@@ -1,6 +1,6 @@
 /**
- * Committed snapshots for the rest of the agent: reads the manifest, unwraps the data key, and
- * checks both. Does not copy snapshots.
+ * Snapshots with their data keys: reads and authenticates committed ones, and seals blocks into
+ * unfinished ones. Does not use the network.
  */
 @NullMarked
 package io.sealift.agent.snapshot;

@@ -5,7 +5,6 @@ import io.sealift.agent.attempt.AttemptMetrics;
 import io.sealift.agent.attempt.ReportFailedException;
 import io.sealift.agent.attempt.RunningAttempts;
 import io.sealift.agent.attempt.StopPolicy;
-import io.sealift.agent.kms.KeyWork;
 import io.sealift.copy.AttemptId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
@@ -14,6 +13,7 @@ import io.sealift.copy.TraceParent;
 import io.sealift.protocol.ForeignText;
 import io.sealift.protocol.ReportMessage.AttemptFailed;
 import io.sealift.protocol.ReportMessage.AttemptReport;
+import io.sealift.protocol.StrictJson;
 import io.sealift.protocol.TaskMessage;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -117,7 +117,7 @@ public record AttemptRunner(
   private void count(TaskMessage task, AttemptReport result, long nanos) {
     boolean failed = result instanceof AttemptFailed;
     metrics
-        .durations(KeyWork.kindOf(task), failed ? "failed" : "done")
+        .durations(StrictJson.nameOf(task.getClass()), failed ? "failed" : "done")
         .record(nanos, TimeUnit.NANOSECONDS);
     if (result instanceof AttemptFailed failure) {
       metrics.failures(failure.code()).increment();

@@ -17,6 +17,7 @@ import io.sealift.disk.image.ImageRefusedException;
 import io.sealift.disk.image.InspectedImage;
 import io.sealift.disk.image.QemuImg;
 import io.sealift.protocol.FoundFile;
+import io.sealift.schedule.Interrupts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -54,8 +55,7 @@ record DiskContent(FoundFile found, FileChannel bytes, ScratchFile converted)
     } catch (ConversionException e) {
       throw new FailureException(FailureCode.FILE_REFUSED, String.valueOf(e.getMessage()), e);
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new FailureException(FailureCode.AGENT_STOPPING, "the agent stops", e);
+      throw Interrupts.agentStopping(e);
     }
   }
 

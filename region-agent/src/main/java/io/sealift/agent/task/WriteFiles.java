@@ -19,6 +19,7 @@ import io.sealift.disk.layout.Qcow2Layout;
 import io.sealift.protocol.ExportPlan;
 import io.sealift.protocol.ReportMessage.FilesWritten;
 import io.sealift.protocol.TaskMessage;
+import io.sealift.schedule.Interrupts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -122,8 +123,7 @@ public record WriteFiles(CommittedSnapshots snapshots, Optional<ImportExportDire
       }
       return done;
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new FailureException(FailureCode.AGENT_STOPPING, "the agent stops", e);
+      throw Interrupts.agentStopping(e);
     }
   }
 

@@ -1,8 +1,8 @@
 package io.sealift.agent.transfer;
 
-import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.StopSignal;
+import io.sealift.schedule.Interrupts;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
@@ -11,7 +11,7 @@ import java.util.concurrent.locks.ReentrantLock;
 /**
  * Limits a transfer to a rate, which may change while the transfer runs. The bytes pass first, and
  * the next caller waits for them. So a large block passes at any rate, and the average is still
- * right. Threads that share one rateLimiter keep its rate together.
+ * right. Threads that share one limiter keep its rate together.
  */
 public final class RateLimiter {
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
@@ -101,8 +101,7 @@ public final class RateLimiter {
       long left = rateChanged.awaitNanos(nanos);
       assert left <= nanos;
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new FailureException(FailureCode.AGENT_STOPPING, "cannot go on: the agent stops", e);
+      throw Interrupts.agentStopping(e);
     }
   }
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sweeps a directory, and reads only what has changed. Confined to one thread at a time. */
+/** Sweeps a directory, and reads only changed snapshots. Confined to one thread at a time. */
 final class Sweeper implements Runnable {
   private static final Logger LOGGER = LoggerFactory.getLogger(Sweeper.class);
 

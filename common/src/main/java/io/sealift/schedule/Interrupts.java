@@ -1,0 +1,15 @@
+package io.sealift.schedule;
+
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.FailureException;
+
+/** Ends a wait that was interrupted. */
+public final class Interrupts {
+  private Interrupts() {}
+
+  /** Returns the failure for an agent's thread, and keeps the thread interrupted. */
+  public static FailureException agentStopping(InterruptedException cause) {
+    Thread.currentThread().interrupt();
+    return new FailureException(FailureCode.AGENT_STOPPING, "the agent stops", cause);
+  }
+}
