@@ -2,7 +2,6 @@ package io.sealift.signature;
 
 import java.time.Instant;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -21,10 +20,14 @@ public record SessionToken(
     String accessKeyId, String sessionId, Instant begun, Instant expires, String signature) {
   // Only characters that are allowed in a cookie's value.
   private static final Pattern KEY_ID = Pattern.compile("[A-Za-z0-9._~+/=@-]{1,128}");
-  private static final Pattern FORM =
-      Pattern.compile(
-          "sealift-session1\\.(%s)\\.([a-z0-9]{8,64})\\.([0-9]{1,11})\\.([0-9]{1,11})\\.([0-9a-f]{64})"
-              .formatted(KEY_ID.pattern()));
+  private static final TokenFormat FORMAT =
+      new TokenFormat(
+          "sealift-session1",
+          "SEALIFT-SESSION-V1",
+          KEY_ID.pattern(),
+          TokenFormat.RANDOM_ID,
+          TokenFormat.TIME,
+          TokenFormat.TIME);
 
   public static SessionToken of(AccessKey key, String sessionId, Instant begun, Instant expires) {
     return new SessionToken(
@@ -32,7 +35,7 @@ public record SessionToken(
         sessionId,
         begun,
         expires,
-        sign(key.secret(), key.id(), sessionId, begun, expires));
+        FORMAT.sign(key.secret(), key.id(), sessionId, begun, expires));
   }
 
   /** Whether an access key with this id can have sessions. */
@@ -41,16 +44,16 @@ public record SessionToken(
   }
 
   public static Optional<SessionToken> parse(String text) {
-    Matcher form = FORM.matcher(text);
-    return form.matches()
-        ? Optional.of(
-            new SessionToken(
-                form.group(1),
-                form.group(2),
-                Instant.ofEpochSecond(Long.parseLong(form.group(3))),
-                Instant.ofEpochSecond(Long.parseLong(form.group(4))),
-                form.group(5)))
-        : Optional.empty();
+    return FORMAT
+        .parse(text)
+        .map(
+            form ->
+                new SessionToken(
+                    form.group(1),
+                    form.group(2),
+                    TokenFormat.time(form.group(3)),
+                    TokenFormat.time(form.group(4)),
+                    form.group(5)));
   }
 
   public SessionToken until(Instant later, String secret) {
@@ -58,9 +61,7 @@ public record SessionToken(
   }
 
   public String text() {
-    return "sealift-session1.%s.%s.%d.%d.%s"
-        .formatted(
-            accessKeyId, sessionId, begun.getEpochSecond(), expires.getEpochSecond(), signature);
+    return FORMAT.text(accessKeyId, sessionId, begun, expires, signature);
   }
 
   /**
@@ -80,18 +81,7 @@ public record SessionToken(
 
   /** Whether the token was signed with this secret. Compares in constant time. */
   public boolean isSignedWith(String secret) {
-    return Hashes.equal(sign(secret, accessKeyId, sessionId, begun, expires), signature);
-  }
-
-  private static String sign(
-      String secret, String accessKeyId, String sessionId, Instant begun, Instant expires) {
-    return Hashes.hmacSha256Hex(
-        secret,
-        "SEALIFT-SESSION-V1",
-        accessKeyId,
-        sessionId,
-        String.valueOf(begun.getEpochSecond()),
-        String.valueOf(expires.getEpochSecond()));
+    return Hashes.equal(FORMAT.sign(secret, accessKeyId, sessionId, begun, expires), signature);
   }
 
   @Override

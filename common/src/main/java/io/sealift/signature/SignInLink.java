@@ -2,8 +2,6 @@ package io.sealift.signature;
 
 import java.time.Instant;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * The secret part of a link that signs a browser in. Its text is {@code sealift-link1.<access key
@@ -13,39 +11,35 @@ import java.util.regex.Pattern;
  * @param signature lower-case hexadecimal
  */
 public record SignInLink(String accessKeyId, String linkId, Instant expires, String signature) {
-  private static final Pattern FORM =
-      Pattern.compile(
-          "sealift-link1\\.([\\x21-\\x7e]{1,128})\\.([a-z0-9]{8,64})\\.([0-9]{1,11})\\.([0-9a-f]{64})");
+  private static final TokenFormat FORMAT =
+      new TokenFormat(
+          "sealift-link1",
+          "SEALIFT-LINK-V1",
+          TokenFormat.KEY_ID,
+          TokenFormat.RANDOM_ID,
+          TokenFormat.TIME);
 
   public static SignInLink of(AccessKey key, String linkId, Instant expires) {
-    return new SignInLink(key.id(), linkId, expires, sign(key.secret(), key.id(), linkId, expires));
+    return new SignInLink(
+        key.id(), linkId, expires, FORMAT.sign(key.secret(), key.id(), linkId, expires));
   }
 
   public static Optional<SignInLink> parse(String text) {
-    Matcher form = FORM.matcher(text);
-    return form.matches()
-        ? Optional.of(
-            new SignInLink(
-                form.group(1),
-                form.group(2),
-                Instant.ofEpochSecond(Long.parseLong(form.group(3))),
-                form.group(4)))
-        : Optional.empty();
+    return FORMAT
+        .parse(text)
+        .map(
+            form ->
+                new SignInLink(
+                    form.group(1), form.group(2), TokenFormat.time(form.group(3)), form.group(4)));
   }
 
   public String text() {
-    return "sealift-link1.%s.%s.%d.%s"
-        .formatted(accessKeyId, linkId, expires.getEpochSecond(), signature);
+    return FORMAT.text(accessKeyId, linkId, expires, signature);
   }
 
   /** Whether the link was signed with this secret. Compares in constant time. */
   public boolean isSignedWith(String secret) {
-    return Hashes.equal(sign(secret, accessKeyId, linkId, expires), signature);
-  }
-
-  private static String sign(String secret, String accessKeyId, String linkId, Instant expires) {
-    return Hashes.hmacSha256Hex(
-        secret, "SEALIFT-LINK-V1", accessKeyId, linkId, String.valueOf(expires.getEpochSecond()));
+    return Hashes.equal(FORMAT.sign(secret, accessKeyId, linkId, expires), signature);
   }
 
   @Override
