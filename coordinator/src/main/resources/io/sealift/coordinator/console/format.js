@@ -56,9 +56,9 @@ export const days = (count) => new Intl.NumberFormat(locale(), { style: 'unit', 
 
 function durationText(seconds) {
   if (seconds < 60) return t('seconds', { n: Math.max(1, Math.round(seconds)) });
-  if (seconds < 3600) return t('minutes', { n: Math.round(seconds / 60) });
-  if (seconds % 3600 === 0) return t('hours.whole', { n: seconds / 3600 });
-  return t('hours', { n: Math.floor(seconds / 3600), m: Math.round((seconds % 3600) / 60) });
+  const minutes = Math.round(seconds / 60);
+  if (minutes < 60) return t('minutes', { n: minutes });
+  return t(minutes % 60 === 0 ? 'hours.whole' : 'hours', { n: Math.floor(minutes / 60), m: minutes % 60 });
 }
 
 /** A new request token. */

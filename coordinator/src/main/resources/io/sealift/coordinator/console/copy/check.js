@@ -10,7 +10,6 @@ const AGAIN = 5000;
 
 /** The text for a problem that must be fixed before the copy. */
 function problemText(problem) {
-  if (problem.code.startsWith('KEY_') && ['imageId', 'snapshotId'].includes(problem.field)) return t('problem.sourceKey');
   if (problem.code === 'SOURCE_UNREACHABLE' || problem.message.includes('its hub')) return problem.message;
   if (problem.message.includes('needs another name')) return t('problem.otherKey');
   if (problem.code === 'CONFLICT' && problem.field.endsWith('keyId')) return t('problem.KEY_DISABLED');
@@ -27,7 +26,6 @@ function lineOf(parts) {
   if (bad) return { tone: 'bad', text: problemText(bad.problem) };
   if (parts.every(({ present }) => present)) return { tone: 'good', text: t('plan.present') };
   if (free !== undefined && parts.length > 1 && sum('bytes') > free) return { tone: 'bad', text: t('problem.NO_SPACE') };
-  if (parts.some(({ keyCheck }) => keyCheck === 'REFUSED')) return { tone: 'bad', text: t('plan.key.REFUSED') };
   if (free === undefined) return { tone: 'warn', text: t('plan.noagent') };
   const place = Math.max(...parts.map(({ queuePlace }) => queuePlace));
   return {

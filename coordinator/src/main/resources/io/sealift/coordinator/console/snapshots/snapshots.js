@@ -79,6 +79,6 @@ function Actions({ snapshot, onOpen }) {
     item('copy', t('snapshots.copy'), early),
     item('image', t('snapshots.image'), early),
     item('retention', t('snapshots.retention.change'), ''),
-    item('delete', t('image.delete'), used || early, true),
+    item('delete', t('image.delete'), used || (snapshot.status === 'CREATING' && early), true),
   ]} />`;
 }

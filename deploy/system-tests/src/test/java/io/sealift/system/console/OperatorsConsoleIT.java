@@ -147,6 +147,12 @@ class OperatorsConsoleIT {
     user.confirm();
 
     assertThat(user.row(snapshotId)).containsText("Until ");
+
+    client.awaitOperation(client.post("/v1/keys/%s/disable".formatted(keyId)));
+    user.page().reload();
+    user.act(user.row(snapshotId), "Delete");
+    user.confirm();
+    assertThat(user.row(snapshotId)).hasCount(0);
   }
 
   @Test
@@ -378,5 +384,11 @@ class OperatorsConsoleIT {
     user.page().locator("#quota-size").fill("");
     user.confirm();
     assertThat(user.row("greedy/" + SOUTH)).hasCount(0);
+  }
+
+  @Test
+  void sixtyMinutesAreRoundedToAnHour() throws Exception {
+    String script = "import('/console/format.js').then((format) => format.duration(7190))";
+    assertThat(administrator("#/keys").page().evaluate(script)).isEqualTo("2\u00a0h");
   }
 }
