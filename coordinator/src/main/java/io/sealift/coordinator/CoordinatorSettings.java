@@ -42,7 +42,7 @@ import java.util.stream.Stream;
  * @param replicationFactor number of replicas of each topic
  * @param diskReserve new copies are refused if a broker's disk has less free space
  * @param archiveAfter jobs and operations move to the archive this long after their end
- * @param catalog limits for the rules of the ECS and KMS interfaces
+ * @param catalog settings and limits for images and copies
  * @param oldSignature whether requests with the older signature version are accepted
  * @param kmsRegion the region of KMS requests that name none
  * @param certificate the API's TLS certificate; without it, the API uses plain HTTP
@@ -166,7 +166,7 @@ public record CoordinatorSettings(
           "copy.inherit-tags",
           ConfigType.BOOLEAN,
           "true",
-          "Copies made with CopyImage or CreateStack get the tags of their source. If the request"
+          "Copies of images get the tags of their source. If the request"
               + " sets the same key, its value is used.");
   private static final ConfigKey<List<RegionId>> ENCRYPTED_REGIONS =
       ConfigKey.optional(
@@ -258,7 +258,7 @@ public record CoordinatorSettings(
     regions = Set.copyOf(regions);
   }
 
-  /** Creates settings with the default rules of the ECS and KMS interfaces. */
+  /** Creates settings with the defaults for all other components. */
   @SuppressWarnings("checkstyle:ParameterNumber") // All components without a default.
   public CoordinatorSettings(
       Optional<String> coordinatorId,

@@ -3,7 +3,6 @@ package io.sealift.coordinator.account;
 import io.sealift.coordinator.account.Authentication.Signed;
 import io.sealift.coordinator.account.Credentials.Credential;
 import io.sealift.coordinator.account.Credentials.Standing;
-import io.sealift.coordinator.account.Credentials.Stored;
 import io.sealift.coordinator.refusal.Reason;
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.view.ClusterView;
@@ -102,8 +101,7 @@ public final class Authenticator {
     Set<String> required = new TreeSet<>(MUST_BE_SIGNED);
     required.addAll(alsoSigned);
     requireComplete(head, authorization.signedHeaders(), required);
-    Stored stored = view.read(state -> credentials.find(state, authorization.accessKeyId()));
-    Credential credential = credentials.open(stored);
+    Credential credential = credentials.read(view, authorization.accessKeyId());
     String canonical = Acs3Signature.canonicalRequest(head, authorization.signedHeaders());
     boolean matches =
         Acs3Signature.matches(credential.secret(), canonical, authorization.signature());
@@ -124,8 +122,7 @@ public final class Authenticator {
     if (!NONCE.matcher(signed.nonce()).matches()) {
       throw malformed("SignatureNonce", "must be 1 to 128 visible ASCII characters");
     }
-    Stored stored = view.read(state -> credentials.find(state, signed.accessKeyId()));
-    Credential credential = credentials.open(stored);
+    Credential credential = credentials.read(view, signed.accessKeyId());
     boolean matches = RpcSignature.matches(credential.secret(), stringsToSign, signature);
     return judge(credential, matches, signed, now);
   }

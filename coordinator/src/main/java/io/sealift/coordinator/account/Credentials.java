@@ -6,6 +6,7 @@ import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Suspended;
+import io.sealift.coordinator.view.ClusterView;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -99,5 +100,10 @@ final class Credentials {
       return new Credential(Optional.empty(), Standing.UNKNOWN, NOBODY);
     }
     return new Credential(stored.identity(), stored.standing(), secret.get());
+  }
+
+  /** Looks up the key under the view's lock, and unseals its secret afterwards. */
+  Credential read(ClusterView view, String accessKeyId) {
+    return open(view.read(state -> find(state, accessKeyId)));
   }
 }

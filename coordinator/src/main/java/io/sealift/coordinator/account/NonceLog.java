@@ -1,23 +1,10 @@
 package io.sealift.coordinator.account;
 
 import java.time.Instant;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Tells all coordinators which nonces were accepted. Safe for use by many threads. */
 public interface NonceLog {
-  /** The log of a single coordinator. */
-  NonceLog ALONE =
-      new NonceLog() {
-        @Override
-        public void tell(String accessKeyId, String nonce, Instant expires) {}
-
-        @Override
-        public CompletionStage<Boolean> claim(String accessKeyId, String nonce, Instant expires) {
-          return CompletableFuture.completedFuture(true);
-        }
-      };
-
   /** Announces a nonce to the other coordinators without waiting. */
   void tell(String accessKeyId, String nonce, Instant expires);
 

@@ -59,7 +59,7 @@ public final class SessionAuthenticator {
    * long for an unknown key and for a wrong secret.
    */
   public Authentication signIn(SessionToken claimed) {
-    Credential credential = find(claimed.accessKeyId());
+    Credential credential = credentials.read(view, claimed.accessKeyId());
     boolean matches = claimed.isSignedWith(credential.secret());
     return Authentication.reusable(credential.require(matches, "accessKeyId"));
   }
@@ -69,7 +69,7 @@ public final class SessionAuthenticator {
    * themselves.
    */
   public SignInLink link(Identity caller, String linkId, Instant now) {
-    Credential credential = find(caller.accessKeyId());
+    Credential credential = credentials.read(view, caller.accessKeyId());
     if (!caller.hasSigned() || credential.identity().isEmpty()) {
       throw RefusedException.forbidden(
           "authorization", "links can be created only with an access key");
@@ -86,7 +86,7 @@ public final class SessionAuthenticator {
    */
   public Authentication redeem(String text, Instant now) {
     SignInLink link = SignInLink.parse(text).orElseThrow(SessionAuthenticator::badLink);
-    Credential credential = find(link.accessKeyId());
+    Credential credential = credentials.read(view, link.accessKeyId());
     Authentication.Signed use =
         new Authentication.Signed(link.accessKeyId(), LINK + link.linkId(), link.expires());
     if (!link.isSignedWith(credential.secret())
@@ -110,7 +110,9 @@ public final class SessionAuthenticator {
   /** Creates the first token of a session for a caller whose link was redeemed. */
   public SessionToken start(Identity caller, String sessionId, Instant now) {
     return claim(
-        new AccessKey(caller.accessKeyId(), find(caller.accessKeyId()).secret()), sessionId, now);
+        new AccessKey(caller.accessKeyId(), credentials.read(view, caller.accessKeyId()).secret()),
+        sessionId,
+        now);
   }
 
   /**
@@ -118,13 +120,13 @@ public final class SessionAuthenticator {
    * been accepted before.
    */
   public String pageSecret(SessionToken token) {
-    return token.pageSecret(find(token.accessKeyId()).secret());
+    return token.pageSecret(credentials.read(view, token.accessKeyId()).secret());
   }
 
   /** Checks a request by the token in its cookie and by the secret that only the page knows. */
   public Authentication authenticate(SessionToken token, String pageSecret, Instant now) {
     Authentication authentication = authenticate(token, now);
-    if (!token.hasPageSecret(find(token.accessKeyId()).secret(), pageSecret)) {
+    if (!token.hasPageSecret(credentials.read(view, token.accessKeyId()).secret(), pageSecret)) {
       throw ended();
     }
     return authentication;
@@ -134,7 +136,7 @@ public final class SessionAuthenticator {
    * Checks only the token. The session must have been authenticated before with its page secret.
    */
   public Authentication authenticate(SessionToken token, Instant now) {
-    Credential credential = find(token.accessKeyId());
+    Credential credential = credentials.read(view, token.accessKeyId());
     boolean matches = token.isSignedWith(credential.secret());
     boolean isInTime =
         now.isBefore(token.expires())
@@ -161,7 +163,7 @@ public final class SessionAuthenticator {
     Instant later = usual.isBefore(most) ? usual : most;
     boolean isDue = token.expires().isBefore(now.plus(RENEWED_WHEN_LEFT));
     return isDue && later.isAfter(token.expires())
-        ? Optional.of(token.until(later, find(token.accessKeyId()).secret()))
+        ? Optional.of(token.until(later, credentials.read(view, token.accessKeyId()).secret()))
         : Optional.empty();
   }
 
@@ -170,9 +172,5 @@ public final class SessionAuthenticator {
     Instant forgotten = now.plus(VALIDITY).plus(CLOCKS_DIFFER);
     nonces.use(token.accessKeyId(), END + token.sessionId(), forgotten, now);
     return log.claim(token.accessKeyId(), END + token.sessionId(), forgotten);
-  }
-
-  private Credential find(String accessKeyId) {
-    return credentials.open(view.read(state -> credentials.find(state, accessKeyId)));
   }
 }

@@ -1,7 +1,6 @@
 package io.sealift.coordinator.account;
 
 import io.sealift.coordinator.account.Credentials.Credential;
-import io.sealift.coordinator.account.Credentials.Stored;
 import io.sealift.coordinator.refusal.Reason;
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.view.ClusterView;
@@ -39,7 +38,7 @@ public final class TokenAuthenticator {
    * token or a session.
    */
   public Optional<BearerToken> make(Identity identity, Instant expires) {
-    Credential credential = find(identity.accessKeyId());
+    Credential credential = credentials.read(view, identity.accessKeyId());
     return credential.identity().equals(Optional.of(identity))
         ? Optional.of(
             BearerToken.of(new AccessKey(identity.accessKeyId(), credential.secret()), expires))
@@ -58,7 +57,7 @@ public final class TokenAuthenticator {
   /** Checks the token of an {@code Authorization} header. */
   public Authentication authenticate(String authorization, Instant now) {
     BearerToken token = token(authorization).orElseThrow(() -> refused("the token is invalid"));
-    Credential credential = find(token.accessKeyId());
+    Credential credential = credentials.read(view, token.accessKeyId());
     boolean matches = token.isSignedWith(credential.secret());
     if (!matches || credential.identity().isEmpty()) {
       throw refused("the token is invalid");
@@ -71,10 +70,5 @@ public final class TokenAuthenticator {
 
   private static RefusedException refused(String text) {
     return new RefusedException(Reason.UNAUTHENTICATED, "authorization", text);
-  }
-
-  private Credential find(String accessKeyId) {
-    Stored stored = view.read(state -> credentials.find(state, accessKeyId));
-    return credentials.open(stored);
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Access keys: storage of their secrets, and authentication by signature, token or session. Does
- * not decide what an account may do.
+ * Access keys: storage of their secrets, and authentication by signature, token or session. Also
+ * checks the scope and the expiry of a key. The rules for accounts are in {@code rules}.
  */
 @NullMarked
 package io.sealift.coordinator.account;

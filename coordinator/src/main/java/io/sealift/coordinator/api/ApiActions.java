@@ -5,7 +5,7 @@ import io.sealift.coordinator.alibaba.kms.KmsServices;
 import io.sealift.coordinator.alibaba.ros.StackActions;
 import io.sealift.coordinator.alibaba.rpc.RpcActions;
 
-/** Lists all actions of the RPC interfaces, also those that are not supported. */
+/** Lists all actions of the RPC interfaces. */
 public final class ApiActions {
   private ApiActions() {}
 

@@ -1,4 +1,4 @@
-/** Copies the journal to a file and back. Only a restore interprets the records. */
+/** Copies the journal to a file and back. The decisions after a restore are in {@code job}. */
 @NullMarked
 package io.sealift.coordinator.backup;
 

@@ -81,8 +81,7 @@ final class EngineInputs {
     changes.causedBy(Optional.empty());
   }
 
-  // For commands and reports, the sender has already created the span. Senders of older releases
-  // send no trace.
+  // For commands and reports, the sender has already created the span.
   private Optional<TraceParent> trace(ConsumerRecord<String, byte[]> record) {
     String header = TraceHeader.text(record.headers());
     return switch (record.topic()) {

@@ -11,8 +11,7 @@ final class JobTraces {
   private JobTraces() {}
 
   /**
-   * Returns the trace of a job or operation. Empty for other work, such as deletions, and for jobs
-   * and operations of older releases.
+   * Returns the trace of a job or operation. Empty for work that the engine has started by itself.
    */
   static Optional<TraceParent> of(ClusterState state, String id) {
     return state

@@ -111,7 +111,7 @@ public final class AgentRoster {
         .map(Contact::since);
   }
 
-  /** Replaces what is known about a region's links. */
+  /** Replaces a region's closed links. */
   public void probed(AgentMessage.LinksProbed report) {
     closed.put(
         report.region(),

@@ -119,7 +119,7 @@ final class CommandDecider {
     } else if (command instanceof Command.VerifyImage verify) {
       return verify(account, verify);
     } else if (command instanceof Command.RebuildRegion rebuild) {
-      RegionId region = Rebuilding.allowed(state(), state().regions(), account, rebuild);
+      RegionId region = Rebuilding.allowed(state(), account, rebuild);
       return operate(account, region, Rebuilding.begun(rebuild.effect()));
     } else if (command instanceof Command.ConfirmRestore confirm) {
       return new Restoring(changes, policy, lifecycle, ids, now).confirm(account, confirm);
@@ -173,7 +173,7 @@ final class CommandDecider {
   }
 
   private String setQuota(AccountId caller, Command.SetQuota wanted) {
-    QuotaRules.requireValid(state(), state().regions(), caller, wanted);
+    QuotaRules.requireValid(state(), caller, wanted);
     AccountId account = wanted.account();
     RegionId region = wanted.region();
     Optional<Quota> quota = wanted.bytes().map(bytes -> new Quota(account, region, bytes));
@@ -235,7 +235,7 @@ final class CommandDecider {
   }
 
   private KeyCommands keys() {
-    return new KeyCommands(state(), state().regions(), ids);
+    return new KeyCommands(state(), ids);
   }
 
   private TargetRights rights() {

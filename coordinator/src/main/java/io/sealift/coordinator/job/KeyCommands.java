@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Checks commands about customer keys, and turns them into work for the key's region. */
-record KeyCommands(ClusterState state, Set<RegionId> regions, IdSource ids) {
+record KeyCommands(ClusterState state, IdSource ids) {
   static final int LEAST_DELETION_DAYS = 7;
   private static final int MOST_DELETION_DAYS = 366;
   private static final Set<KeyAction> BY_COMMANDS_OF_THEIR_OWN =
@@ -37,7 +37,7 @@ record KeyCommands(ClusterState state, Set<RegionId> regions, IdSource ids) {
   record Wanted(RegionId region, KeyChange change) {}
 
   Wanted create(Command.CreateKey create) {
-    RegionId region = FieldRules.region("region", create.region(), regions);
+    RegionId region = FieldRules.region("region", create.region(), state.regions());
     String description = create.description().orElse("");
     requireDescription(description);
     requireInterval(create.rotationSeconds());

@@ -13,7 +13,7 @@ import java.util.Set;
  * @param maxTargets targets per request
  * @param runningPerAccountAndRegion targets that run at once. The others wait.
  * @param archiveAfter jobs and operations move to the archive this long after their end
- * @param catalog limits for the rules of the ECS and KMS interfaces
+ * @param catalog settings and limits for images and copies
  * @param knownRegions what the coordinator knows without the journal: removed regions, then
  *     configured ones
  */

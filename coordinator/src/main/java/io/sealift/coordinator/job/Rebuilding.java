@@ -19,7 +19,6 @@ import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import java.time.Instant;
 import java.util.List;
-import java.util.Set;
 
 /**
  * Decides when a region's catalogue may be rebuilt from its store, and which work must wait for the
@@ -30,10 +29,9 @@ final class Rebuilding {
   private Rebuilding() {}
 
   /** Returns the region to rebuild, or refuses the command. */
-  static RegionId allowed(
-      ClusterState state, Set<RegionId> regions, AccountId caller, Command.RebuildRegion wanted) {
+  static RegionId allowed(ClusterState state, AccountId caller, Command.RebuildRegion wanted) {
     new AccountResources(state, caller).requireAdministrator();
-    RegionId region = FieldRules.region("region", wanted.region(), regions);
+    RegionId region = FieldRules.region("region", wanted.region(), state.regions());
     if (Restore.holds(state, region)) {
       throw RefusedException.conflict(
           "region",

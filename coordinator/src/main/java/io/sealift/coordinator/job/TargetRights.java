@@ -26,8 +26,9 @@ import java.util.stream.Stream;
 
 /**
  * Checks whether the account of a target still has all rights that the target needs. {@link
- * CopyAdmission} checks a new copy. This class checks again when a waiting target starts, when its
- * user resumes or retries it, and for the affected targets when a right is withdrawn.
+ * io.sealift.coordinator.rules.CopyRules} checks a new copy. This class checks again when a waiting
+ * target starts, when its user resumes or retries it, and for the affected targets when a right is
+ * withdrawn.
  */
 record TargetRights(ClusterState state, CatalogPolicy policy) {
   /** The reason why a target must not continue. */

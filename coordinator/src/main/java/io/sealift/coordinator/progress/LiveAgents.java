@@ -80,7 +80,7 @@ public final class LiveAgents extends AgentRegistry {
 
   /**
    * Returns the agent that should serve a user's upload or download: the live agent of the region
-   * with the most free slots. One whose store or keys fail comes last.
+   * with the most free slots. An agent with a failing store or key service comes last.
    */
   public Optional<AgentRegistered> pickForTransfer(RegionId region, Instant now) {
     return aliveIn(region, now).stream()

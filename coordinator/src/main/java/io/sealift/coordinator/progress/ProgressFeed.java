@@ -48,7 +48,7 @@ public final class ProgressFeed implements RecordHandler {
   private int sinceSweep;
 
   /**
-   * Starts to read reports and directives.
+   * Reads nothing before {@link #start}.
    *
    * @param state passes the current cluster state to a visitor
    */

@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * Rates and times of a target's copy, as agents reported them. After a restart of the coordinator,
- * earlier reports are missing.
+ * only the reports of the last hour are known.
  *
  * @param times total time of all segments, by stage
  */

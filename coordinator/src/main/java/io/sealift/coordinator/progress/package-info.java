@@ -1,6 +1,7 @@
 /**
  * Calculates the progress of targets and tracks which agents are alive, from the agents' messages.
- * Only the two consumers do I/O. The results are for display; decisions are made in {@code job}.
+ * Only {@code ProgressFeed} does I/O. The APIs use the results. The engine decides without them, in
+ * {@code job}.
  */
 @NullMarked
 package io.sealift.coordinator.progress;

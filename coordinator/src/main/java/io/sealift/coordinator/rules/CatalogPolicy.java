@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The settings and limits that the rules of the ECS and KMS interfaces use.
+ * The settings and limits that the rules use.
  *
  * @param inheritance whether a copy inherits the tags of its source
  * @param maxImageBytes {@code CopyImage} refuses larger images; their snapshots can be copied

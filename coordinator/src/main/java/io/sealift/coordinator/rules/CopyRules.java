@@ -40,9 +40,9 @@ import java.util.Set;
  *       the target region's service key, because one data key must never serve two users' keys.
  * </ul>
  *
- * <p>An image of another account is always resealed, because accounts must not share a data key. A
- * region can require encryption. It refuses {@code encrypt: false}, and handles a missing {@code
- * encrypt} as true.
+ * <p>An image of another account is always resealed, because accounts must not share a data key.
+ * Without {@code encrypt}, the key of a replication rule comes first. A region can require
+ * encryption. It refuses {@code encrypt: false}, and handles a missing {@code encrypt} as true.
  */
 public final class CopyRules {
   /** The priority of requests that do not name one. */

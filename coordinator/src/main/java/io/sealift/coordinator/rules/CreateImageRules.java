@@ -24,10 +24,9 @@ import java.util.UUID;
  * The rules for creating an image from existing snapshots. The image is available at once.
  *
  * <p>The image's id is derived from the account and the client token. A repeated request therefore
- * returns the same image, without a stored record of the token.
+ * returns the same image, even after the record of its token has expired.
  */
 public final class CreateImageRules {
-  private static final int MAX_DISKS = 17;
 
   private CreateImageRules() {}
 
@@ -96,7 +95,9 @@ public final class CreateImageRules {
 
   private static List<Snapshot> snapshots(
       AccountResources own, RegionId region, List<String> named) {
-    if (named.isEmpty() || named.size() > MAX_DISKS || new HashSet<>(named).size() < named.size()) {
+    if (named.isEmpty()
+        || named.size() > ImportRules.MAX_DISKS
+        || new HashSet<>(named).size() < named.size()) {
       throw new RefusedException(Reason.WRONG_DISKS, "snapshotIds", named.size());
     }
     List<Snapshot> found = named.stream().map(id -> snapshot(own, region, id)).toList();

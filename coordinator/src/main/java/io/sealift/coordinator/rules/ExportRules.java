@@ -15,9 +15,14 @@ import java.util.regex.Pattern;
 
 /** The rules for writing images to files. */
 public final class ExportRules {
-  private static final Pattern BUCKET = Pattern.compile("[a-z0-9][a-z0-9-]{1,61}[a-z0-9]");
+  /** The name of a folder in an exchange directory, also for imports. */
+  public static final Pattern BUCKET = Pattern.compile("[a-z0-9][a-z0-9-]{1,61}[a-z0-9]");
+
   private static final Pattern PREFIX = Pattern.compile("[A-Za-z0-9]{1,30}");
-  private static final List<String> FORMATS = List.of("raw", "qcow2", "vmdk", "vhd");
+
+  /** Imports from files accept the same formats. */
+  public static final List<String> FORMATS = List.of("raw", "qcow2", "vmdk", "vhd");
+
   private static final int MAX_DISKS = 5;
   private static final long MAX_DISK_BYTES = 500L << 30;
 

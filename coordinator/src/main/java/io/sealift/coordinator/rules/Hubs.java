@@ -93,8 +93,8 @@ public final class Hubs {
   }
 
   /**
-   * Refuses a target if its hub neither has the disks nor will get them. No image goes to a region
-   * that nobody has named.
+   * Refuses a target if its hub neither has the disks nor will get them. An image goes only to
+   * regions that a user has named.
    */
   public static void requireAtHub(
       ClusterState state,

@@ -26,7 +26,7 @@ import java.util.regex.Pattern;
 
 /** The rules for importing images, from uploads and from files. */
 public final class ImportRules {
-  private static final int MAX_DISKS = 17;
+  static final int MAX_DISKS = 17;
   private static final int MAX_READ_AS = 300;
   private static final Pattern CHECKSUM =
       Pattern.compile("sha256:[0-9a-f]{64}|sha512:[0-9a-f]{128}");

@@ -7,7 +7,6 @@ import io.sealift.coordinator.state.JoinTokens;
 import io.sealift.coordinator.state.Region;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
-import io.sealift.copy.Right;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -19,7 +18,7 @@ import java.util.Optional;
 public final class JoinRules {
   private static final Duration VALID = Duration.ofHours(1);
 
-  /** Expired tokens are kept so long, for a repeated join, and to say that they are late. */
+  /** How long expired tokens are kept, for a repeated join and for a precise refusal. */
   private static final Duration KEPT = Duration.ofDays(1);
 
   private static final int MAX_TOKENS = 1000;
@@ -71,10 +70,13 @@ public final class JoinRules {
       throw refused(
           "expired on " + token.expiresAt().truncatedTo(ChronoUnit.SECONDS), all.region().value());
     }
-    if (state
-        .account(token.createdBy())
-        .filter(account -> account.rights().contains(Right.accessKey(token.createdWith())))
-        .isEmpty()) {
+    if (state.account(token.createdBy()).stream()
+        .flatMap(account -> account.accessKeys().stream())
+        .noneMatch(
+            key ->
+                key.id().equals(token.createdWith())
+                    && key.enabled()
+                    && now.isBefore(key.expiresAt().orElse(Instant.MAX)))) {
       throw refused("was created with an access key that no longer works", all.region().value());
     }
     return all.with(

@@ -11,7 +11,6 @@ import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * The rules for quotas of stored bytes. A check costs the same, however much the account stores.
@@ -69,16 +68,12 @@ public final class QuotaRules {
   }
 
   /** Refuses a change of a quota that is not allowed. A quota may be lower than the usage. */
-  public static void requireValid(
-      ClusterState state, Set<RegionId> regions, AccountId caller, Command.SetQuota wanted) {
+  public static void requireValid(ClusterState state, AccountId caller, Command.SetQuota wanted) {
     new AccountResources(state, caller).requireAdministrator();
     if (state.account(wanted.account()).isEmpty()) {
       throw new RefusedException(Reason.NO_SUCH_ACCOUNT, "accountId", wanted.account());
     }
-    // A region that was removed may have left a quota behind.
-    if (Quota.of(state, wanted.account(), wanted.region()).isEmpty()) {
-      FieldRules.region("region", wanted.region().value(), regions);
-    }
+    FieldRules.region("region", wanted.region().value(), state.regions());
     if (wanted.bytes().filter(bytes -> bytes < 0).isPresent()) {
       throw RefusedException.invalid("quotaBytes", "must not be negative");
     }

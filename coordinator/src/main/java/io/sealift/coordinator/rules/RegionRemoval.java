@@ -72,7 +72,10 @@ public record RegionRemoval(
                     state
                         .health()
                         .equalTo(disk, Snapshot.Status.AVAILABLE)
-                        .allMatch(other -> other.region().equals(region)))
+                        .noneMatch(
+                            other ->
+                                !other.region().equals(region)
+                                    && Unusable.of(state, other).isEmpty()))
             .map(disk -> "snapshot %s of account %s".formatted(disk.snapshotId(), disk.account()));
     return new RegionRemoval(
         region,

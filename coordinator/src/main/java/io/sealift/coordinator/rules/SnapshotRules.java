@@ -96,7 +96,7 @@ public final class SnapshotRules {
 
   private static void requireRoom(ClusterState state, Snapshot disk, String diskId) {
     List<Snapshot> others = state.snapshots().ofDisk(disk.snapshotId()).limit(MAX_OF_DISK).toList();
-    if (others.stream().anyMatch(snapshot -> snapshot.status() != Snapshot.Status.AVAILABLE)) {
+    if (others.stream().anyMatch(snapshot -> snapshot.status() == Snapshot.Status.CREATING)) {
       throw new RefusedException(Reason.SNAPSHOT_BEING_CREATED, "diskId", diskId);
     }
     if (others.size() >= MAX_OF_DISK) {

@@ -19,7 +19,8 @@ import java.util.Optional;
  * @param sourceImage empty for an import and for a copy of a snapshot
  * @param priority 0 to 9; higher runs first
  * @param maxBytesPerSecond limit for each target
- * @param trace the trace of the request that created the job; jobs of older releases have none
+ * @param trace the trace of the request that created the job; empty if the engine has started it by
+ *     itself
  */
 @JsonTypeName("job")
 public record CopyJob(

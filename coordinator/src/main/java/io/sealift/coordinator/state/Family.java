@@ -3,8 +3,8 @@ package io.sealift.coordinator.state;
 import java.util.Optional;
 
 /**
- * The facts about a family that its images do not hold. Most families have no record. A record is
- * never removed, so that no number is given twice.
+ * The facts about a family that its images do not hold. Most families have no record. The record of
+ * a name is never removed, so that no number is given twice.
  *
  * @param deletedUpTo the highest number that was deleted while it was the newest; 0 if there is
  *     none

@@ -97,15 +97,22 @@ public record ImageProfile(ImageId imageId, Standing standing, Traits traits, Li
       return architecture.filter("arm64"::equals).map(arm -> "UEFI");
     }
 
+    /**
+     * Returns {@code windows} for a platform of Windows. An image without a type counts as Linux.
+     */
+    public static Optional<String> osTypeOf(Optional<String> platform) {
+      return platform
+          .filter(name -> name.regionMatches(true, 0, "windows", 0, 7))
+          .map(name -> "windows");
+    }
+
     /** The traits of an upload. */
     public static Traits ofImport(
         Optional<String> platform, Optional<String> architecture, Optional<String> bootMode) {
       return new Traits(
           Optional.empty(),
           platform,
-          platform
-              .filter(name -> name.regionMatches(true, 0, "windows", 0, 7))
-              .map(name -> "windows"),
+          osTypeOf(platform),
           architecture,
           bootMode.or(() -> defaultBootMode(architecture)),
           Optional.empty(),

@@ -18,13 +18,13 @@ import java.util.stream.Stream;
 
 /**
  * Work of a region's agents for a user that is not a copy: changes to keys, verification, exports
- * and repairs.
+ * and rebuilds.
  *
  * @param operationId looks like a job id; no job and operation share an id
  * @param result one line for users, set on success
  * @param failure one line for users, set on failure
- * @param trace the trace of the request that started the operation; operations of older releases
- *     have none
+ * @param trace the trace of the request that started the operation; empty if the engine has started
+ *     it by itself
  */
 public record Operation(
     CopyJobId operationId,

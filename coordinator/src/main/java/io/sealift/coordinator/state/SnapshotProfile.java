@@ -5,8 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Attributes of a snapshot that only the ECS interface has. The profile is deleted with its
- * snapshot.
+ * Attributes that not every snapshot has. The profile is deleted with its snapshot.
  *
  * @param retentionDays how long the owner wants to keep the snapshot; empty means without limit
  */

@@ -12,7 +12,7 @@ import java.util.Optional;
  * A multi-region copy as the ROS interface shows it: a name for one job. The job holds the
  * progress.
  *
- * @param region the region that received the request; the source image may be in another one
+ * @param region the region of the source image
  * @param tags tags of the stack itself, not of its images
  * @param resourceGroup resource group of the stack itself
  * @param timeoutMinutes unfinished copies are cancelled after this time

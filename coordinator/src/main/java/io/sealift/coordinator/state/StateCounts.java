@@ -6,10 +6,8 @@ import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import java.util.Collections;
 import java.util.EnumMap;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -19,8 +17,6 @@ import org.jspecify.annotations.Nullable;
  * the finished images of each key, and the holds.
  */
 public final class StateCounts {
-  private static final Set<Image.Status> FINISHED =
-      EnumSet.of(Image.Status.AVAILABLE, Image.Status.DAMAGED, Image.Status.LOST);
 
   private final Map<CopyJob.State, Long> jobs = new EnumMap<>(CopyJob.State.class);
   private final Map<RegionId, Map<Class<?>, Long>> targets = new TreeMap<>();
@@ -37,7 +33,7 @@ public final class StateCounts {
   private void count(@Nullable Entity entity, long more) {
     if (entity instanceof CopyJob job) {
       jobs.merge(job.state(), more, StateCounts::sum);
-    } else if (entity instanceof Image image && FINISHED.contains(image.status())) {
+    } else if (entity instanceof Image image && image.isFinished()) {
       images.merge(image.keyReference(), more, StateCounts::sum);
     } else if (entity instanceof Hold hold) {
       holdsOfAccounts

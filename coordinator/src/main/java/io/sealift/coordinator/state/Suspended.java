@@ -17,7 +17,10 @@ public sealed interface Suspended extends Entity {
   /** The account that had the right. */
   AccountId account();
 
-  /** The name for administrators: the id of an access key, or {@code IMAGE:ACCOUNT}. */
+  /**
+   * The name for administrators: the id of an access key, {@code region:NAME}, or {@code
+   * IMAGE:ACCOUNT}.
+   */
   String name();
 
   /** Returns all suspended rights, the access keys first. */
@@ -62,7 +65,7 @@ public sealed interface Suspended extends Entity {
     }
   }
 
-  /** A share of a name or a version, which has no record of its own meanwhile. */
+  /** A share of a name or a version, which has no other record meanwhile. */
   @JsonTypeName("suspended-family-share")
   record OfFamily(FamilyShare share) implements Suspended {
     @Override

@@ -81,7 +81,9 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
         .sorted(
             Comparator.comparing(
                 RegionKey::description,
-                Newest.first(KeyDescription::createdAt, KeyDescription::keyId)))
+                Comparator.comparing(KeyDescription::createdAt)
+                    .reversed()
+                    .thenComparing(KeyDescription::keyId)))
         .map(key -> KeyJson.of(state, key))
         .toList();
   }

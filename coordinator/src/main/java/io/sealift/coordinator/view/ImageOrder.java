@@ -2,6 +2,7 @@ package io.sealift.coordinator.view;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageIndex;
 import java.util.Comparator;
 import java.util.Locale;
 
@@ -23,7 +24,7 @@ public enum ImageOrder {
 
   Comparator<Image> comparator() {
     return switch (this) {
-      case NEWEST -> Newest.first(Image::createdAt, Image::imageId);
+      case NEWEST -> ImageIndex.NEWEST_FIRST;
       case OLDEST -> Comparator.comparing(Image::createdAt).thenComparing(Image::imageId);
       case NAME -> byName();
       case NAME_DESCENDING -> byName().reversed();

@@ -51,4 +51,18 @@ final class AcceptedValuesTest {
 
     assertThat(reply.status()).as(reply.text()).isEqualTo(200);
   }
+
+  @ParameterizedTest
+  @CsvSource({"windows 11, windows", "Wind River Linux, linux"})
+  void thePlatformGivesTheTypeOfSystem(String platform, String type) throws Exception {
+    Reply made =
+        rpc.getSigned(
+            "CreateImage", "RegionId", "east", "SnapshotId", "s-alone", "Platform", platform);
+
+    Reply shown =
+        rpc.getSigned(
+            "DescribeImages", "RegionId", "east", "ImageId", made.json().path("ImageId").asText());
+
+    assertThat(shown.json().at("/Images/Image/0/OSType").asText()).isEqualTo(type);
+  }
 }

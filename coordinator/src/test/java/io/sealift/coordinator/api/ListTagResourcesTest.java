@@ -158,4 +158,17 @@ final class ListTagResourcesTest {
     RpcClient.assertRefused(ask("image", "Tag.1.Value", "web"), 400, "InvalidTag.Mismatch");
     RpcClient.assertRefused(ask("image", "Tag.1.Key", "acs:rm:rgId"), 400, "InvalidTag.Mismatch");
   }
+
+  @Test
+  void aPageCanEndWithALongKeyInChinese() throws Exception {
+    String key = "键".repeat(128);
+    for (int id = 100; id <= 150; id++) {
+      image(String.valueOf(id), Optional.empty(), Map.of(key, "v"));
+    }
+
+    String token = ask("image", "Tag.1.Key", key).json().path("NextToken").asText();
+
+    assertThat(list("image", "Tag.1.Key", key, "NextToken", token))
+        .containsExactly("m-150 " + key + "=v");
+  }
 }

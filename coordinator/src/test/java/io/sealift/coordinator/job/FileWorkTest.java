@@ -5,6 +5,7 @@ import static io.sealift.coordinator.job.TestCluster.BOLD;
 import static io.sealift.coordinator.job.TestCluster.NORTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.CatalogCommand.CreateSnapshot;
 import io.sealift.coordinator.command.CatalogCommand.CreateSnapshotRequest;
 import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
@@ -22,6 +23,7 @@ import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.ImageProfile.Traits;
+import io.sealift.coordinator.state.ImportSource;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Quota;
 import io.sealift.coordinator.state.Snapshot;
@@ -30,6 +32,7 @@ import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.FailureCode;
+import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.BucketFile;
 import io.sealift.protocol.FoundFile;
 import io.sealift.protocol.TargetDirective;
@@ -280,5 +283,44 @@ class FileWorkTest {
     assertThat(imported("web").status()).isEqualTo(Image.Status.CREATE_FAILED);
     cluster.state.apply(Quota.key(ACME, NORTH), new Quota(ACME, NORTH, 0));
     refused(ACME, importing("db"), 403, "QuotaExceed.Snapshot");
+  }
+
+  @Test
+  void theRecordOfTheFilesEndsWithTheLastImageOfItsImport() {
+    Image image = imported("web");
+    var request =
+        new CatalogCommand.CreateImageRequest(
+            NORTH.value(),
+            List.of(image.snapshots().get(0).value()),
+            Optional.of("twin"),
+            Optional.empty(),
+            Optional.empty(),
+            Map.of(),
+            Traits.NONE,
+            "t-1");
+    String twin =
+        cluster.command(ACME, new CatalogCommand.CreateImage(request)).subject().orElseThrow();
+
+    cluster.done(ACME, removal(twin));
+    assertThat(cluster.state.byPrefix(ImportSource.KIND)).hasSize(1);
+
+    cluster.done(ACME, removal(image.imageId().value()));
+    assertThat(cluster.state.byPrefix(ImportSource.KIND)).isEmpty();
+  }
+
+  @Test
+  void aLostSnapshotOfADiskDoesNotPreventTheNextOne() {
+    SnapshotId disk = imported("web").snapshots().get(0);
+    String first =
+        cluster
+            .command(ACME, TestImages.snapshotOf(cluster, disk, "first"))
+            .subject()
+            .orElseThrow();
+    cluster.work();
+    Snapshot lost = cluster.state.snapshot(first).orElseThrow().lost();
+    cluster.state.apply(lost.key(), lost);
+
+    assertThat(cluster.command(ACME, TestImages.snapshotOf(cluster, disk, "second")).refusal())
+        .isEmpty();
   }
 }

@@ -73,4 +73,21 @@ class JoinTest {
         root.key(), root.withKeys(List.of(root.accessKeys().get(0).enabled(false))));
     assertThat(join("first")).contains("access key");
   }
+
+  @Test
+  void aTokenEndsWhenItsAccessKeyExpires() {
+    Account root = cluster.state.account(Account.FIRST_ADMINISTRATOR).orElseThrow();
+    var key =
+        new Account.StoredAccessKey(
+            "ak-root",
+            "sealed",
+            true,
+            Optional.empty(),
+            Optional.of(cluster.now.plusSeconds(60)),
+            Optional.empty());
+    cluster.state.apply(root.key(), root.withKeys(List.of(key)));
+    web.pass(Duration.ofMinutes(2));
+
+    assertThat(join("first")).contains("access key");
+  }
 }

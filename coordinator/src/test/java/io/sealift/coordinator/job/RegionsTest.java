@@ -7,9 +7,11 @@ import static io.sealift.coordinator.job.TestCluster.WEST;
 import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.RegionCommand;
 import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.coordinator.rules.RegionRemoval;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.Restore;
@@ -20,6 +22,7 @@ import io.sealift.copy.RegionId;
 import io.sealift.protocol.AgentMessage;
 import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.LinkProbe;
+import io.sealift.protocol.TaskMessage.KeyAction;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -150,5 +153,21 @@ class RegionsTest {
     assertThat(cluster.state.images().in(WEST))
         .singleElement()
         .matches(image -> image.source().orElseThrow().region().equals(SOUTH));
+  }
+
+  @Test
+  void aCopyWithAnUnusableKeyDoesNotSaveASnapshot() {
+    String key = cluster.key(ACME, SOUTH).value();
+    web.copied("web", to(SOUTH, Optional.of(true), Optional.of(key)));
+    cluster.done(
+        ACME,
+        new CatalogCommand.DeleteImage(
+            Optional.empty(), image.imageId().value(), CatalogCommand.Retention.KEEP));
+    assertThat(RegionRemoval.of(cluster.state, NORTH).onlyCopies()).isEmpty();
+
+    cluster.done(ACME, new Command.ChangeKey(key, KeyAction.SCHEDULE_DELETION, Optional.of(7)));
+    cluster.work();
+
+    assertThat(remove(NORTH, false)).contains("only copy of snapshot");
   }
 }

@@ -3,7 +3,6 @@ package io.sealift.coordinator.alibaba.ecs;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.sealift.copy.AccountId;
-import java.nio.ByteBuffer;
 import java.util.UUID;
 
 /**
@@ -17,7 +16,7 @@ final class AccountNumber {
 
   static long of(AccountId account) {
     UUID hash = UUID.nameUUIDFromBytes(account.value().getBytes(UTF_8));
-    long bits = ByteBuffer.allocate(Long.BYTES).putLong(hash.getMostSignificantBits()).getLong(0);
-    return Math.floorMod(bits, SIXTEEN_DIGITS);
+
+    return Math.floorMod(hash.getMostSignificantBits(), SIXTEEN_DIGITS);
   }
 }

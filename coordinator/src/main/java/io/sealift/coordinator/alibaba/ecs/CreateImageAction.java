@@ -120,6 +120,12 @@ record CreateImageAction(EcsServices services) {
       throw new RpcException(
           403, "InvalidSystemSnapshot.Missing", "An image has exactly one system disk.");
     }
+    if (given.text("SnapshotId").filter(id -> !system.contains(id)).isPresent()) {
+      throw new RpcException(
+          400,
+          "InvalidParameter",
+          "SnapshotId must be the system disk of DiskDeviceMapping, or be left out.");
+    }
     system.addAll(data);
     return system;
   }
@@ -147,14 +153,12 @@ record CreateImageAction(EcsServices services) {
     return new Traits(
         given.text("ImageFamily"),
         given.text("Platform"),
-        given.text("Platform").map(platform -> platform.startsWith("Win") ? "windows" : "linux"),
+        Traits.osTypeOf(given.text("Platform")),
         given.oneOf(
             "Architecture",
             new RpcException(
                 400, "InvalidArchitecture.Malformed", "The specified Architecture is not valid."),
-            "i386",
-            "x86_64",
-            "arm64"),
+            Traits.ARCHITECTURES.toArray(String[]::new)),
         given.oneOf(
             "BootMode",
             new RpcException(

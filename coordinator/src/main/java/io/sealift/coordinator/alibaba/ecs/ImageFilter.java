@@ -189,9 +189,7 @@ final class ImageFilter {
         .oneOf(
             "Architecture",
             SnapshotFilter.notFound("InvalidArchitecture"),
-            "i386",
-            "x86_64",
-            "arm64")
+            Traits.ARCHITECTURES.toArray(String[]::new))
         .ifPresent(
             wanted -> trait(traits -> traits.architecture().orElse("x86_64").equals(wanted)));
     given

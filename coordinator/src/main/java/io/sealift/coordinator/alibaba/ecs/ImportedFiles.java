@@ -2,6 +2,7 @@ package io.sealift.coordinator.alibaba.ecs;
 
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
+import io.sealift.coordinator.rules.ExportRules;
 import io.sealift.coordinator.state.ImageProfile.Traits;
 import io.sealift.copy.AccountId;
 import io.sealift.protocol.BucketFile;
@@ -14,15 +15,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /**
  * Parses the file parameters of {@code ImportImage} and {@code ExportImage}, and creates errors
  * about files.
  */
 final class ImportedFiles {
-  private static final Pattern BUCKET = Pattern.compile("[a-z0-9][a-z0-9-]{1,61}[a-z0-9]");
-  private static final Set<String> FORMATS = Set.of("raw", "vhd", "qcow2", "vmdk");
   private static final Map<String, String> SUFFIXES =
       Map.of("raw", "raw", "img", "raw", "vhd", "vhd", "qcow2", "qcow2", "vmdk", "vmdk");
   private static final long GIBIBYTE = 1L << 30;
@@ -43,7 +41,7 @@ final class ImportedFiles {
           mapping.text("OSSBucket").orElseThrow(() -> RpcException.missing(prefix + "OSSBucket"));
       String object =
           mapping.text("OSSObject").orElseThrow(() -> RpcException.missing(prefix + "OSSObject"));
-      if (!BUCKET.matcher(bucket).matches()) {
+      if (!ExportRules.BUCKET.matcher(bucket).matches()) {
         throw malformed("InvalidOSSBucket.Malformed", "OSSBucket");
       }
       if (!isPlain(object)) {
@@ -68,7 +66,7 @@ final class ImportedFiles {
   private static String format(RpcParameters mapping, String object) {
     Optional<String> named = mapping.text("Format").map(text -> text.toLowerCase(Locale.ROOT));
     if (named.isPresent()) {
-      if (!FORMATS.contains(named.get())) {
+      if (!ExportRules.FORMATS.contains(named.get())) {
         throw malformed("InvalidImageFormat.Malformed", "Format");
       }
       return named.get();

@@ -27,10 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/**
- * {@code DescribeSnapshots}, {@code CreateSnapshot}, {@code CopySnapshot} and {@code
- * DeleteSnapshot}.
- */
+/** Lists, creates, copies, changes and deletes snapshots. */
 record SnapshotActions(EcsServices services) {
 
   static boolean isEncrypted(Snapshot snapshot) {

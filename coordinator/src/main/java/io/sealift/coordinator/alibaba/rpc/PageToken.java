@@ -23,7 +23,9 @@ public record PageToken(Instant at, String id) implements Comparable<PageToken> 
   private static final Comparator<PageToken> ORDER =
       Comparator.comparing(PageToken::at).reversed().thenComparing(PageToken::id);
   private static final int SUM_DIGITS = 16;
-  private static final int MAX_TOKEN = 512;
+
+  // An id may contain the key of a tag: 128 characters of three bytes each.
+  private static final int MAX_TOKEN = 1024;
 
   @Override
   public int compareTo(PageToken other) {

@@ -138,7 +138,9 @@ public final class RpcParameters {
       return List.of();
     }
     try {
-      return List.of(StrictJson.mapper().readValue(text.get(), String[].class));
+      return List.of(
+          Optional.ofNullable(StrictJson.mapper().readValue(text.get(), String[].class))
+              .orElseThrow(() -> otherwise));
     } catch (JsonProcessingException e) {
       throw otherwise;
     }

@@ -23,16 +23,8 @@ public record AgentFiles(AgentCalls calls)
   public CompletionStage<FileInspection.Result> ask(
       RegionId region, FileInspection wanted, TraceParent trace) {
     return calls
-        .post(region, trace, INSPECTIONS, json(wanted))
+        .post(region, trace, INSPECTIONS, AgentCalls.json(wanted))
         .thenApply(response -> result(region, response));
-  }
-
-  private static byte[] json(FileInspection wanted) {
-    try {
-      return StrictJson.mapper().writeValueAsBytes(wanted);
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException("cannot write an inspection as JSON", e);
-    }
   }
 
   private static FileInspection.Result result(RegionId region, HttpResponse<String> response) {

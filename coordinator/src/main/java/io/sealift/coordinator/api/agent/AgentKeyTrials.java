@@ -26,7 +26,7 @@ public record AgentKeyTrials(AgentCalls calls)
   public CompletionStage<Optional<FailureCode>> ask(
       RegionId region, KeyUse.Try trial, TraceParent trace) {
     return calls
-        .post(region, trace, KEY_TRIALS, AgentKeyUses.json(trial))
+        .post(region, trace, KEY_TRIALS, AgentCalls.json(trial))
         .handle(
             (response, problem) ->
                 response == null ? Optional.of(FailureCode.NO_AGENT) : reason(response));

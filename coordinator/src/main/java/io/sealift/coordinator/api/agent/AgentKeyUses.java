@@ -27,16 +27,8 @@ public record AgentKeyUses(AgentCalls calls) implements AgentCall<KeyUse, KeyUse
   @Override
   public CompletionStage<KeyUse.Done> ask(RegionId region, KeyUse use, TraceParent trace) {
     return calls
-        .post(region, trace, KEY_USES, json(use))
+        .post(region, trace, KEY_USES, AgentCalls.json(use))
         .thenApply(response -> done(region, response));
-  }
-
-  static byte[] json(KeyUse use) {
-    try {
-      return StrictJson.mapper().writerFor(KeyUse.class).writeValueAsBytes(use);
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException("cannot write a key use as JSON", e);
-    }
   }
 
   private static KeyUse.Done done(RegionId region, HttpResponse<String> response) {

@@ -83,7 +83,8 @@ public final class AgentUploads {
     return withPlace(
             account,
             segment,
-            agent -> calls.post(agent, trace, segment.path(), PATIENCE, ticket, json(start)))
+            agent ->
+                calls.post(agent, trace, segment.path(), PATIENCE, ticket, AgentCalls.json(start)))
         .thenApply(AgentUploads::ready);
   }
 
@@ -115,20 +116,12 @@ public final class AgentUploads {
         .whenComplete((answer, problem) -> places.free(account));
   }
 
-  private static byte[] json(Object body) {
-    try {
-      return StrictJson.mapper().writeValueAsBytes(body);
-    } catch (IOException e) {
-      throw new IllegalStateException("cannot write a request as JSON", e);
-    }
-  }
-
   private static SegmentTransfer.Ready ready(HttpResponse<String> answer) {
     if (answer.statusCode() != OK) {
       throw refused(answer.statusCode(), answer.body());
     }
     try {
-      return StrictJson.mapper().readValue(answer.body(), SegmentTransfer.Ready.class);
+      return StrictJson.lenient(SegmentTransfer.Ready.class).readValue(answer.body());
     } catch (IOException e) {
       throw RefusedException.unavailable("agent", "its answer is malformed");
     }

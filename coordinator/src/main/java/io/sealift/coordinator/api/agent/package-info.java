@@ -1,4 +1,7 @@
-/** Short questions to a region's agents: about keys, and about files in the exchange directory. */
+/**
+ * Calls to a region's agents: for keys, for files in the exchange directory, and for the console's
+ * uploads.
+ */
 @NullMarked
 package io.sealift.coordinator.api.agent;
 

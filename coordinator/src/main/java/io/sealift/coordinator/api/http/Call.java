@@ -45,7 +45,7 @@ public record Call(
     return exchange.trace();
   }
 
-  /** False for a key with a scope, whatever its account's role is. */
+  /** False for a key with a scope, even in an administrator's account. */
   public boolean isAdministrator() {
     return identity.role() == Role.ADMINISTRATOR;
   }

@@ -33,7 +33,7 @@ public record HealthResource(Supplier<Optional<String>> whyNotReady) {
         .get()
         .ifPresent(
             reason -> {
-              throw RefusedException.unavailable("coordinator", "" + reason);
+              throw RefusedException.unavailable("coordinator", reason);
             });
     return Response.ok(new StatusJson("ready"));
   }

@@ -38,11 +38,11 @@ public record RegionsResource(
   private Response listRegions(Call call) {
     Instant now = clock.instant();
     Predicate<AccountId> counted = counted(call.identity());
-    boolean isAdministrator =
-        call.identity().role() == Role.ADMINISTRATOR && call.identity().scope().isEmpty();
+
     return Response.ok(
         new RegionsJson(
-            view.read(state -> regions.regions(state, counted, isAdministrator, now)), maxTargets));
+            view.read(state -> regions.regions(state, counted, call.isAdministrator(), now)),
+            maxTargets));
   }
 
   // Only administrators see how much other accounts copy. Damaged images may be outside a scope.
