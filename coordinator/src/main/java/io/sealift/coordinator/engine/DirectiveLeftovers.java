@@ -42,8 +42,10 @@ final class DirectiveLeftovers implements RecordHandler {
 
   @Override
   public void readingFrom(Map<TopicPartition, Long> ends) {
-    age.readingFrom(ends);
-  }
+    age.readingFrom(ends); }
+
+@Override
+public void recordsLost(String topic) { age.recreated(topic); }
 
   @Override
   public synchronized void handle(ConsumerRecord<String, byte[]> record) {

@@ -34,7 +34,7 @@ public final class LocalKms implements Kms {
   private static final int DEFAULT_DELETION_DAYS = 30;
   private static final int MIN_DELETION_DAYS = 7;
   private static final int MAX_DELETION_DAYS = 366;
-  private static final int MAX_DESCRIPTION_CHARACTERS = 8192;
+  
 
   private final RegionId region;
   private final RegionKeyRing keyRing;
@@ -196,7 +196,7 @@ public final class LocalKms implements Kms {
   }
 
   private static void requireDescription(String description) {
-    if (description.length() > MAX_DESCRIPTION_CHARACTERS) {
+    if (description.length() > KeyDescription.MAX_DESCRIPTION) {
       throw new IllegalArgumentException("key description must have at most 8192 characters");
     }
   }
