@@ -1,4 +1,4 @@
-# A Sealift cluster of three regions on one machine: docker compose up -d --wait
+# A Sealift cluster of three regions on one machine: ./sealift compose up
 name: sealift
 
 x-common: &common
@@ -431,7 +431,7 @@ services:
       retries: 6
       start_period: 60s
 
-  # The command line: docker compose run --rm sealift image list. It runs as the owner of ./files.
+  # The command line: ./sealift compose image list. It runs as the owner of ./files.
   sealift:
     <<: *common
     image: sealift/coordinator:0.1.0

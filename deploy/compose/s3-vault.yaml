@@ -1,5 +1,5 @@
 # For trials: puts region west of a new cluster on an S3 server, with its keys under Vault. Its agents share no store.
-#   export COMPOSE_FILE=compose.yaml:s3-vault.yaml
+#   ./sealift compose up --s3-vault
 # Both servers have no TLS, and Vault's unseal key is in its volume. Use your own servers for real images.
 
 x-server: &server

@@ -107,11 +107,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.testcontainers</groupId>
-      <artifactId>testcontainers</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>com.deque.html.axe-core</groupId>
       <artifactId>dequeutilites</artifactId>
       <scope>test</scope>
@@ -216,11 +211,6 @@
               <skip>${containers.skip}</skip>
               <forkCount>1</forkCount>
               <groups>containers</groups>
-              <environmentVariables>
-                <!-- No image of Testcontainers' own: the tests remove what they start. -->
-                <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
-                <TESTCONTAINERS_HOST_OVERRIDE>localhost</TESTCONTAINERS_HOST_OVERRIDE>
-              </environmentVariables>
             </configuration>
           </execution>
         </executions>

@@ -17,11 +17,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.awaitility.Awaitility;
-import org.testcontainers.containers.ComposeContainer;
 
 /**
  * The cluster of {@code deploy/compose/compose.yaml}, under a name, on ports and in volumes of its
- * own, started and removed by Testcontainers; whatever else is done to it is done by {@link
+ * own, started and removed by {@code deploy/compose/cluster}; whatever else is done to it is done by {@link
  * Docker}, as an operator does it. What its containers say is left in {@code target/compose.log}.
  */
 final class ComposeCluster implements AutoCloseable {
@@ -36,14 +35,11 @@ final class ComposeCluster implements AutoCloseable {
 
   private static final String QUICK = String.join(" ", QuickStart.options());
 
-  private static final String NAME = "sealift-test-" + ProcessHandle.current().pid() + "-";
-  private static final String PROJECT = "{{.Label \"com.docker.compose.project\"}}";
 
   private final Path files;
   private final Path client;
   private final Docker docker;
-  private final ComposeContainer containers;
-  private String project = "";
+  private final String project = "sealift-test-" + ProcessHandle.current().pid();
   private final Map<String, URI> endpoints = new HashMap<>();
 
   private ComposeCluster() {
@@ -60,8 +56,7 @@ final class ComposeCluster implements AutoCloseable {
                 absolute(files),
                 "SEALIFT_CLIENT",
                 absolute(client),
-                "SEALIFT_USER",
-                owner(files),
+                "SEALIFT_USER", owner(files), "COMPOSE_PROJECT_NAME", project, "COMPOSE_FILE", absolute(FILE),
                 "SEALIFT_JVM_OPTIONS",
                 QUICK,
                 "SEALIFT_PORT_1",
@@ -72,8 +67,7 @@ final class ComposeCluster implements AutoCloseable {
                 "0",
                 "SEALIFT_GRAFANA_PORT",
                 "0"));
-    this.containers =
-        new ComposeContainer(NAME, FILE.toFile()).withPull(false).withEnv(docker.environment());
+    
   }
 
   /** Builds the images, starts everything, and returns when every health check is content. */
@@ -81,17 +75,10 @@ final class ComposeCluster implements AutoCloseable {
     ComposeCluster cluster = new ComposeCluster();
     boolean started = false;
     try {
-      // Not by "up --build", which builds an image for each service: what has the same name has
-      // another id then, and the next "up" puts everything anew.
-      cluster.docker.call("compose", "--file", FILE.toString(), "build");
-      cluster.containers.start();
-      cluster.project =
-          cluster.docker.call("ps", "--filter", "name=" + NAME, "--last", "1", "--format", PROJECT);
-      cluster.containers().forEach(cluster::awaitHealth);
-      cluster.learnPorts();
-      write(cluster.client.resolve(ClientSettings.FILE), cluster.administrator());
-      cluster.learnAuthorities();
-      started = true;
+      String printed = cluster.script("cluster", "up");
+cluster.learnPorts();
+assertThat(printed).contains(cluster.endpoints.get("coordinator-1") + "/console/", cluster.published("http", "grafana", 3000).toString());
+started = true;
       return cluster;
     } finally {
       if (!started) {
@@ -116,7 +103,7 @@ final class ComposeCluster implements AutoCloseable {
 
   /** Everything as the file says it, and well; what runs so already is left alone. */
   void up() {
-    compose("up", "--detach", "--wait", "--wait-timeout", "300", "--remove-orphans");
+    script("cluster", "up", "--no-build", "--remove-orphans");
     learnPorts();
   }
 
@@ -194,7 +181,7 @@ final class ComposeCluster implements AutoCloseable {
 
   private List<String> line(String... arguments) {
     List<String> line =
-        new ArrayList<>(List.of("compose", "--project-name", project, "--file", FILE.toString()));
+        new ArrayList<>(List.of("compose"));
     line.addAll(List.of(arguments));
     return line;
   }
@@ -279,32 +266,36 @@ final class ComposeCluster implements AutoCloseable {
     learnAuthorities();
   }
 
-  /**
-   * Runs shell commands, which must end well, in a directory that stands for {@code
-   * deploy/compose}. They reach this cluster, but get no settings for the command line's container.
-   */
-  Docker.Ended shell(Path directory, String commands) throws IOException {
-    Files.copy(FILE, directory.resolve(FILE.getFileName()), StandardCopyOption.REPLACE_EXISTING);
-    Docker.Ended ended =
-        new Docker(Map.of("COMPOSE_PROJECT_NAME", project))
-            .execute(List.of("bash", "-euxc", "cd \"$0\"\n" + commands, absolute(directory)));
-    if (ended.exitCode() != 0) {
-      throw new AssertionError(ended.out() + ended.err());
-    }
-    return ended;
-  }
+  /** Runs shell commands, which must end well, in a directory that stands for the repository. Its {@code ./sealift compose} reaches this cluster, with the directories {@code files} and {@code client}. */
+Docker.Ended shell(Path directory, String commands) {
+String setUp = """
+    cd "$0"
+    if [ ! -e sealift ]; then
+      mkdir deploy files && ln -s .. deploy/compose && ln -s "$1" . && cp -r "$SEALIFT_CLIENT" client
+    fi
+    unset SEALIFT_USER
+    export SEALIFT_FILES=$PWD/files SEALIFT_CLIENT=$PWD/client
+    """;
+return succeed(List.of("bash", "-euxc", setUp + commands, absolute(directory), absolute(Path.of("../../sealift"))));
+}
 
-  /** Puts new containers in the place of a service's, as an operator does it. */
-  void replace(String service) {
-    Map<String, String> environment = new HashMap<>(docker.environment());
-    environment.put("COMPOSE_PROJECT_NAME", project);
-    Docker.Ended ended =
-        new Docker(environment)
-            .execute(List.of(FILE.resolveSibling("replace").toString(), service));
-    if (ended.exitCode() != 0) {
-      throw new AssertionError("%s is not replaced: %s".formatted(service, ended.err()));
-    }
-    // Its published port is another one.
+/** Returns the output of a script in {@code deploy/compose}, which must end well. */
+private String script(String name, String... arguments) {
+List<String> line = new ArrayList<>(List.of(absolute(FILE.resolveSibling(name))));
+line.addAll(List.of(arguments));
+return succeed(line).out();
+}
+
+private Docker.Ended succeed(List<String> line) {
+Docker.Ended ended = docker.execute(line);
+assertThat(ended.exitCode()).as("%s: %s%s", line, ended.out(), ended.err()).isZero();
+return ended;
+}
+
+/** Puts new containers in the place of a service's, as an operator does it. */
+void replace(String service) {
+script("replace", service);
+// Its published port is another one.
     up();
   }
 
@@ -336,10 +327,7 @@ final class ComposeCluster implements AutoCloseable {
 
   @Override
   public void close() {
-    if (!project.isEmpty()) {
-      write(LOG, docker.run(line("logs", "--no-color", "--timestamps")).out());
-      compose("kill");
-    }
-    containers.stop();
-  }
+    write(LOG, docker.run(line("logs", "--no-color", "--timestamps")).out());
+script("cluster", "down", "--volumes", "--remove-orphans", "--timeout=0");
+}
 }

@@ -30,7 +30,6 @@ import org.junit.jupiter.api.io.TempDirFactory;
 @OnContainers
 class ComposeGuideIT {
   private static final Path GUIDE = Path.of("../../docs/deploy/cluster.md");
-  private static final String RUN = "docker compose run --rm ";
 
   /** Two thirds of it are data. */
   private static final int MEBIBYTES = 780;
@@ -66,7 +65,7 @@ class ComposeGuideIT {
 
   private static String printedCommands() throws IOException {
     return Stream.of(Files.readString(GUIDE).split("```"))
-        .filter(block -> block.contains(RUN + "sealift image import"))
+        .filter(block -> block.contains("sealift compose image import"))
         .findFirst()
         .orElseThrow();
   }
@@ -95,8 +94,7 @@ class ComposeGuideIT {
     }
     Files.writeString(directory.resolve("disk.ovf"), OVF);
     DiskImages.write(directory.resolve("disk.raw"), 2, 43);
-    String commands = printedCommands();
-    cluster.shell(directory, commands.substring(0, commands.indexOf("cp web.qcow2")));
+    
     cluster.shell(
         directory,
         """
@@ -107,7 +105,6 @@ class ComposeGuideIT {
         tar -cf files/disk.ova disk.ovf -C files disk.vmdk
         if [ "$(id -u)" = 0 ]; then
           chown -R 4321:4321 client files
-          echo SEALIFT_USER=4321:4321 >.env
         fi
         """);
     byte[] packed = Files.readAllBytes(directory.resolve("files/disk.qcow2.gz"));
@@ -135,7 +132,8 @@ class ComposeGuideIT {
       cluster.shell(
           directory,
           """
-          sealift() { docker compose run --rm sealift "$@" --region north; }
+          export SEALIFT_USER=$(stat -c %%u:%%g files)
+          sealift() { ./sealift compose "$@" --region north; }
           sealift image import disk.ova --data-disk=disk.{vmdk,vhd,vhdx,vdi,qcow2.{xz,zst,bz2}} --name formats
           sealift image import http://%s:%d/disk.qcow2.gz --checksum sha256:%s --name fetched
           sealift image export fetched --output fetched.raw

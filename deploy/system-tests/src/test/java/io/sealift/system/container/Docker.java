@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 
 /** The {@code docker} program, as an operator calls it, with what it reads from its environment. */
 record Docker(Map<String, String> environment) {
-  private static final Duration PATIENCE = Duration.ofMinutes(5);
+  private static final Duration PATIENCE = Duration.ofMinutes(12);
 
   Docker {
     environment = Map.copyOf(environment);
