@@ -101,7 +101,11 @@ public sealed interface CatalogCommand extends Command {
   record DeleteAlias(String region, String alias) implements CatalogCommand {}
 
   /** Turns the protection of a key against deletion on or off. Outcome: the key's id. */
-  record ProtectKey(String keyId, boolean deletionProtected) implements CatalogCommand {}
+  record ProtectKey(String keyId, boolean deletionProtected, Optional<String> description)
+      implements CatalogCommand {}
+
+  /** Remembers how a client wrote a key's rotation interval. Outcome: the key's id. */
+  record KeepIntervalText(String keyId, String text) implements CatalogCommand {}
 
   /** What happens to the snapshots of a deleted image. */
   enum Retention {

@@ -14,13 +14,15 @@ public sealed interface StackCommand extends Command {
    * Changes the timeout and the rollback of a stack. Outcome: the stack's id.
    *
    * @param parameters the template's parameters that the request names; they cannot change
+   * @param template replaces the body of its template
    */
   record UpdateStack(
       String region,
       String stackId,
       Optional<Integer> timeoutMinutes,
       Optional<OnFailure> onFailure,
-      Map<String, String> parameters)
+      Map<String, String> parameters,
+      Optional<String> template)
       implements StackCommand {
     public UpdateStack {
       parameters = Map.copyOf(parameters);
@@ -50,6 +52,7 @@ public sealed interface StackCommand extends Command {
    * @param resourceGroup the resource group of the stack itself
    * @param timeoutMinutes copies that are unfinished after this time are cancelled
    * @param parameters the template's parameters, as the client sent them
+   * @param template the body of its template, if the client sent one
    */
   @JsonInclude(JsonInclude.Include.NON_ABSENT)
   record StackRequest(
@@ -59,7 +62,8 @@ public sealed interface StackCommand extends Command {
       Optional<String> resourceGroup,
       Optional<Integer> timeoutMinutes,
       OnFailure onFailure,
-      Map<String, String> parameters) {
+      Map<String, String> parameters,
+      Optional<String> template) {
     public StackRequest {
       tags = Map.copyOf(tags);
       parameters = Map.copyOf(parameters);

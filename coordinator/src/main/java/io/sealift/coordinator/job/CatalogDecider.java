@@ -78,6 +78,8 @@ record CatalogDecider(
       return KeyRules.delete(state(), state().regions(), account, delete);
     } else if (command instanceof CatalogCommand.ProtectKey protect) {
       return KeyRules.protect(state(), account, protect);
+    } else if (command instanceof CatalogCommand.KeepIntervalText keep) {
+      return KeyRules.keepIntervalText(state(), account, keep);
     }
     throw new IllegalStateException("no such command: " + command.getClass().getSimpleName());
   }

@@ -66,7 +66,8 @@ record StackDecider(Changes changes, Policy policy, JobFactory jobs, TargetLifec
                 : Optional.empty(),
             now,
             request.parameters(),
-            Optional.empty());
+            Optional.empty(),
+            request.template());
     changes.put(stack);
     return stack.stackId();
   }
@@ -91,7 +92,11 @@ record StackDecider(Changes changes, Policy policy, JobFactory jobs, TargetLifec
                         : Optional.<Rollback>empty())
             .orElse(stack.rollback());
     changes.put(
-        stack.updated(update.timeoutMinutes().or(stack::timeoutMinutes), rollback, changes.time()));
+        stack.updated(
+            update.timeoutMinutes().or(stack::timeoutMinutes),
+            rollback,
+            update.template(),
+            changes.time()));
     return stack.stackId();
   }
 

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.rules;
 
+import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.CatalogCommand.DeleteAlias;
 import io.sealift.coordinator.command.CatalogCommand.Existing;
 import io.sealift.coordinator.command.CatalogCommand.ProtectKey;
@@ -104,10 +105,8 @@ public final class KeyRules {
   }
 
   public static CatalogChange protect(ClusterState state, AccountId account, ProtectKey request) {
-    KeyDescription key =
-        new AccountResources(state, account)
-            .key(request.keyId())
-            .orElseThrow(() -> AccountResources.noKey("keyId", request.keyId()));
+    request.description().ifPresent(text -> FieldRules.requirePrintable("description", text));
+    KeyDescription key = owned(state, account, request.keyId());
     if (key.state() == KeyState.PENDING_DELETION) {
       throw new RefusedException(Reason.KEY_PENDING_DELETION, "keyId");
     }
@@ -115,7 +114,21 @@ public final class KeyRules {
     requireUnchanging(state, key.keyId());
     KeyProfile old = KeyProfile.of(state, key.keyId());
     return CatalogChange.of(
-        request.keyId(), new KeyProfile(key.keyId(), old.tags(), request.deletionProtected()));
+        request.keyId(), old.withProtection(request.deletionProtected(), request.description()));
+  }
+
+  /** Saves the text of a rotation interval. Refuses keys of other accounts. */
+  public static CatalogChange keepIntervalText(
+      ClusterState state, AccountId account, CatalogCommand.KeepIntervalText request) {
+    KeyId keyId = owned(state, account, request.keyId()).keyId();
+    return CatalogChange.of(
+        request.keyId(), KeyProfile.of(state, keyId).withIntervalText(request.text()));
+  }
+
+  private static KeyDescription owned(ClusterState state, AccountId account, String keyId) {
+    return new AccountResources(state, account)
+        .key(keyId)
+        .orElseThrow(() -> AccountResources.noKey("keyId", keyId));
   }
 
   /**

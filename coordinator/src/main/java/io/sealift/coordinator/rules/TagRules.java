@@ -54,7 +54,7 @@ public final class TagRules {
           throw AccountResources.noKey("keyId", id);
         }
         KeyProfile old = KeyProfile.of(own.state(), new KeyId(id));
-        yield new KeyProfile(old.keyId(), tags(old.tags(), request), old.deletionProtected());
+        yield old.tagged(tags(old.tags(), request));
       }
       case STACK -> {
         Stack stack = StackRules.stack(own.state(), own.account(), Optional.empty(), id);

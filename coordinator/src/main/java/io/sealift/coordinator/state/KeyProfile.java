@@ -2,13 +2,22 @@ package io.sealift.coordinator.state;
 
 import io.sealift.copy.KeyId;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Attributes of a customer key that its region does not need.
  *
  * @param deletionProtected whether the key must not be scheduled for deletion
+ * @param protectionDescription the owner's note on that protection
+ * @param intervalText the rotation interval as a client wrote it, such as {@code 365d}. It is
+ *     outdated if the key has another interval now
  */
-public record KeyProfile(KeyId keyId, Map<String, String> tags, boolean deletionProtected)
+public record KeyProfile(
+    KeyId keyId,
+    Map<String, String> tags,
+    boolean deletionProtected,
+    Optional<String> protectionDescription,
+    Optional<String> intervalText)
     implements Entity {
   public static final String KIND = "key-profile/";
 
@@ -20,7 +29,20 @@ public record KeyProfile(KeyId keyId, Map<String, String> tags, boolean deletion
   public static KeyProfile of(ClusterState state, KeyId keyId) {
     return state
         .find(KeyProfile.class, KIND + keyId)
-        .orElseGet(() -> new KeyProfile(keyId, Map.of(), false));
+        .orElseGet(
+            () -> new KeyProfile(keyId, Map.of(), false, Optional.empty(), Optional.empty()));
+  }
+
+  public KeyProfile tagged(Map<String, String> others) {
+    return new KeyProfile(keyId, others, deletionProtected, protectionDescription, intervalText);
+  }
+
+  public KeyProfile withProtection(boolean isProtected, Optional<String> description) {
+    return new KeyProfile(keyId, tags, isProtected, description, intervalText);
+  }
+
+  public KeyProfile withIntervalText(String text) {
+    return new KeyProfile(keyId, tags, deletionProtected, protectionDescription, Optional.of(text));
   }
 
   @Override

@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param rollback set if all copies are deleted when one of them fails
  * @param parameters the template's parameters, as the client sent them
  * @param change the last change by its owner, if there was one
+ * @param template the body of its template, if the client sent one
  */
 public record Stack(
     String stackId,
@@ -32,7 +33,8 @@ public record Stack(
     Optional<Rollback> rollback,
     Instant createdAt,
     Map<String, String> parameters,
-    Optional<Change> change)
+    Optional<Change> change,
+    Optional<String> template)
     implements Entity {
   public static final String KIND = "stack/";
 
@@ -69,26 +71,28 @@ public record Stack(
   }
 
   public Stack rolledBack() {
-    return with(tags, timeoutMinutes, Optional.of(Rollback.DONE), change);
+    return with(tags, timeoutMinutes, Optional.of(Rollback.DONE), change, template);
   }
 
   public Stack tagged(Map<String, String> others) {
-    return with(others, timeoutMinutes, rollback, change);
+    return with(others, timeoutMinutes, rollback, change, template);
   }
 
   public Stack deleted(Instant at) {
-    return with(tags, timeoutMinutes, rollback, Optional.of(new Change(Act.DELETED, at)));
+    return with(tags, timeoutMinutes, rollback, Optional.of(new Change(Act.DELETED, at)), template);
   }
 
-  public Stack updated(Optional<Integer> minutes, Optional<Rollback> other, Instant at) {
-    return with(tags, minutes, other, Optional.of(new Change(Act.UPDATED, at)));
+  public Stack updated(
+      Optional<Integer> minutes, Optional<Rollback> other, Optional<String> body, Instant at) {
+    return with(tags, minutes, other, Optional.of(new Change(Act.UPDATED, at)), body);
   }
 
   private Stack with(
       Map<String, String> newTags,
       Optional<Integer> newTimeout,
       Optional<Rollback> newRollback,
-      Optional<Change> newChange) {
+      Optional<Change> newChange,
+      Optional<String> newTemplate) {
     return new Stack(
         stackId,
         account,
@@ -101,7 +105,8 @@ public record Stack(
         newRollback,
         createdAt,
         parameters,
-        newChange);
+        newChange,
+        newTemplate);
   }
 
   @Override

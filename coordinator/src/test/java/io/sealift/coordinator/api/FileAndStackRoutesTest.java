@@ -244,7 +244,8 @@ final class FileAndStackRoutesTest {
         Optional.of("rg-1"),
         Optional.empty(),
         OnFailure.KEEP,
-        PARAMETERS);
+        PARAMETERS,
+        Optional.of(COPIES));
   }
 
   @ParameterizedTest
@@ -319,6 +320,7 @@ final class FileAndStackRoutesTest {
             Optional.empty(),
             api.now,
             Map.of(),
+            Optional.empty(),
             Optional.empty()));
 
     Reply shown = rpc.ros("GetStack", "RegionId", "east", "StackId", "stack-1");

@@ -129,6 +129,7 @@ final class GoodRequests {
             Optional.empty(),
             NOW,
             Map.of(),
+            Optional.empty(),
             Optional.empty()));
   }
 
@@ -230,7 +231,7 @@ final class GoodRequests {
       case "Encrypt" -> "RegionId=east&KeyId=key-1&Plaintext=AAAA";
       case "Decrypt" -> "RegionId=east&CiphertextBlob=" + BLOB;
       case "ReEncrypt" -> "RegionId=east&DestinationKeyId=key-1&CiphertextBlob=" + BLOB;
-      case "GetStack", "GetStackPolicy", "ListStackResources", "DeleteStack" ->
+      case "GetStack", "GetStackPolicy", "GetTemplate", "ListStackResources", "DeleteStack" ->
           "RegionId=east&StackId=stack-1";
       case "UpdateStack" -> "RegionId=east&StackId=stack-1&TemplateId=copy-images";
       case "ListStacks" -> "RegionId=east";

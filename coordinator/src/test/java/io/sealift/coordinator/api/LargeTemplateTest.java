@@ -28,9 +28,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A stack's template is the one thing that makes a body long. */
 final class LargeTemplateTest {
-  private static final int LIMIT = 524_288;
+  private static final int LIMIT = 32_768;
   private static final int ENCODED_LIMIT = 3 * LIMIT + (64 << 10);
-  private static final String COPIES = "{\"Type\":\"ALIYUN::ECS::CopyImage\",\"Note\":\"%s\"}";
+  private static final String COPIES =
+      "{\"Resources\":{\"C\":{\"Type\":\"ALIYUN::ECS::CopyImage\"}},\"Description\":\"%s\"}";
   private static final Map<String, String> FORM =
       Map.of("content-type", "application/x-www-form-urlencoded");
 
@@ -132,7 +133,7 @@ final class LargeTemplateTest {
     Reply reply = olderClient("CreateStack", template(LIMIT + 1, filling));
 
     RpcClient.assertRefused(reply, 400, "StackValidationFailed");
-    assertThat(reply.text()).contains("TemplateBody: must have at most 524288 bytes");
+    assertThat(reply.text()).contains("TemplateBody: must have at most 32768 bytes");
     assertThat(api.engine.sent()).isEmpty();
   }
 
@@ -172,7 +173,7 @@ final class LargeTemplateTest {
   /** Nobody has signed them yet, and each may take a great deal of memory. */
   @Test
   void fewLongBodiesAreReadAtATime() throws Exception {
-    String begun = HEAD + "Content-Length: 1000000\r\n\r\n" + "x".repeat(70_000);
+    String begun = HEAD + "Content-Length: 150000\r\n\r\n" + "x".repeat(70_000);
     List<Socket> open = new ArrayList<>();
     try {
       for (int i = 0; i < 16; i++) {
@@ -193,7 +194,7 @@ final class LargeTemplateTest {
 
   /** What has just been sent or closed is not at once seen by the server. */
   private Reply untilStatus(int status) throws Exception {
-    String template = template(100_000, "x");
+    String template = template(LIMIT, "<");
     Reply reply = olderClient("CreateStack", template);
     for (int i = 0; i < 1_000 && reply.status() != status; i++) {
       reply = olderClient("CreateStack", template);

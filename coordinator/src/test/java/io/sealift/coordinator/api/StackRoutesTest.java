@@ -50,6 +50,7 @@ final class StackRoutesTest {
             rollback.length == 0 ? Optional.empty() : Optional.of(rollback[0]),
             api.now,
             Map.of(),
+            Optional.empty(),
             Optional.empty()));
   }
 

@@ -163,7 +163,9 @@ final class TestEntities {
             Map.of("team", "web"),
             Optional.of(30)));
     all.put("key-alias", new KeyAlias(SOUTH, ACCOUNT, "alias/backups", KEY));
-    all.put("key-profile", new KeyProfile(KEY, Map.of("team", "web"), true));
+    all.put(
+        "key-profile",
+        new KeyProfile(KEY, Map.of("team", "web"), true, Optional.empty(), Optional.empty()));
     all.put(
         "import-source",
         new ImportSource(
@@ -193,6 +195,7 @@ final class TestEntities {
             Optional.empty(),
             AT,
             Map.of(),
+            Optional.empty(),
             Optional.empty()));
     all.put(
         "stack-rolled-back",
@@ -208,6 +211,7 @@ final class TestEntities {
             Optional.of(Stack.Rollback.DONE),
             AT,
             Map.of(),
+            Optional.empty(),
             Optional.empty()));
   }
 

@@ -116,7 +116,8 @@ class ArchiveTest {
                         Optional.empty(),
                         Optional.empty(),
                         OnFailure.ROLL_BACK,
-                        Map.of())))
+                        Map.of(),
+                        Optional.empty())))
             .subject()
             .orElseThrow();
     cluster.work();

@@ -145,7 +145,8 @@ class DecisionCostTest {
                   Optional.empty(),
                   Optional.of(600),
                   OnFailure.ROLL_BACK,
-                  Map.of())));
+                  Map.of(),
+                  Optional.empty())));
       cluster.perform(cluster.take(TaskMessage.PrepareTarget.class));
       cluster.take(TaskMessage.CopySegment.class);
     }

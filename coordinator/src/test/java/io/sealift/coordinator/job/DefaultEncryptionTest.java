@@ -78,7 +78,8 @@ class DefaultEncryptionTest {
             Optional.empty(),
             Optional.empty(),
             OnFailure.KEEP,
-            Map.of()));
+            Map.of(),
+            Optional.empty()));
   }
 
   private void refused(Command command) {

@@ -56,7 +56,14 @@ class IndexOrderTest {
     var copy = copy(name, TestImages.twin(cluster, image), to(SOUTH));
     var request =
         new StackRequest(
-            name, copy, Map.of(), Optional.empty(), timeoutMinutes, OnFailure.ROLL_BACK, Map.of());
+            name,
+            copy,
+            Map.of(),
+            Optional.empty(),
+            timeoutMinutes,
+            OnFailure.ROLL_BACK,
+            Map.of(),
+            Optional.empty());
     String id = cluster.command(ACME, new CreateStack(request)).subject().orElseThrow();
     return cluster.state.find(Stack.class, Stack.KIND + id).orElseThrow();
   }

@@ -88,12 +88,12 @@ class KeyReportTest {
   @Test
   void aKeyIsEitherProtectedOrScheduledForDeletion() {
     String key = cluster.key(ACME, SOUTH).value();
-    ProtectKey protect = new ProtectKey(key, true);
+    ProtectKey protect = new ProtectKey(key, true, Optional.empty());
     Command deletion = new Command.ChangeKey(key, KeyAction.SCHEDULE_DELETION, Optional.of(7));
     cluster.done(ACME, protect);
     assertThat(cluster.refusal(ACME, deletion)).contains("is protected against deletion");
 
-    cluster.done(ACME, new ProtectKey(key, false));
+    cluster.done(ACME, new ProtectKey(key, false, Optional.empty()));
     cluster.done(ACME, deletion);
 
     assertThat(cluster.refusal(ACME, protect)).endsWith("is still running");

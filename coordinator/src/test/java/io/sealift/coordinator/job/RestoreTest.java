@@ -237,7 +237,8 @@ class RestoreTest {
                 Optional.empty(),
                 Optional.of(10),
                 StackCommand.OnFailure.ROLL_BACK,
-                Map.of())));
+                Map.of(),
+                Optional.empty())));
     CopyJobId job = cluster.state.work().openTargets().iterator().next().jobId();
     stores.backUp();
     stores.work();

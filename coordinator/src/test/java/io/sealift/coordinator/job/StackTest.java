@@ -61,7 +61,8 @@ class StackTest {
         stackGroup,
         Optional.empty(),
         onFailure,
-        Map.of());
+        Map.of(),
+        Optional.empty());
   }
 
   private Stack created(StackRequest request) {
@@ -134,7 +135,8 @@ class StackTest {
             stack.stackId(),
             Optional.of(90),
             Optional.of(OnFailure.KEEP),
-            stack.parameters());
+            stack.parameters(),
+            Optional.empty());
     refused(ACME, update, 409, "ActionInProgress");
     cluster.work();
 
@@ -150,7 +152,8 @@ class StackTest {
             stack.stackId(),
             Optional.empty(),
             Optional.empty(),
-            Map.of("ImageId", "m-other")),
+            Map.of("ImageId", "m-other"),
+            Optional.empty()),
         400,
         "StackValidationFailed");
   }
@@ -298,7 +301,8 @@ class StackTest {
                 Optional.empty(),
                 Optional.of(10),
                 request.onFailure(),
-                Map.of()));
+                Map.of(),
+                Optional.empty()));
 
     cluster.pass(Duration.ofMinutes(11));
 
@@ -333,7 +337,8 @@ class StackTest {
                 Optional.empty(),
                 Optional.of(10),
                 OnFailure.KEEP,
-                Map.of()));
+                Map.of(),
+                Optional.empty()));
     fail(stack, SOUTH);
     cluster.pass(Duration.ofDays(30));
 

@@ -118,13 +118,17 @@ class LauncherTest {
     return printed;
   }
 
-@Test void withoutDockerComposeSaysSoBeforeItBuilds() throws Exception {
-Path script = Path.of("deploy/compose/cluster");
-Files.createDirectories(directory.resolve("deploy/compose"));
-Files.copy(REPOSITORY.resolve(script), directory.resolve(script));
-Files.delete(directory.resolve("deploy/standalone/target/lib/.built"));
-String onlyOwnPrograms = "ln -s $(command -v readlink dirname) \"${PATH%%:*}\"; PATH=${PATH%%:*}; ";
+  @Test
+  void withoutDockerComposeSaysSoBeforeItBuilds() throws Exception {
+    Path script = Path.of("deploy/compose/cluster");
+    Files.createDirectories(directory.resolve("deploy/compose"));
+    Files.copy(REPOSITORY.resolve(script), directory.resolve(script));
+    Files.delete(directory.resolve("deploy/standalone/target/lib/.built"));
+    String onlyOwnPrograms =
+        "ln -s $(command -v readlink dirname) \"${PATH%%:*}\"; PATH=${PATH%%:*}; ";
 
-assertThat(printed("C.UTF-8", onlyOwnPrograms + "! $BASH \"$0\" compose up 2>&1")).startsWith("sealift: Docker is not installed").hasLineCount(1);
-}
+    assertThat(printed("C.UTF-8", onlyOwnPrograms + "! $BASH \"$0\" compose up 2>&1"))
+        .startsWith("sealift: Docker is not installed")
+        .hasLineCount(1);
+  }
 }

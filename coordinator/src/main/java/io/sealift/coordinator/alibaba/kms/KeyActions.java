@@ -75,13 +75,13 @@ record KeyActions(KmsServices services, KeyOperations operations) {
         call -> change(call, KeyAction.CANCEL_DELETION, Optional.empty()));
     actions.add(
         ActionSpec.of(Product.KMS, "UpdateKeyDescription", Access.CHANGE)
-            .required("KeyId", "Description"),
+            .required("KeyId")
+            .honoured("Description"),
         this::updateDescription);
     actions.add(
         ActionSpec.of(Product.KMS, "SetDeletionProtection", Access.CHANGE)
             .required("EnableDeletionProtection")
-            .honoured("KeyId", "ProtectedResourceArn")
-            .ignored("DeletionProtectionDescription", "it is not shown anywhere"),
+            .honoured("KeyId", "ProtectedResourceArn", "DeletionProtectionDescription"),
         this::protect);
   }
 
@@ -96,7 +96,11 @@ record KeyActions(KmsServices services, KeyOperations operations) {
     boolean wanted = given.flag("EnableDeletionProtection").orElse(false);
     return services
         .commands()
-        .send(call, new ProtectKey(key.keyId().value(), wanted), done -> new Fields().node());
+        .send(
+            call,
+            new ProtectKey(
+                key.keyId().value(), wanted, description(given, "DeletionProtectionDescription")),
+            done -> new Fields().node());
   }
 
   private CompletionStage<ObjectNode> create(RpcCall call) {
@@ -106,10 +110,7 @@ record KeyActions(KmsServices services, KeyOperations operations) {
     requireWord(given, "Origin", "Aliyun_KMS");
     requireWord(given, "ProtectionLevel", "SOFTWARE");
     Optional<Long> rotation = RotationInterval.of(given, "EnableAutomaticRotation");
-    Optional<String> description = given.text("Description");
-    if (description.orElse("").length() > MAX_DESCRIPTION) {
-      throw RpcException.invalid("Description");
-    }
+    Optional<String> description = description(given, "Description");
     Map<String, String> tags = KeyTags.parse(given, "Tags");
     RegionId region = services.region(call);
     return operations
@@ -117,11 +118,19 @@ record KeyActions(KmsServices services, KeyOperations operations) {
             call, new Command.CreateKey(region.value(), description, rotation, Optional.empty()))
         .thenApply(KeyActions::keyOf)
         .thenCompose(keyId -> tagged(call, keyId, tags))
+        .thenCompose(keyId -> RotationInterval.keepText(services, call, keyId))
         .thenApply(
             keyId ->
                 new Fields()
                     .put("KeyMetadata", services.metadata(services.key(call, keyId)))
                     .node());
+  }
+
+  private static Optional<String> description(RpcParameters given, String name) {
+    if (given.text(name).orElse("").length() > MAX_DESCRIPTION) {
+      throw RpcException.invalid(name);
+    }
+    return given.text(name);
   }
 
   private static void requireWord(RpcParameters given, String name, String word) {
@@ -156,10 +165,7 @@ record KeyActions(KmsServices services, KeyOperations operations) {
 
   private CompletionStage<ObjectNode> updateDescription(RpcCall call) {
     KeyDescription key = services.key(call, call.required("KeyId"));
-    String description = call.required("Description");
-    if (description.length() > MAX_DESCRIPTION) {
-      throw RpcException.invalid("Description");
-    }
+    String description = description(call.parameters(), "Description").orElse("");
     KmsServices.requireNotPending(key);
     return operations
         .carryOut(call, new Command.DescribeKey(key.keyId().value(), description))

@@ -33,11 +33,15 @@ final class KeyFields {
             .put("Creator", owner)
             .put("CreationDate", key.createdAt())
             .put("DeletionProtection", profile.deletionProtected() ? "Enabled" : "Disabled")
+            .put("DeletionProtectionDescription", profile.protectionDescription().orElse(""))
             .put("MaterialExpireTime", "")
             .put("PrimaryKeyVersion", version(key, key.version()));
     KeyRotation rotation = key.rotation().orElse(KeyRotation.NONE);
     fields.put("AutomaticRotation", rotation.nextAt().isPresent() ? "Enabled" : "Disabled");
-    rotation.intervalSeconds().ifPresent(seconds -> fields.put("RotationInterval", seconds + "s"));
+    rotation
+        .intervalSeconds()
+        .ifPresent(
+            seconds -> fields.put("RotationInterval", RotationInterval.text(seconds, profile)));
     rotation.nextAt().ifPresent(at -> fields.put("NextRotationDate", at));
     if (!rotation.madeAt().isEmpty()) {
       fields.put("LastRotationDate", madeAt(key, key.version()));

@@ -96,7 +96,8 @@ record KeyVersionActions(KmsServices services, KeyOperations operations) {
     KmsServices.requireEnabled(key);
     return operations
         .carryOut(call, new Command.SetKeyRotation(key.keyId().value(), interval))
-        .thenApply(operation -> new Fields().node());
+        .thenCompose(operation -> RotationInterval.keepText(services, call, key.keyId().value()))
+        .thenApply(keyId -> new Fields().node());
   }
 
   private static Fields fields(KeyDescription key, int version) {

@@ -1,9 +1,15 @@
 package io.sealift.coordinator.alibaba.kms;
 
+import io.sealift.coordinator.alibaba.rpc.RpcCall;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
+import io.sealift.coordinator.command.CatalogCommand;
+import io.sealift.coordinator.state.KeyProfile;
+import io.sealift.copy.KeyId;
 import io.sealift.protocol.KeyRotation;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -30,16 +36,42 @@ final class RotationInterval {
       }
       return Optional.empty();
     }
-    Matcher form = FORM.matcher(text.orElseThrow(() -> RpcException.missing(INTERVAL)));
-    if (!form.matches()) {
-      throw RpcException.invalid(INTERVAL);
-    }
-    long seconds = Long.parseLong(form.group(1)) * unit(form.group(2));
+    long seconds = seconds(given.required(INTERVAL));
     if (seconds < KeyRotation.LEAST_INTERVAL_SECONDS
         || seconds > KeyRotation.MOST_INTERVAL_SECONDS) {
       throw RpcException.invalid(INTERVAL);
     }
     return Optional.of(seconds);
+  }
+
+  /** Returns an interval as its client wrote it. Terraform takes any other text for a change. */
+  static String text(long seconds, KeyProfile profile) {
+    return profile.intervalText().filter(text -> seconds(text) == seconds).orElse(seconds + "s");
+  }
+
+  /**
+   * Saves the request's text of the interval, if the key would show another one. Returns the key's
+   * id.
+   */
+  static CompletionStage<String> keepText(KmsServices services, RpcCall call, String keyId) {
+    KeyProfile profile = services.view().read(state -> KeyProfile.of(state, new KeyId(keyId)));
+    Optional<String> other =
+        call.parameters()
+            .text(INTERVAL)
+            .filter(given -> !given.equals(text(seconds(given), profile)));
+    return other.isEmpty()
+        ? CompletableFuture.completedFuture(keyId)
+        : services
+            .commands()
+            .send(call, new CatalogCommand.KeepIntervalText(keyId, other.get()), done -> keyId);
+  }
+
+  private static long seconds(String text) {
+    Matcher form = FORM.matcher(text);
+    if (!form.matches()) {
+      throw RpcException.invalid(INTERVAL);
+    }
+    return Long.parseLong(form.group(1)) * unit(form.group(2));
   }
 
   private static long unit(String letter) {

@@ -1,7 +1,5 @@
 package io.sealift.coordinator.alibaba.ros;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
@@ -20,21 +18,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
-/**
- * The only supported template, {@code copy-images}, and its parameters. The body of a template is
- * not executed. It is only searched for resource types, which must all be image copies.
- */
+/** The only supported template, {@code copy-images}, and its parameters. */
 final class CopyImagesTemplate {
   private static final String ID = "copy-images";
-  private static final Pattern RESOURCE =
-      Pattern.compile("(?:ALIYUN|DATASOURCE|MODULE)::[A-Za-z0-9]+::[A-Za-z0-9:]+");
-  private static final String COPY_IMAGE = "ALIYUN::ECS::CopyImage";
-
-  /** The largest accepted template, in bytes. */
-  static final int MAX_BYTES = 524_288;
 
   // Enough for 64 destinations and 20 tags. The journal keeps the parameters as the client sent
   // them, and every coordinator has them in memory.
@@ -75,7 +62,8 @@ final class CopyImagesTemplate {
         given.text("ResourceGroupId"),
         given.number("TimeoutInMinutes", Integer.MIN_VALUE, Integer.MAX_VALUE),
         given.flag("DisableRollback").orElse(false) ? OnFailure.KEEP : OnFailure.ROLL_BACK,
-        parameters);
+        parameters,
+        given.text("TemplateBody"));
   }
 
   static UpdateStack update(RpcParameters given) {
@@ -87,7 +75,8 @@ final class CopyImagesTemplate {
         given
             .flag("DisableRollback")
             .map(disabled -> disabled ? OnFailure.KEEP : OnFailure.ROLL_BACK),
-        parameters(given));
+        parameters(given),
+        given.text("TemplateBody"));
   }
 
   /** The queues of the regions decide when copies start. A stack cannot make them wait. */
@@ -114,21 +103,7 @@ final class CopyImagesTemplate {
           "TemplateNotFound",
           "The Template could not be found; the only one is %s.".formatted(ID));
     }
-    body.ifPresent(CopyImagesTemplate::requireCopies);
-  }
-
-  private static void requireCopies(String body) {
-    if (body.getBytes(UTF_8).length > MAX_BYTES) {
-      throw invalid("TemplateBody: must have at most %d bytes".formatted(MAX_BYTES));
-    }
-    Set<String> types = new HashSet<>();
-    Matcher matcher = RESOURCE.matcher(body);
-    while (matcher.find()) {
-      types.add(matcher.group());
-    }
-    if (!types.equals(Set.of(COPY_IMAGE))) {
-      throw invalid("TemplateBody: its resources must be of the type " + COPY_IMAGE);
-    }
+    body.ifPresent(TemplateBody::check);
   }
 
   private static Map<String, String> parameters(RpcParameters given) {
@@ -258,7 +233,7 @@ final class CopyImagesTemplate {
     return tags;
   }
 
-  private static RpcException invalid(String message) {
+  static RpcException invalid(String message) {
     return new RpcException(400, "StackValidationFailed", message);
   }
 }

@@ -38,7 +38,7 @@ public record StackActions(EcsServices services) {
     actions.add(
         ActionSpec.of(Product.ROS, "CreateStack", Access.CHANGE)
             .required("RegionId", "StackName")
-            .withLongText(CopyImagesTemplate.MAX_BYTES)
+            .withLongText(TemplateBody.MAX_BYTES)
             .honoured(
                 "TemplateBody",
                 "TemplateId",
@@ -103,7 +103,7 @@ public record StackActions(EcsServices services) {
     actions.add(
         ActionSpec.of(Product.ROS, "UpdateStack", Access.CHANGE)
             .required("RegionId", "StackId")
-            .withLongText(CopyImagesTemplate.MAX_BYTES)
+            .withLongText(TemplateBody.MAX_BYTES)
             .honoured(
                 "TemplateBody",
                 "TemplateId",
@@ -116,6 +116,9 @@ public record StackActions(EcsServices services) {
     actions.add(
         ActionSpec.of(Product.ROS, "GetStackPolicy", Access.LOOK).required("RegionId", "StackId"),
         this::policy);
+    actions.add(
+        ActionSpec.of(Product.ROS, "GetTemplate", Access.LOOK).required("RegionId", "StackId"),
+        this::template);
     new ResourceTags(
             services.commands(),
             new ResourceTags.Kind(
@@ -140,6 +143,16 @@ public record StackActions(EcsServices services) {
             call,
             CopyImagesTemplate.update(call.parameters()),
             id -> new Fields().put("StackId", id).node());
+  }
+
+  private CompletionStage<ObjectNode> template(RpcCall call) {
+    Stack stack = services.view().read(state -> stack(state, call));
+    return completedFuture(
+        new Fields()
+            .put("StackId", stack.stackId())
+            .put("RegionId", stack.region().value())
+            .put("TemplateBody", stack.template().orElse(TemplateBody.SHORTEST))
+            .node());
   }
 
   /** Returns an empty policy, because stacks have none. */

@@ -48,7 +48,7 @@ public final class RpcParameters {
    * Makes a text from a client safe for an error message: short, and without characters that could
    * mislead the reader.
    */
-  static String printable(String text) {
+  public static String printable(String text) {
     String safe = text.replaceAll("[^A-Za-z0-9._:/-]", "?");
     return safe.length() > 64 ? safe.substring(0, 64) : safe;
   }

@@ -122,6 +122,7 @@ record AccountAttacks(Scene scene) {
       ecs DescribeTaskAttribute RegionId={region} TaskId={import}
       ros CreateStack RegionId={region} StackName=taken TemplateId=copy-images Parameters.1.ParameterKey=ImageId Parameters.1.ParameterValue={image} Parameters.2.ParameterKey=DestinationImageName Parameters.2.ParameterValue=taken Parameters.3.ParameterKey=Destinations Parameters.3.ParameterValue=[{"DestinationRegionId":"{other}"}]
       ros GetStack RegionId={region} StackId={stack}
+      ros GetTemplate RegionId={region} StackId={stack}
       ros GetStackPolicy RegionId={region} StackId={stack}
       ros ListStacks RegionId={region}
       ros ListStackResources RegionId={region} StackId={stack}

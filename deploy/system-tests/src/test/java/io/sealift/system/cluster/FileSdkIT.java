@@ -154,7 +154,7 @@ class FileSdkIT {
 
   @Test
   void aDryRunOfAnImportOrAnExportSaysWhatWouldBeAndLeavesNothing() throws Exception {
-    GoSdkClient client = GoSdkClient.of(clients, NORTH);
+    GoSdkClient client = GoSdkClient.of(cluster, NORTH);
     String[] importing = {
       "DiskDeviceMapping.1.OSSBucket", "disks", "DiskDeviceMapping.1.OSSObject", "web.raw",
       "ImageName", "dry", "DryRun", "true"
@@ -295,8 +295,7 @@ class FileSdkIT {
     RosUser ros = RosUser.of(clients, NORTH);
     String[] stack = {
       "StackName", "web-everywhere",
-      "TemplateBody",
-          "{\"Resources\":{\"CopyImage\":{\"Type\":\"ALIYUN::ECS::CopyImage\",\"Count\":2}}}",
+      "TemplateBody", "{\"Resources\":{\"CopyImage\":{\"Type\":\"ALIYUN::ECS::CopyImage\"}}}",
       "Parameters.1.ParameterKey", "ImageId",
       "Parameters.1.ParameterValue", imported.getImageId(),
       "Parameters.2.ParameterKey", "DestinationImageName",

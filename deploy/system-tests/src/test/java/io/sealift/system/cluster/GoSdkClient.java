@@ -4,25 +4,27 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.cli.client.ClientSettings;
 import io.sealift.protocol.StrictJson;
+import io.sealift.tls.TrustedAuthorities;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.ProxySelector;
+import java.net.Socket;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import javax.net.SocketFactory;
 
 /**
  * Asks as the Go client does that Terraform's and Packer's plugins are built on: every parameter in
@@ -32,7 +34,7 @@ import javax.crypto.spec.SecretKeySpec;
  *
  * @param region of the requests that name none
  */
-record GoSdkClient(HttpClient http, String keyId, String secret, String region) {
+record GoSdkClient(URI proxy, SocketFactory sockets, String keyId, String secret, String region) {
   /** What came back. */
   record Reply(int status, JsonNode body) {
     String code() {
@@ -40,13 +42,15 @@ record GoSdkClient(HttpClient http, String keyId, String secret, String region) 
     }
   }
 
-  static GoSdkClient of(EcsClients clients, String region) {
-    ProxySelector coordinator =
-        ProxySelector.of(
-            new InetSocketAddress(clients.endpoint().getHost(), clients.endpoint().getPort()));
-    HttpClient http =
-        HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).proxy(coordinator).build();
-    return new GoSdkClient(http, clients.accessKeyId(), clients.secret(), region);
+  static GoSdkClient of(TestCluster cluster, String region) throws IOException {
+    EcsClients clients = EcsClients.of(cluster);
+    String authorities = cluster.client().environment().get(ClientSettings.AUTHORITIES);
+    SocketFactory sockets =
+        authorities == null
+            ? SocketFactory.getDefault()
+            : TrustedAuthorities.context(Path.of(authorities)).getSocketFactory();
+    return new GoSdkClient(
+        clients.endpoint(), sockets, clients.accessKeyId(), clients.secret(), region);
   }
 
   /** An answer that is none of a refusal. */
@@ -101,17 +105,39 @@ record GoSdkClient(HttpClient http, String keyId, String secret, String region) 
     form.put("SignatureVersion", "1.0");
     form.put("SignatureNonce", UUID.randomUUID().toString());
     form.put("Signature", signature(form));
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://" + host + "/"))
-            .header("Content-Type", "application/x-www-form-urlencoded")
-            .header("x-acs-action", action)
-            .header("x-acs-version", version)
-            .header("x-acs-credentials-provider", "static_ak")
-            .header("x-sdk-client", "golang/1.0.0")
-            .POST(HttpRequest.BodyPublishers.ofString(formed(form)))
-            .build();
-    HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString(UTF_8));
-    return new Reply(response.statusCode(), StrictJson.mapper().readTree(response.body()));
+    return send(
+        "POST",
+        URI.create("http://" + host + "/"),
+        formed(form),
+        "x-acs-action: " + action,
+        "x-acs-version: " + version,
+        "x-acs-credentials-provider: static_ak",
+        "x-sdk-client: golang/1.0.0");
+  }
+
+  /** Sends a signed request. Java's own client cannot talk to a proxy over TLS. */
+  Reply send(String method, URI target, String form, String... headers) throws IOException {
+    List<String> lines =
+        new ArrayList<>(
+            List.of(
+                "%s %s HTTP/1.1".formatted(method, target),
+                "Host: " + target.getAuthority(),
+                "Connection: close",
+                "Content-Type: application/x-www-form-urlencoded",
+                "Content-Length: " + form.length()));
+    lines.addAll(List.of(headers));
+    try (Socket socket = sockets.createSocket(proxy.getHost(), proxy.getPort())) {
+      socket.setSoTimeout((int) ClusterClient.PATIENCE.toMillis());
+      socket.setTcpNoDelay(true);
+      socket
+          .getOutputStream()
+          .write((String.join("\r\n", lines) + "\r\n\r\n" + form).getBytes(UTF_8));
+      String[] response =
+          new String(socket.getInputStream().readAllBytes(), UTF_8).split("\r\n\r\n", 2);
+      return new Reply(
+          Integer.parseInt(response[0].split(" ", 3)[1]),
+          StrictJson.mapper().readTree(response[1]));
+    }
   }
 
   private String signature(Map<String, String> query) throws GeneralSecurityException {

@@ -7,10 +7,6 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -22,8 +18,7 @@ import java.util.regex.Pattern;
 final class InstanceStandIn implements AutoCloseable {
   private static final Pattern ACTION = Pattern.compile("(?:^|&)Action=([A-Za-z]+)");
 
-  private final HttpClient http = HttpClient.newHttpClient();
-  private final URI cluster;
+  private final GoSdkClient cluster;
   private final String diskId;
   private final HttpServer server;
   private String status = "Stopped";
@@ -35,7 +30,7 @@ final class InstanceStandIn implements AutoCloseable {
    *
    * @param diskId the system disk of its only instance
    */
-  InstanceStandIn(URI cluster, String diskId) throws IOException {
+  InstanceStandIn(GoSdkClient cluster, String diskId) throws IOException {
     this.cluster = cluster;
     this.diskId = diskId;
     this.server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -53,10 +48,7 @@ final class InstanceStandIn implements AutoCloseable {
       String form = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
       Matcher action = ACTION.matcher(query + "&" + form);
       String known = action.find() ? instanceAnswer(action.group(1)) : "";
-      Answer answer =
-          known.isEmpty()
-              ? forward(exchange.getRequestMethod(), query, form)
-              : new Answer(200, known);
+      Answer answer = known.isEmpty() ? forward(exchange, form) : new Answer(200, known);
       exchange.getResponseHeaders().set("Content-Type", "application/json");
       byte[] body = answer.body().getBytes(UTF_8);
       exchange.sendResponseHeaders(answer.status(), body.length);
@@ -91,19 +83,10 @@ final class InstanceStandIn implements AutoCloseable {
     };
   }
 
-  private Answer forward(String method, String query, String form) throws IOException {
-    HttpRequest request =
-        HttpRequest.newBuilder(cluster.resolve(query.isEmpty() ? "/" : "/?" + query))
-            .header("Content-Type", "application/x-www-form-urlencoded")
-            .method(method, HttpRequest.BodyPublishers.ofString(form))
-            .build();
-    try {
-      HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
-      return new Answer(response.statusCode(), response.body());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IOException("interrupted", e);
-    }
+  private Answer forward(HttpExchange exchange, String form) throws IOException {
+    GoSdkClient.Reply reply =
+        cluster.send(exchange.getRequestMethod(), exchange.getRequestURI(), form);
+    return new Answer(reply.status(), reply.body().toString());
   }
 
   @Override

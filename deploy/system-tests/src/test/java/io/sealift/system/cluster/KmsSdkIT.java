@@ -242,7 +242,7 @@ class KmsSdkIT {
             .setRotationInterval("365d");
     west.updateRotationPolicy(yearly);
     assertThat(metadata(id).getAutomaticRotation()).isEqualTo("Enabled");
-    assertThat(metadata(id).getRotationInterval()).isEqualTo("31536000s");
+    assertThat(metadata(id).getRotationInterval()).isEqualTo("365d");
     assertThat(metadata(id).getNextRotationDate()).isNotEmpty();
 
     assertRefused(

@@ -6,81 +6,112 @@ import static io.sealift.system.cluster.TestCluster.WEST;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.aliyun.ecs20140526.models.DescribeImagesResponseBody.DescribeImagesResponseBodyImagesImage;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.agent.testing.InstalledProgram;
+import io.sealift.cli.client.ClientSettings;
 import io.sealift.system.process.Shell;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * A build with Packer's {@code alicloud-ecs}. Packer contains this builder up to version 1.9. Later
- * versions download it as a plugin.
- */
+/** Runs the example for Packer in {@code docs/clients.md} against a cluster with HTTPS. */
 class PackerIT {
-  private static final Path TEMPLATE = Path.of("src/test/resources/packer/web.pkr.hcl");
+  private static final Path PAGE = Path.of("../../docs/clients.md");
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aBuildSucceedsWhileACopyStillRuns(boolean shared, @TempDir Path work) throws Exception {
+  @Test
+  void theExampleCopiesAndSharesWhileACopyStillRuns(@TempDir Path work) throws Exception {
     assumeTrue(hasBuilder(), "Packer with the builder alicloud-ecs is not installed");
     Path disk = new TestDisk(37, 1, 2).write(work.resolve("disk.raw"));
-    try (TestCluster cluster = TestCluster.start(work.resolve("cluster"))) {
+    SecuredKafka kafka = new SecuredKafka(work.resolve("secured"), "north,south,west");
+    try (TestCluster cluster = TestCluster.startOn(kafka, work.resolve("cluster"))) {
       ClusterClient rest = cluster.client();
-      EcsClients clients = EcsClients.of(cluster);
+      GoSdkClient client = GoSdkClient.of(cluster, NORTH);
       String source = rest.importImage(NORTH, "source", disk);
       rest.createAccount("partner", "VIEWER");
-      cluster.stopAgent(SOUTH, 1); // So the copy to this region waits.
+      cluster.stopAgent(SOUTH, 1); // So the copies to this region wait.
+      Files.copy(kafka.authorities().orElseThrow(), work.resolve("ca.pem"));
+      String encrypted = block("source \"alicloud-ecs\"").replace("m-5b3f8a0c2d1e4f60", source);
+      String shared =
+          encrypted
+              .replace("web", "shared")
+              .replaceAll("image_encrypted .*", "image_share_account = [\"partner\"]");
 
-      String diskId = GoSdkClient.of(clients, NORTH).systemDisk(NORTH, source);
-      try (InstanceStandIn standIn = new InstanceStandIn(cluster.endpoint(), diskId)) {
-        build(standIn, clients, source, shared);
+      // Directly at the coordinator, Packer gets as far as the first request for its instance.
+      assertThat(build(work, client, cluster.endpoint().toString(), encrypted))
+          .contains("Found image ID: " + source);
+      try (InstanceStandIn standIn =
+          new InstanceStandIn(client, client.systemDisk(NORTH, source))) {
+        assertThat(build(work, client, standIn.address(), encrypted)).endsWith("exit code 0\n");
+        assertThat(build(work, client, standIn.address(), shared)).endsWith("exit code 0\n");
       }
 
-      EcsUser user = new EcsUser(clients.ecs(), source);
-      String south = rest.images(SOUTH).get(0);
-      assertThat(user.find(SOUTH, south).get(0).getStatus()).isIn("Waiting", "Creating");
       cluster.startAgent(SOUTH, 1);
       for (String region : List.of(SOUTH, WEST)) {
-        String id = rest.images(region).get(0);
-        DescribeImagesResponseBodyImagesImage copy = user.awaitAvailable(region, id);
-        assertThat(copy.getImageName()).isEqualTo("web_" + region);
-        assertThat(copy.getTags().getTag().get(0).getTagValue()).isEqualTo("web");
-        assertThat(user.snapshot(region, EcsUser.systemSnapshot(copy)).getEncrypted())
-            .isEqualTo(!shared);
-        assertThat(rest.get("/v1/images/" + id).path("sharedWith")).hasSize(shared ? 1 : 0);
-        Path exported = rest.exportImage(id, region, work.resolve(region + ".raw"));
-        assertThat(Files.mismatch(disk, exported)).isEqualTo(-1);
+        for (String name : List.of("web", "shared")) {
+          JsonNode copy = awaitAvailable(client, region, name + "_" + region);
+          String id = copy.path("ImageId").asText();
+          boolean isShared = name.equals("shared");
+          assertThat(copy.at("/Tags/Tag/0/TagValue").asText()).isEqualTo(name);
+          assertThat(copy.at("/DiskDeviceMappings/DiskDeviceMapping/0/Encrypted").asBoolean())
+              .isEqualTo(!isShared);
+          assertThat(rest.get("/v1/images/" + id).path("sharedWith")).hasSize(isShared ? 1 : 0);
+          assertThat(Files.mismatch(disk, rest.exportImage(id, region, work.resolve(id + ".raw"))))
+              .isEqualTo(-1);
+        }
       }
     }
   }
 
+  /** Newer versions download their builders as plugins. */
   static boolean hasBuilder() {
     return InstalledProgram.find("packer").isPresent()
-        && Shell.exitCode("sh", "-c", "packer version | grep -q 'v1\\.[0-9]\\.'") == 0;
+        && Shell.exitCode("sh", "-c", "CHECKPOINT_DISABLE=1 packer version | grep -q 'v1\\.6\\.'")
+            == 0;
   }
 
-  private static void build(
-      InstanceStandIn standIn, EcsClients clients, String source, boolean shared) {
-    Map<String, String> environment =
-        Map.of(
-            "ALICLOUD_ACCESS_KEY", clients.accessKeyId(),
-            "ALICLOUD_SECRET_KEY", clients.secret(),
-            "HTTP_PROXY", standIn.address(),
-            "CHECKPOINT_DISABLE", "1"); // No search for new versions.
-    String image = "-var=source_image=" + source;
+  private static JsonNode awaitAvailable(GoSdkClient client, String region, String name) {
+    return Awaitility.await()
+        .atMost(ClusterClient.PATIENCE)
+        .until(
+            () ->
+                client
+                    .call("DescribeImages", "RegionId", region, "ImageName", name)
+                    .at("/Images/Image/0"),
+            image -> image.path("Status").asText().equals("Available"));
+  }
+
+  private static String block(String start) throws IOException {
+    return Stream.of(Files.readString(PAGE).split("```\\w*\n"))
+        .filter(block -> block.startsWith(start))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /** Returns Packer's output and its exit code. */
+  private static String build(Path work, GoSdkClient client, String proxy, String template)
+      throws IOException {
+    Files.writeString(work.resolve("web.pkr.hcl"), template);
+    String variables = block("export ALICLOUD").replace("https://coordinator.example:8080", proxy);
     Shell.run(
-        environment,
-        "timeout",
-        "120",
-        "packer",
-        "build",
-        image,
-        "-var=shared=" + shared,
-        TEMPLATE.toString());
+        Map.of(
+            ClientSettings.ACCESS_KEY_ID,
+            client.keyId(),
+            ClientSettings.ACCESS_KEY_SECRET,
+            client.secret(),
+            "CHECKPOINT_DISABLE",
+            "1"), // No search for new versions.
+        "bash",
+        "-c",
+        "cd \"$0\"; exec >log 2>&1\n"
+            + variables
+            + "timeout 120 packer build web.pkr.hcl; echo exit code $?",
+        work.toString());
+    return Files.readString(work.resolve("log"));
   }
 }

@@ -29,7 +29,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Repeats the calls that the plugins of Terraform and Packer made, in the folder {@code
  * recorded-calls}. Each response must have every recorded field with its value. An asterisk matches
- * any value. Ids such as {@code IMAGE_1} are replaced by those of this cluster.
+ * any value. Ids such as {@code IMAGE_1} are replaced by those of this cluster. The cluster serves
+ * HTTPS, as an installed one does. The calls of {@code GetTemplate} and the key options are written
+ * by hand.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RecordedCallsIT {
@@ -56,9 +58,11 @@ class RecordedCallsIT {
   private int images;
 
   RecordedCallsIT(@TempDir Path work) throws Exception {
-    this.cluster = TestCluster.start(work.resolve("cluster"));
+    this.cluster =
+        TestCluster.startOn(
+            new SecuredKafka(work.resolve("secured"), "north,south,west"), work.resolve("cluster"));
     this.rest = cluster.client();
-    this.client = GoSdkClient.of(EcsClients.of(cluster), NORTH);
+    this.client = GoSdkClient.of(cluster, NORTH);
     this.disk = new TestDisk(29, 1, 2).write(work.resolve("disk.raw"));
     Path bucket = cluster.exchange(SOUTH).resolve("administrator/images");
     Files.copy(disk, Files.createDirectories(bucket).resolve("web.raw"));

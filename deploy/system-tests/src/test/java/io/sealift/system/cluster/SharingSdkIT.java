@@ -240,7 +240,7 @@ class SharingSdkIT {
 
   @Test
   void oneTokenAHundredTimesAtOnceIsOneCopy() throws Exception {
-    GoSdkClient client = GoSdkClient.of(clients, NORTH);
+    GoSdkClient client = GoSdkClient.of(cluster, NORTH);
     String[] copy = {
       "ImageId",
       owner.imageId(),

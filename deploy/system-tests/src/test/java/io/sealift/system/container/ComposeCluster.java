@@ -1,5 +1,7 @@
 package io.sealift.system.container;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.sealift.cli.client.ClientSettings;
 import io.sealift.signature.AccessKey;
 import io.sealift.system.process.QuickStart;
@@ -8,7 +10,6 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,8 +21,9 @@ import org.awaitility.Awaitility;
 
 /**
  * The cluster of {@code deploy/compose/compose.yaml}, under a name, on ports and in volumes of its
- * own, started and removed by {@code deploy/compose/cluster}; whatever else is done to it is done by {@link
- * Docker}, as an operator does it. What its containers say is left in {@code target/compose.log}.
+ * own, started and removed by {@code deploy/compose/cluster}; whatever else is done to it is done
+ * by {@link Docker}, as an operator does it. What its containers say is left in {@code
+ * target/compose.log}.
  */
 final class ComposeCluster implements AutoCloseable {
   static final Duration PATIENCE = Duration.ofMinutes(4);
@@ -34,7 +36,6 @@ final class ComposeCluster implements AutoCloseable {
   private static final String ADMINISTRATOR = "/var/lib/sealift/coordinator/administrator.env";
 
   private static final String QUICK = String.join(" ", QuickStart.options());
-
 
   private final Path files;
   private final Path client;
@@ -56,7 +57,12 @@ final class ComposeCluster implements AutoCloseable {
                 absolute(files),
                 "SEALIFT_CLIENT",
                 absolute(client),
-                "SEALIFT_USER", owner(files), "COMPOSE_PROJECT_NAME", project, "COMPOSE_FILE", absolute(FILE),
+                "SEALIFT_USER",
+                owner(files),
+                "COMPOSE_PROJECT_NAME",
+                project,
+                "COMPOSE_FILE",
+                absolute(FILE),
                 "SEALIFT_JVM_OPTIONS",
                 QUICK,
                 "SEALIFT_PORT_1",
@@ -67,7 +73,6 @@ final class ComposeCluster implements AutoCloseable {
                 "0",
                 "SEALIFT_GRAFANA_PORT",
                 "0"));
-    
   }
 
   /** Builds the images, starts everything, and returns when every health check is content. */
@@ -76,9 +81,12 @@ final class ComposeCluster implements AutoCloseable {
     boolean started = false;
     try {
       String printed = cluster.script("cluster", "up");
-cluster.learnPorts();
-assertThat(printed).contains(cluster.endpoints.get("coordinator-1") + "/console/", cluster.published("http", "grafana", 3000).toString());
-started = true;
+      cluster.learnPorts();
+      assertThat(printed)
+          .contains(
+              cluster.endpoints.get("coordinator-1") + "/console/",
+              cluster.published("http", "grafana", 3000).toString());
+      started = true;
       return cluster;
     } finally {
       if (!started) {
@@ -180,8 +188,7 @@ started = true;
   }
 
   private List<String> line(String... arguments) {
-    List<String> line =
-        new ArrayList<>(List.of("compose"));
+    List<String> line = new ArrayList<>(List.of("compose"));
     line.addAll(List.of(arguments));
     return line;
   }
@@ -266,36 +273,47 @@ started = true;
     learnAuthorities();
   }
 
-  /** Runs shell commands, which must end well, in a directory that stands for the repository. Its {@code ./sealift compose} reaches this cluster, with the directories {@code files} and {@code client}. */
-Docker.Ended shell(Path directory, String commands) {
-String setUp = """
-    cd "$0"
-    if [ ! -e sealift ]; then
-      mkdir deploy files && ln -s .. deploy/compose && ln -s "$1" . && cp -r "$SEALIFT_CLIENT" client
-    fi
-    unset SEALIFT_USER
-    export SEALIFT_FILES=$PWD/files SEALIFT_CLIENT=$PWD/client
-    """;
-return succeed(List.of("bash", "-euxc", setUp + commands, absolute(directory), absolute(Path.of("../../sealift"))));
-}
+  /**
+   * Runs shell commands, which must end well, in a directory that stands for the repository. Its
+   * {@code ./sealift compose} reaches this cluster, with the directories {@code files} and {@code
+   * client}.
+   */
+  Docker.Ended shell(Path directory, String commands) {
+    String setUp =
+        """
+        cd "$0"
+        if [ ! -e sealift ]; then
+          mkdir deploy files && ln -s .. deploy/compose && ln -s "$1" . && cp -r "$SEALIFT_CLIENT" client
+        fi
+        unset SEALIFT_USER
+        export SEALIFT_FILES=$PWD/files SEALIFT_CLIENT=$PWD/client
+        """;
+    return succeed(
+        List.of(
+            "bash",
+            "-euxc",
+            setUp + commands,
+            absolute(directory),
+            absolute(Path.of("../../sealift"))));
+  }
 
-/** Returns the output of a script in {@code deploy/compose}, which must end well. */
-private String script(String name, String... arguments) {
-List<String> line = new ArrayList<>(List.of(absolute(FILE.resolveSibling(name))));
-line.addAll(List.of(arguments));
-return succeed(line).out();
-}
+  /** Returns the output of a script in {@code deploy/compose}, which must end well. */
+  private String script(String name, String... arguments) {
+    List<String> line = new ArrayList<>(List.of(absolute(FILE.resolveSibling(name))));
+    line.addAll(List.of(arguments));
+    return succeed(line).out();
+  }
 
-private Docker.Ended succeed(List<String> line) {
-Docker.Ended ended = docker.execute(line);
-assertThat(ended.exitCode()).as("%s: %s%s", line, ended.out(), ended.err()).isZero();
-return ended;
-}
+  private Docker.Ended succeed(List<String> line) {
+    Docker.Ended ended = docker.execute(line);
+    assertThat(ended.exitCode()).as("%s: %s%s", line, ended.out(), ended.err()).isZero();
+    return ended;
+  }
 
-/** Puts new containers in the place of a service's, as an operator does it. */
-void replace(String service) {
-script("replace", service);
-// Its published port is another one.
+  /** Puts new containers in the place of a service's, as an operator does it. */
+  void replace(String service) {
+    script("replace", service);
+    // Its published port is another one.
     up();
   }
 
@@ -328,6 +346,6 @@ script("replace", service);
   @Override
   public void close() {
     write(LOG, docker.run(line("logs", "--no-color", "--timestamps")).out());
-script("cluster", "down", "--volumes", "--remove-orphans", "--timeout=0");
-}
+    script("cluster", "down", "--volumes", "--remove-orphans", "--timeout=0");
+  }
 }

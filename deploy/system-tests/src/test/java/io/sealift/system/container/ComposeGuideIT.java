@@ -94,7 +94,7 @@ class ComposeGuideIT {
     }
     Files.writeString(directory.resolve("disk.ovf"), OVF);
     DiskImages.write(directory.resolve("disk.raw"), 2, 43);
-    
+
     cluster.shell(
         directory,
         """
