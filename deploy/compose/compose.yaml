@@ -31,7 +31,7 @@ x-broker: &broker
     interval: 5s
     timeout: 5s
     retries: 12
-    start_period: 60s
+    start_period: 300s
 
 x-broker-environment: &broker-environment
   CLUSTER_ID: ${SEALIFT_KAFKA_CLUSTER_ID:-U2VhbGlmdENvbXBvc2VfMQ}
@@ -141,7 +141,7 @@ x-coordinator: &coordinator
     interval: 10s
     timeout: 5s
     retries: 6
-    start_period: 60s
+    start_period: 300s
 
 x-coordinator-environment: &coordinator-environment
   <<: *kafka-client
@@ -177,7 +177,7 @@ x-agent: &agent
     interval: 10s
     timeout: 5s
     retries: 6
-    start_period: 60s
+    start_period: 300s
 
 x-agent-environment: &agent-environment
   <<: *kafka-client
@@ -397,7 +397,7 @@ services:
       interval: 10s
       timeout: 5s
       retries: 6
-      start_period: 30s
+      start_period: 300s
 
   grafana:
     <<: *common
@@ -429,7 +429,7 @@ services:
       interval: 10s
       timeout: 5s
       retries: 6
-      start_period: 60s
+      start_period: 300s
 
   # The command line: ./sealift compose image list. It runs as the owner of ./files.
   sealift:

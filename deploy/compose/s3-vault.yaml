@@ -19,7 +19,7 @@ x-server: &server
   healthcheck:
     test: [CMD, test, -e, /tmp/ready]
     interval: 5s
-    start_period: 120s
+    start_period: 300s
 
 services:
   s3:
