@@ -309,7 +309,7 @@ export default {
   'regions.waiting': 'Waiting',
   'regions.rate': 'Incoming',
   'regions.store': 'Store',
-  'regions.free': '{free} of {total} free',
+  'regions.used': '{used} of {total} used',
   'regions.agent': 'Agent',
   'regions.count': '{n} regions',
   'regions.damaged': 'Damaged snapshots: {n}. They are repaired as soon as a region has a healthy copy.',

@@ -309,7 +309,7 @@ export default {
   'regions.waiting': '待機中',
   'regions.rate': '受信',
   'regions.store': 'ストレージ',
-  'regions.free': '{total} 中 {free} 空き',
+  'regions.used': '{total} 中 {used} 使用',
   'regions.agent': 'エージェント',
   'regions.count': '{n} リージョン',
   'regions.damaged': '破損したスナップショット: {n} 件。正常なコピーがいずれかのリージョンにあれば修復されます。',

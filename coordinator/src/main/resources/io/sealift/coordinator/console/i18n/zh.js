@@ -309,7 +309,7 @@ export default {
   'regions.waiting': '等待中',
   'regions.rate': '传入',
   'regions.store': '存储',
-  'regions.free': '共 {total}，剩余 {free}',
+  'regions.used': '已用 {used}，共 {total}',
   'regions.agent': '代理',
   'regions.count': '{n} 个地域',
   'regions.damaged': '已损坏的快照：{n} 个。只要某个地域有完好的副本，就会自动修复。',

@@ -46,14 +46,15 @@ export function Chart({ timeline, running }) {
     if (!enough || !window.uPlot) return undefined;
     const style = getComputedStyle(document.documentElement);
     const colour = (name) => style.getPropertyValue(name).trim();
-    const axis = { font: getComputedStyle(box.current).font, stroke: colour('--soft'), grid: { stroke: colour('--line'), width: 1 }, ticks: { show: false } };
+    const axis = { font: getComputedStyle(box.current).font, stroke: colour('--soft'), grid: { stroke: colour('--line'), width: 1 }, ticks: { show: false }, gap: 10 };
     const width = () => Math.max(200, box.current.clientWidth);
     plot.current = new window.uPlot({
       width: width(),
       height: HEIGHT,
+      padding: [null, 44, null, null], // Room for half of the last time.
       legend: { live: false },
       series: [{}, ...regions.map((region, i) => ({ label: region, stroke: colour(COLOURS[timeline.targets.findIndex((each) => each.region === region) % COLOURS.length]), width: 2, spanGaps: true, points: { show: false }, dash: i ? [4 + 4 * i, 4] : [] }))],
-      axes: [{ ...axis, space: 100, values: (u, values) => values.map(clock) }, { ...axis, size: 80, incrs: STEPS, values: (u, values) => values.map((value) => t('rate', { bytes: bytes(value) })) }],
+      axes: [{ ...axis, space: 100, values: (u, values) => values.map(clock) }, { ...axis, size: 88, incrs: STEPS, values: (u, values) => values.map((value) => t('rate', { bytes: bytes(value) })) }],
       scales: { x: { range: (u, first, last) => [Math.min(first, last - LEAST_SECONDS), last] }, y: { range: (u, low, high) => [0, Math.max(1, high * 1.1)] } },
     }, [rates.times, ...regions.map((region) => rates.rates[region])], box.current);
     const resized = () => plot.current && plot.current.setSize({ width: width(), height: HEIGHT });

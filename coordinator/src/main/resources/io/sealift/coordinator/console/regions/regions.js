@@ -86,7 +86,7 @@ function Store({ of: region }) {
   if (isUnlimited(region)) return t('stores.unlimited');
   const isFull = isScarce(region);
   return html`<span class="progress"><${Bar} max=${total} value=${total - free} tone=${isFull ? 'bad' : 'still'} label=${t('regions.store')} />
-  <span class=${isFull ? 'number bad' : 'number'}>${t('regions.free', { free: bytes(free), total: bytes(total) })}</span></span>`;
+  <span class=${isFull ? 'number bad' : 'number'}>${t('regions.used', { used: bytes(total - free), total: bytes(total) })}</span></span>`;
 }
 
 const AGENTS = () => [

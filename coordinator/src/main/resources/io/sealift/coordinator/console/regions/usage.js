@@ -42,7 +42,7 @@ function Quota({ storedBytes, quotaBytes }) {
   if (quotaBytes === undefined) return html`<span class="soft">${t('quota.none')}</span>`;
   const isFull = storedBytes >= quotaBytes * ALMOST_FULL;
   return html`<span class="progress"><${Bar} max=${quotaBytes || 1} value=${quotaBytes ? Math.min(storedBytes, quotaBytes) : 1} tone=${isFull ? 'bad' : 'still'} label=${t('quota')} />
-    <span class=${isFull ? 'number bad' : 'number'}>${t('regions.free', { free: bytes(Math.max(0, quotaBytes - storedBytes)), total: bytes(quotaBytes) })}</span></span>`;
+    <span class=${isFull ? 'number bad' : 'number'}>${t('regions.used', { used: bytes(storedBytes), total: bytes(quotaBytes) })}</span></span>`;
 }
 
 function SetQuota({ accountId, region, quotaBytes, regions, onClose, onChanged }) {

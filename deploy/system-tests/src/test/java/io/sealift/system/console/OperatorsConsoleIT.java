@@ -174,7 +174,7 @@ class OperatorsConsoleIT {
     ConsoleUser user = administrator("#/regions?region=" + SOUTH);
     assertThat(user.row(SOUTH)).containsText("1 running");
     assertThat(user.row(NORTH)).hasCount(0);
-    assertThat(user.row(SOUTH)).containsText("free");
+    assertThat(user.row(SOUTH)).containsText("used");
 
     cluster.stopAgent(SOUTH, 1);
     try {
