@@ -42,10 +42,13 @@ final class DirectiveLeftovers implements RecordHandler {
 
   @Override
   public void readingFrom(Map<TopicPartition, Long> ends) {
-    age.readingFrom(ends); }
+    age.readingFrom(ends);
+  }
 
-@Override
-public void recordsLost(String topic) { age.recreated(topic); }
+  @Override
+  public void recordsLost(String topic) {
+    age.recreated(topic);
+  }
 
   @Override
   public synchronized void handle(ConsumerRecord<String, byte[]> record) {

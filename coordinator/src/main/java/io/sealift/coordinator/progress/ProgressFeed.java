@@ -74,10 +74,13 @@ public final class ProgressFeed implements RecordHandler {
 
   @Override
   public void readingFrom(Map<TopicPartition, Long> ends) {
-    age.readingFrom(ends); }
+    age.readingFrom(ends);
+  }
 
-@Override
-public void recordsLost(String topic) { age.recreated(topic); }
+  @Override
+  public void recordsLost(String topic) {
+    age.recreated(topic);
+  }
 
   /** Applies one record. Unreadable records are logged and skipped. */
   @Override

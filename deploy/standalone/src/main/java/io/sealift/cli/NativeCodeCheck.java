@@ -17,7 +17,16 @@ import picocli.CommandLine;
 record NativeCodeCheck(Path directory, CommandLine.IExecutionStrategy next)
     implements CommandLine.IExecutionStrategy {
   private static final Set<String> COMMANDS =
-      Set.of("up", "demo", "coordinator", "region-agent", "certificates", "import", "export");
+      Set.of(
+          "up",
+          "demo",
+          "coordinator",
+          "region-agent",
+          "certificates",
+          "import",
+          "export",
+          "serve",
+          "disk");
 
   /** More than the unpacked libraries need together. */
   private static final int ROOM_BYTES = 4 << 20;
@@ -29,7 +38,8 @@ record NativeCodeCheck(Path directory, CommandLine.IExecutionStrategy next)
     boolean onlyPrints =
         words.stream()
             .anyMatch(word -> word.isUsageHelpRequested() || word.isVersionHelpRequested());
-    if (onlyPrints || !COMMANDS.contains(command.getCommandName())) {
+    if (onlyPrints
+        || words.stream().map(CommandLine::getCommandName).noneMatch(COMMANDS::contains)) {
       return next.execute(parsed);
     }
     if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {

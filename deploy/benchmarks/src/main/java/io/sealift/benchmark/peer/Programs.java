@@ -85,7 +85,7 @@ public final class Programs {
     return new Running(ProcessBuilder.startPipeline(builders), commands.get(0), output.toPath());
   }
 
-  /** Returns the first line with a number that the program prints for these arguments. */
+  /** Returns the first line of the program's output, preferring one with a number. */
   public static String version(String program, String... arguments) {
     List<String> command = new ArrayList<>(List.of(program));
     command.addAll(List.of(arguments));
@@ -96,7 +96,7 @@ public final class Programs {
       return text.lines()
           .filter(line -> line.matches(".*\\d.*"))
           .findFirst()
-          .orElse(program)
+          .orElse(text.lines().findFirst().orElse(program))
           .strip();
     } catch (IOException e) {
       return program + ", version unknown";

@@ -52,15 +52,18 @@ final class FileChecksums implements AutoCloseable {
   }
 
   private String compute(Name name) throws FailureException {
+    boolean isComplete = false;
     try (RemoteImage image = images.open(name.image())) {
       RemoteDisk disk = image.disk(name.disk());
       ComputedFile file = new ComputedFile(disk, disk.layout(name.format()));
       MessageDigest digest = Hashes.newSha256();
       file.copy(file.whole(), (bytes, length) -> digest.update(bytes, 0, length));
+      isComplete = true;
       return HexFormat.of().formatHex(digest.digest());
-    } catch (FailureException e) {
-      known.invalidate(name);
-      throw e;
+    } finally {
+      if (!isComplete) {
+        known.invalidate(name);
+      }
     }
   }
 

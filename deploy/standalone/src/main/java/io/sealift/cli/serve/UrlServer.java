@@ -33,6 +33,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.slf4j.LoggerFactory;
 
 /**
  * The HTTP server of {@code image serve}. Only a request with the secret gets a thread. Safe for
@@ -178,11 +179,15 @@ public final class UrlServer implements AutoCloseable {
     }
   }
 
+  @SuppressWarnings("checkstyle:IllegalCatch") // The task would hide a defect.
   private boolean answer(HttpServerRequest request, String path, Reply reply)
       throws InterruptedException {
     try {
       files.answer(request, path, reply);
       return true;
+    } catch (RuntimeException e) {
+      LoggerFactory.getLogger(UrlServer.class).atError().setCause(e).log("a download failed");
+      throw e;
     } finally {
       // After a defect, the client still needs an answer.
       if (!request.response().ended()) {

@@ -52,8 +52,10 @@ final class KeyRingDirectory implements RingFiles {
   @Override
   public synchronized Optional<Content> read(String name) throws IOException {
     Path file = directory.resolve(name);
-    if (Files.notExists(file)) { return Optional.empty(); }
- // Before the bytes: if the file is replaced meanwhile, the next call notices it.
+    if (Files.notExists(file)) {
+      return Optional.empty();
+    }
+    // Before the bytes: if the file is replaced meanwhile, the next call notices it.
     String stamp = stamp(file);
     Content content = known.get(name);
     if (content == null || !content.version().equals(stamp)) {

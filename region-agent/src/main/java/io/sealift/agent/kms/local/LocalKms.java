@@ -34,7 +34,6 @@ public final class LocalKms implements Kms {
   private static final int DEFAULT_DELETION_DAYS = 30;
   private static final int MIN_DELETION_DAYS = 7;
   private static final int MAX_DELETION_DAYS = 366;
-  
 
   private final RegionId region;
   private final RegionKeyRing keyRing;

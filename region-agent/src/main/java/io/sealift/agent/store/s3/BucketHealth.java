@@ -20,8 +20,8 @@ final class BucketHealth {
   private static final int PROBE_BYTES = 64 << 10;
 
   private final Bucket bucket;
-private final String probe = ConditionProbe.newTestObject();
-  
+  private final String probe = ConditionProbe.newTestObject();
+
   private volatile Optional<String> readProblem = Optional.empty();
   private volatile Optional<String> writeProblem = Optional.empty();
 
@@ -61,10 +61,14 @@ private final String probe = ConditionProbe.newTestObject();
 
   /** Writes, reads and deletes an object. */
   synchronized void tryAll() throws StoreException {
-    
-bucket.write(probe, new byte[PROBE_BYTES]);
-    boolean isStored = bucket.read(probe).isPresent(); bucket.delete(probe);
-if (!isStored) { throw new StoreException(FailureCode.STORE_UNAVAILABLE, "%s does not return a new object".formatted(bucket)); }
+
+    bucket.write(probe, new byte[PROBE_BYTES]);
+    boolean isStored = bucket.read(probe).isPresent();
+    bucket.delete(probe);
+    if (!isStored) {
+      throw new StoreException(
+          FailureCode.STORE_UNAVAILABLE, "%s does not return a new object".formatted(bucket));
+    }
   }
 
   static Optional<String> problemOf(Requests requests) {
