@@ -5,12 +5,14 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.schedule.Schedule;
 import io.sealift.telemetry.MetricNames;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
 import org.slf4j.Logger;
@@ -18,7 +20,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Asks the brokers every five seconds how much space their disks have left. If a broker does not
- * answer, its last value stays: it may have stopped because its disk is full. Has a thread.
+ * answer, its last value stays: it may have stopped because its disk is full. A broker is forgotten
+ * when it is unregistered. Has a thread.
  */
 public final class BrokerDisks implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(BrokerDisks.class);
@@ -29,7 +32,7 @@ public final class BrokerDisks implements AutoCloseable {
   private final SteadyClient<Admin> admin;
   private final long reserveBytes;
   private final Schedule repeating = new Schedule("broker-disks");
-  private volatile Map<String, Long> freeBytes = Map.of();
+  private volatile Map<Integer, Long> freeBytes = Map.of();
 
   private BrokerDisks(KafkaSettings settings, long reserveBytes) {
     Map<String, Object> properties = settings.admin();
@@ -56,14 +59,18 @@ public final class BrokerDisks implements AutoCloseable {
 
   private void ask() throws InterruptedException {
     try {
+      var withStopped = new DescribeClusterOptions().includeFencedBrokers(true);
+      Collection<Node> registered =
+          AdminAnswers.value(admin.get().describeCluster(withStopped).nodes());
       List<Integer> brokers =
-          AdminAnswers.value(admin.get().describeCluster().nodes()).stream().map(Node::id).toList();
-      Map<String, Long> now = new HashMap<>(freeBytes);
+          registered.stream().filter(node -> !node.isFenced()).map(Node::id).toList();
+      Map<Integer, Long> now = new HashMap<>(freeBytes);
+      now.keySet().retainAll(registered.stream().map(Node::id).toList());
       for (var answer : admin.get().describeLogDirs(brokers).descriptions().entrySet()) {
         AdminAnswers.value(answer.getValue()).values().stream()
             .flatMapToLong(directory -> directory.usableBytes().stream())
             .min()
-            .ifPresent(free -> now.put("broker " + answer.getKey(), free));
+            .ifPresent(free -> now.put(answer.getKey(), free));
       }
       freeBytes = Map.copyOf(now);
     } catch (KafkaException e) {
@@ -88,7 +95,7 @@ public final class BrokerDisks implements AutoCloseable {
         .filter(fullest -> fullest.getValue() < reserveBytes)
         .map(
             fullest ->
-                "the disk of Kafka's %s has %d MiB free, and %d MiB must stay free"
+                "the disk of Kafka's broker %d has %d MiB free, and %d MiB must stay free"
                     .formatted(
                         fullest.getKey(), fullest.getValue() / MEBIBYTE, reserveBytes / MEBIBYTE));
   }

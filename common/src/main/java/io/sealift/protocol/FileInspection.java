@@ -16,8 +16,8 @@ import java.util.Optional;
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record FileInspection(
     AccountId account, Optional<String> bucket, Optional<String> format, List<BucketFile> files) {
-  /** The most files in one inspection: one for each disk of an image. */
-  public static final int MAX_FILES = 17;
+  /** The most disks of an image, and so the most files in one inspection. */
+  public static final int MAX_DISKS = 17;
 
   public FileInspection {
     files = List.copyOf(files);

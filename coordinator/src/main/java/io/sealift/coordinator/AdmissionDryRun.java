@@ -16,7 +16,6 @@ import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.TargetCopy;
-import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.view.PastCopies;
 import io.sealift.copy.AccountId;
@@ -214,14 +213,11 @@ record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource clock) im
     for (TargetCopy target : state.work().openTargets()) {
       if (target.region().equals(region)) {
         running += target.account().equals(account) && target.takesPlace() ? 1 : 0;
-        before += waits(target) && priority(state, target) >= priority ? 1 : 0;
+        before +=
+            state.queue().contains(target.id()) && priority(state, target) >= priority ? 1 : 0;
       }
     }
     return running < policy.runningPerAccountAndRegion() ? 0 : 1 + before;
-  }
-
-  private static boolean waits(TargetCopy target) {
-    return target.state() instanceof TargetState.Waiting;
   }
 
   private static int priority(ClusterState state, TargetCopy target) {

@@ -115,6 +115,11 @@ record JobControl(
       throw RefusedException.conflict(
           "jobId", "a failed import cannot be retried; import the image again");
     }
+    if (job.kind() == CopyJob.Kind.SNAPSHOT_COPY && !targets.isEmpty()) {
+      // The name, the tags and the retention were deleted with the failed snapshot.
+      throw RefusedException.conflict(
+          "jobId", "a failed copy of a snapshot cannot be retried; copy the snapshot again");
+    }
     for (TargetCopy target : targets) {
       AccountResources own = new AccountResources(changes.state(), job.account());
       job.sourceImage()

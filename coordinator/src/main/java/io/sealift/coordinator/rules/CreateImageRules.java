@@ -14,6 +14,7 @@ import io.sealift.copy.AccountId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.FileInspection;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
@@ -96,7 +97,7 @@ public final class CreateImageRules {
   private static List<Snapshot> snapshots(
       AccountResources own, RegionId region, List<String> named) {
     if (named.isEmpty()
-        || named.size() > ImportRules.MAX_DISKS
+        || named.size() > FileInspection.MAX_DISKS
         || new HashSet<>(named).size() < named.size()) {
       throw new RefusedException(Reason.WRONG_DISKS, "snapshotIds", named.size());
     }

@@ -8,6 +8,7 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.copy.AccountId;
+import io.sealift.protocol.BucketFile;
 import io.sealift.protocol.ExportPlan;
 import java.util.List;
 import java.util.Optional;
@@ -15,9 +16,6 @@ import java.util.regex.Pattern;
 
 /** The rules for writing images to files. */
 public final class ExportRules {
-  /** The name of a folder in an exchange directory, also for imports. */
-  public static final Pattern BUCKET = Pattern.compile("[a-z0-9][a-z0-9-]{1,61}[a-z0-9]");
-
   private static final Pattern PREFIX = Pattern.compile("[A-Za-z0-9]{1,30}");
 
   /** Imports from files accept the same formats. */
@@ -34,7 +32,7 @@ public final class ExportRules {
     if (request.prefix().isPresent() && !PREFIX.matcher(request.prefix().get()).matches()) {
       throw new RefusedException(Reason.MALFORMED_PREFIX, "prefix");
     }
-    if (!BUCKET.matcher(request.bucket()).matches()) {
+    if (!BucketFile.BUCKET.matcher(request.bucket()).matches()) {
       throw new RefusedException(Reason.MALFORMED_BUCKET, "bucket");
     }
     FieldRules.oneOf(Reason.MALFORMED_FORMAT, "format", Optional.of(request.format()), FORMATS);

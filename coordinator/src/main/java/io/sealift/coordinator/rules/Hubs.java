@@ -6,6 +6,7 @@ import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Hop;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.Unusable;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import java.util.ArrayList;
@@ -73,7 +74,7 @@ public final class Hubs {
                                 copy ->
                                     copy.region().equals(hub)
                                         && copy.prepared().isPresent()
-                                        && state.unusable(copy.keyReference()).isEmpty())
+                                        && Unusable.of(state, copy).isEmpty())
                             .min(Comparator.comparing(Snapshot::snapshotId))
                             .stream())
                 .toList())

@@ -14,6 +14,7 @@ import io.sealift.copy.AccountId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotGeometry;
+import io.sealift.protocol.FileInspection;
 import io.sealift.protocol.ForeignText;
 import io.sealift.protocol.FoundFile;
 import io.sealift.protocol.Transfer;
@@ -26,7 +27,6 @@ import java.util.regex.Pattern;
 
 /** The rules for importing images, from uploads and from files. */
 public final class ImportRules {
-  static final int MAX_DISKS = 17;
   private static final int MAX_READ_AS = 300;
   private static final Pattern CHECKSUM =
       Pattern.compile("sha256:[0-9a-f]{64}|sha512:[0-9a-f]{128}");
@@ -114,7 +114,7 @@ public final class ImportRules {
   }
 
   private static List<SnapshotGeometry> geometries(List<ImportRequest.Disk> disks) {
-    if (disks.isEmpty() || disks.size() > MAX_DISKS) {
+    if (disks.isEmpty() || disks.size() > FileInspection.MAX_DISKS) {
       throw new RefusedException(Reason.WRONG_DISKS, "disks", disks.size());
     }
     List<SnapshotGeometry> geometries = new ArrayList<>();
@@ -194,7 +194,7 @@ public final class ImportRules {
   /** Checks the fields of the request, without the files or the cluster state. */
   public static RegionId requireWellFormed(Set<RegionId> regions, ImportImageRequest request) {
     RegionId region = FieldRules.region("region", request.region(), regions);
-    if (request.files().isEmpty() || request.files().size() > MAX_DISKS) {
+    if (request.files().isEmpty() || request.files().size() > FileInspection.MAX_DISKS) {
       throw new RefusedException(Reason.WRONG_DISKS, "files", request.files().size());
     }
     request.name().ifPresent(name -> FieldRules.name("name", name));

@@ -182,7 +182,9 @@ public final class KeyRules {
   }
 
   private static void requireForm(String alias) {
-    if (!FORM.matcher(alias).matches() || alias.startsWith("alias/acs")) {
+    if (!FORM.matcher(alias).matches()
+        || alias.startsWith("alias/acs")
+        || KeyAlias.OF_REGIONS.containsKey(alias.substring(KeyAlias.PREFIX.length()))) {
       throw new RefusedException(Reason.MALFORMED_ALIAS, FIELD);
     }
   }

@@ -11,8 +11,6 @@ import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Stack;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
-import io.sealift.protocol.ForeignText;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Pattern;
@@ -20,7 +18,7 @@ import java.util.regex.Pattern;
 /** The rules for stacks, in addition to the rules for their copies. */
 public final class StackRules {
   private static final Pattern NAME = Pattern.compile("[\\p{L}0-9][\\p{L}0-9_-]{0,254}");
-  private static final int MAX_TAG = 128;
+
   private static final int LEAST_TIMEOUT = 10;
   private static final int MOST_TIMEOUT = 1440;
 
@@ -39,13 +37,11 @@ public final class StackRules {
     if (!NAME.matcher(request.name()).matches()) {
       throw invalid("StackName", "must be 1 to 255 letters, digits, - and _");
     }
-    for (Map.Entry<String, String> tag : request.tags().entrySet()) {
-      if (tag.getKey().length() > MAX_TAG || tag.getValue().length() > MAX_TAG) {
-        throw invalid("Tags", "keys and values must have at most 128 characters");
-      }
-      if (!ForeignText.isPrintable(tag.getKey() + tag.getValue())) {
-        throw invalid("Tags", ForeignText.REFUSAL);
-      }
+    try {
+      FieldRules.newTags("Tags", request.tags());
+    } catch (RefusedException e) {
+      // ROS has one error for all invalid fields.
+      throw invalid(e.refusal().field(), e.refusal().text());
     }
     requireTimeout(request.timeoutMinutes());
   }

@@ -92,7 +92,7 @@ public record ImageProfile(ImageId imageId, Standing standing, Traits traits, Li
     public static final List<String> BOOT_MODES = List.of("BIOS", "UEFI");
     public static final List<String> ARCHITECTURES = List.of("i386", "x86_64", "arm64");
 
-    /** The boot mode of an import that names none: an ARM machine boots with UEFI. */
+    /** The boot mode of an image that names none: an ARM machine boots with UEFI. */
     public static Optional<String> defaultBootMode(Optional<String> architecture) {
       return architecture.filter("arm64"::equals).map(arm -> "UEFI");
     }

@@ -158,4 +158,9 @@ public final class QueueIndex {
     Collections.sort(next);
     return next.stream().map(Queued::id).toList();
   }
+
+  /** Whether the target is in the queue. A target that waits for its hub is not. */
+  public boolean contains(TargetId id) {
+    return queued.containsKey(id);
+  }
 }

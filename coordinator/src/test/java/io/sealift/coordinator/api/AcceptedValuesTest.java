@@ -3,10 +3,14 @@ package io.sealift.coordinator.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.api.ApiFixture.Reply;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.copy.KeyReference;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,5 +68,35 @@ final class AcceptedValuesTest {
             "DescribeImages", "RegionId", "east", "ImageId", made.json().path("ImageId").asText());
 
     assertThat(shown.json().at("/Images/Image/0/OSType").asText()).isEqualTo(type);
+  }
+
+  @Test
+  void disksAreOrderedByDeviceAndArmBootsWithUefi() throws Exception {
+    Map<String, String> parameters = rpc.old(ApiFixture.ALICE_KEY, "CreateImage");
+    parameters.putAll(Map.of("RegionId", "east", "Architecture", "arm64"));
+    int number = 0;
+    for (String letter : List.of("d", "a", "c", "b")) {
+      api.cluster.put(
+          api.cluster.snapshot(
+              "s-disk" + letter,
+              TestCluster.ALICE,
+              KeyReference.STORAGE,
+              Snapshot.Status.AVAILABLE));
+      number++;
+      parameters.put("DiskDeviceMapping." + number + ".SnapshotId", "s-disk" + letter);
+      if (!letter.equals("c")) {
+        parameters.put("DiskDeviceMapping." + number + ".Device", "/dev/xvd" + letter);
+      }
+    }
+
+    Reply made = rpc.get(RpcClient.signed(ApiFixture.ALICE_KEY, "GET", parameters));
+
+    assertThat(made.status()).as(made.text()).isEqualTo(200);
+    Reply shown =
+        rpc.getSigned(
+            "DescribeImages", "RegionId", "east", "ImageId", made.json().path("ImageId").asText());
+    assertThat(shown.json().findValuesAsText("SnapshotId"))
+        .containsExactly("s-diska", "s-diskb", "s-diskc", "s-diskd");
+    assertThat(shown.json().findValuesAsText("BootMode")).containsExactly("UEFI");
   }
 }

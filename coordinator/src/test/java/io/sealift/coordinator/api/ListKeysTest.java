@@ -69,6 +69,7 @@ final class ListKeysTest {
       strings = {
         "{}",
         "[",
+        "null",
         "[null]",
         "[1]",
         "[{\"Key\":\"Colour\",\"Values\":[\"red\"]}]",

@@ -12,10 +12,14 @@ import io.sealift.coordinator.command.RegionCommand;
 import io.sealift.coordinator.rules.Hubs;
 import io.sealift.coordinator.rules.ReadSource;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.RegionSettings;
+import io.sealift.coordinator.state.StoreKeys;
 import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.TestRegions;
+import io.sealift.copy.AgentId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.KeyReference;
@@ -61,6 +65,7 @@ class HubTest {
     web.slow.add(SOUTH);
     CopyJobId job = copy(to(WEST), to(SOUTH));
     assertThat(web.waitingReason(cluster.target(job, WEST))).isEqualTo("waits for hub " + SOUTH);
+    assertThat(cluster.state.queue().contains(new TargetId(job, WEST))).isFalse();
     assertThat(Hubs.route(cluster.state, image.disks(cluster.state).toList(), WEST))
         .containsExactly(NORTH, SOUTH, WEST);
 
@@ -151,5 +156,19 @@ class HubTest {
     assertThat(RegionSettings.of(cluster.state, far).via()).isEmpty();
     assertThat(web.administer(new RegionCommand.RemoveRegion(SOUTH.value(), true)))
         .contains("region set west-1 --via none");
+  }
+
+  @Test
+  void aHubWithoutItsKeyRingHasNoUsableCopy() {
+    copy(to(SOUTH));
+    var problem =
+        new KeyRingRecord.Problem(
+            KeyRingRecord.Condition.MISSING, new AgentId("agent-1"), "no ring");
+    var ring =
+        new KeyRingRecord(
+            SOUTH, Optional.empty(), Optional.empty(), Optional.of(problem), StoreKeys.NONE);
+    cluster.state.apply(ring.key(), ring);
+
+    assertThat(Hubs.copyIn(cluster.state, SOUTH, image.disks(cluster.state).toList())).isEmpty();
   }
 }

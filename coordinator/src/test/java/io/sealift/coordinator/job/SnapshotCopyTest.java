@@ -9,9 +9,12 @@ import io.sealift.coordinator.command.AccountCommand.CreateGroup;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.SnapshotProfile;
+import io.sealift.copy.CopyJobId;
+import io.sealift.copy.FailureCode;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.CopyRequest;
 import io.sealift.protocol.CopyTargetRequest;
+import io.sealift.protocol.TaskMessage;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -102,5 +105,16 @@ final class SnapshotCopyTest {
 
     assertThat(cluster.refusal(ACME, new Command.SubmitCopy(request)))
         .isEqualTo("INVALID targets[0].retentionDays: allowed only for a copy of a snapshot");
+  }
+
+  @Test
+  void aFailedCopyIsNotRetriedWithoutItsAttributes() {
+    CopyJobId job = cluster.accepted(ACME, copy(named(Optional.of("web"), Optional.of(30))));
+    cluster.fail(cluster.take(TaskMessage.PrepareTarget.class), FailureCode.NO_SPACE);
+
+    assertThat(
+            cluster.refusal(
+                ACME, new Command.ControlJob(job, Optional.empty(), Command.Action.RETRY)))
+        .endsWith("copy the snapshot again");
   }
 }

@@ -3,13 +3,13 @@ package io.sealift.agent.importexport;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.sealift.copy.AccountId;
+import io.sealift.protocol.BucketFile;
 import io.sealift.protocol.FileInspection;
 import io.sealift.protocol.ForeignText;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /**
  * Path of a file below an exchange directory. It consists of plain names, so it cannot lead out of
@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  * @param folders the folders below the exchange directory: first the account's, then the bucket
  */
 record BucketPath(List<Path> folders, Path name) {
-  private static final Pattern BUCKET = Pattern.compile("[a-z0-9][a-z0-9-]{1,61}[a-z0-9]");
+
   private static final int MAX_OBJECT_BYTES = 1023;
   private static final int MAX_NAME_BYTES = 200;
 
@@ -54,7 +54,7 @@ record BucketPath(List<Path> folders, Path name) {
   }
 
   static List<Path> bucket(AccountId account, String bucket) throws FileRefusedException {
-    if (!BUCKET.matcher(bucket).matches()) {
+    if (!BucketFile.BUCKET.matcher(bucket).matches()) {
       throw new FileRefusedException(
           FileInspection.Kind.NO_BUCKET,
           "the bucket name is invalid; use 3 to 63 lower-case letters, digits and hyphens,"

@@ -20,8 +20,9 @@ record FileInspectionHandler(TicketGate gate, Optional<ImportExportDirectory> ex
   FileInspection.Result handle(HttpServerRequest request, byte[] body) throws HttpRefusalException {
     TransferTicket.InspectFiles ticket = gate.require(request, TransferTicket.InspectFiles.class);
     FileInspection wanted = TicketGate.body(ticket.bodySha256(), body, FileInspection.class);
-    if (wanted.files().size() > FileInspection.MAX_FILES) {
-      throw new HttpRefusalException(400, "an inspection has at most 17 files");
+    if (wanted.files().size() > FileInspection.MAX_DISKS) {
+      throw new HttpRefusalException(
+          400, "an inspection has at most %d files".formatted(FileInspection.MAX_DISKS));
     }
     return exchange
         .map(present -> inspect(present, wanted))

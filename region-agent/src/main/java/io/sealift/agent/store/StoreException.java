@@ -38,11 +38,14 @@ public final class StoreException extends FailureException {
    * disk becomes {@link FailureCode#NO_SPACE}.
    */
   public static StoreException of(String what, IOException cause) {
+    return of(what, "the region's store", cause);
+  }
+
+  /** The same for another place than the store, which a message about a full disk names. */
+  public static StoreException of(String what, String place, IOException cause) {
     if (isFull(cause)) {
       return new StoreException(
-          FailureCode.NO_SPACE,
-          "cannot %s: no space left in the region's store".formatted(what),
-          cause);
+          FailureCode.NO_SPACE, "cannot %s: no space left in %s".formatted(what, place), cause);
     }
     return new StoreException(
         FailureCode.STORE_FAILED, "cannot %s: %s".formatted(what, reason(cause)), cause);

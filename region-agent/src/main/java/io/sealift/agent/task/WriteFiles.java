@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 
 /** Decrypts an image's disks and writes them into the exchange directory, one file per disk. */
 public record WriteFiles(CommittedSnapshots snapshots, Optional<ImportExportDirectory> directory)
@@ -86,7 +87,12 @@ public record WriteFiles(CommittedSnapshots snapshots, Optional<ImportExportDire
       throws FailureException, IOException {
     layout.writeHead(file::write);
     long done =
-        write(context, disk, (bytes, at) -> file.write(bytes, layout.filePosition(at)), before);
+        write(
+            context,
+            disk,
+            (bytes, at) -> file.write(bytes, layout.filePosition(at)),
+            WriteFiles::cannotWrite,
+            before);
     file.complete(layout.sizeBytes());
     return done;
   }
@@ -98,7 +104,7 @@ public record WriteFiles(CommittedSnapshots snapshots, Optional<ImportExportDire
       ImageFormat format,
       ExportedFile file,
       long before)
-      throws FailureException, FileRefusedException, IOException {
+      throws FailureException, FileRefusedException {
     QemuImg converter = exchange.requireConverter();
     long sizeBytes = opened.geometry().sizeBytes();
     try (ScratchFile raw = exchange.scratch().file(context.attempt() + ".raw");
@@ -112,7 +118,7 @@ public record WriteFiles(CommittedSnapshots snapshots, Optional<ImportExportDire
                 at += channel.write(bytes, at);
               }
             };
-        done = write(context, opened, sink, before);
+        done = write(context, opened, sink, WriteFiles::cannotConvert, before);
         if (channel.size() < sizeBytes) {
           sink.write(ByteBuffer.allocate(1), sizeBytes - 1);
         }
@@ -120,8 +126,12 @@ public record WriteFiles(CommittedSnapshots snapshots, Optional<ImportExportDire
       converter.convert(InspectedImage.raw(raw.path()), format, converted.path(), context::check);
       try (FileChannel result = converted.open()) {
         file.complete(move(context, result, file));
+      } catch (IOException e) {
+        throw cannotWrite(e);
       }
       return done;
+    } catch (IOException e) {
+      throw cannotConvert(e);
     } catch (InterruptedException e) {
       throw Interrupts.agentStopping(e);
     }
@@ -142,7 +152,11 @@ public record WriteFiles(CommittedSnapshots snapshots, Optional<ImportExportDire
 
   /** Returns how many bytes of data the task has written so far. */
   private static long write(
-      AttemptContext context, Disk disk, DiskLayout.Sink<IOException> sink, long before)
+      AttemptContext context,
+      Disk disk,
+      DiskLayout.Sink<IOException> sink,
+      Function<IOException, StoreException> failure,
+      long before)
       throws FailureException {
     AtomicLong done = new AtomicLong(before);
     for (int segment = 0; segment < disk.geometry().segmentCount(); segment++) {
@@ -155,7 +169,7 @@ public record WriteFiles(CommittedSnapshots snapshots, Optional<ImportExportDire
                   ByteBuffer.wrap(plain, 0, length),
                   disk.geometry().blockOffset(blocks.segment(), block));
             } catch (IOException e) {
-              throw cannotWrite(e);
+              throw failure.apply(e);
             }
             context.done(done.addAndGet(length));
           },
@@ -165,6 +179,11 @@ public record WriteFiles(CommittedSnapshots snapshots, Optional<ImportExportDire
   }
 
   private static StoreException cannotWrite(IOException cause) {
-    return StoreException.of("write a file of the exchange directory", cause);
+    return StoreException.of("write a file of the exchange directory", "this directory", cause);
+  }
+
+  /** Disks are converted in the store. */
+  private static StoreException cannotConvert(IOException cause) {
+    return StoreException.of("convert a disk", cause);
   }
 }

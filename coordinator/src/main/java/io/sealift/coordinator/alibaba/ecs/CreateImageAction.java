@@ -14,14 +14,18 @@ import io.sealift.coordinator.command.CatalogCommand.CreateImageRequest;
 import io.sealift.coordinator.rules.CreateImageRules;
 import io.sealift.coordinator.state.ImageProfile.Traits;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 
 /** {@code CreateImage}: creates an image from one snapshot, or from a snapshot for each disk. */
 record CreateImageAction(EcsServices services) {
   private static final String SECURE_BOOT = "SecureBootOptions.SecureBootSupport";
+  private static final String SYSTEM_DEVICE = "/dev/xvda";
   private static final Pattern SIZE = Pattern.compile("[1-9][0-9]{0,4}");
   private static final Pattern DEVICE = Pattern.compile("/dev/xvd[a-z]");
 
@@ -80,7 +84,7 @@ record CreateImageAction(EcsServices services) {
         .send(call, new CreateImage(request), id -> new Fields().put("ImageId", id).node());
   }
 
-  /** Returns the snapshots. The system disk is first. */
+  /** Returns the snapshots. The system disk is first, then the data disks by device. */
   private List<String> snapshots(RpcCall call) {
     RpcParameters given = call.parameters();
     List<RpcParameters> mappings = given.objects("DiskDeviceMapping");
@@ -93,12 +97,17 @@ record CreateImageAction(EcsServices services) {
     }
     List<String> system = new ArrayList<>();
     List<String> data = new ArrayList<>();
+    Map<String, String> dataByDevice = new TreeMap<>();
+    List<String> devices = mappings.stream().flatMap(each -> each.text("Device").stream()).toList();
     for (RpcParameters mapping : mappings) {
       String device = mapping.text("Device").orElse("");
-      if (!device.isEmpty() && !DEVICE.matcher(device).matches()) {
+      if (!device.isEmpty()
+          && (!DEVICE.matcher(device).matches() || Collections.frequency(devices, device) > 1)) {
         throw new RpcException(
             400, "InvalidDevice.Malformed", "The specified device is not valid.");
       }
+      boolean isFirst =
+          devices.contains(SYSTEM_DEVICE) ? device.equals(SYSTEM_DEVICE) : system.isEmpty();
       String type =
           mapping
               .oneOf(
@@ -107,14 +116,20 @@ record CreateImageAction(EcsServices services) {
                       400, "InvalidDiskType.ValueNotSupported", "DiskType is system or data."),
                   "system",
                   "data")
-              .orElse(device.equals("/dev/xvda") || system.isEmpty() ? "system" : "data");
+              .orElse(isFirst ? "system" : "data");
       Optional<String> size = mapping.text("Size");
       if (size.isPresent() && !SIZE.matcher(size.get()).matches()) {
         throw noSize();
       }
       String snapshotId = mapping.required("SnapshotId");
       size.ifPresent(gibibytes -> requireSize(call, snapshotId, gibibytes));
-      (type.equals("system") ? system : data).add(snapshotId);
+      if (type.equals("system")) {
+        system.add(snapshotId);
+      } else if (device.isEmpty()) {
+        data.add(snapshotId);
+      } else {
+        dataByDevice.put(device, snapshotId);
+      }
     }
     if (system.size() != 1) {
       throw new RpcException(
@@ -126,8 +141,14 @@ record CreateImageAction(EcsServices services) {
           "InvalidParameter",
           "SnapshotId must be the system disk of DiskDeviceMapping, or be left out.");
     }
+    // Disks without a device fill the gaps between the others.
+    dataByDevice.forEach((device, id) -> data.add(Math.min(dataIndex(device), data.size()), id));
     system.addAll(data);
     return system;
+  }
+
+  private static int dataIndex(String device) {
+    return Math.max(0, device.charAt(device.length() - 1) - 'b');
   }
 
   // A disk is as large as its snapshot. The rules refuse a missing snapshot later.
@@ -159,13 +180,15 @@ record CreateImageAction(EcsServices services) {
             new RpcException(
                 400, "InvalidArchitecture.Malformed", "The specified Architecture is not valid."),
             Traits.ARCHITECTURES.toArray(String[]::new)),
-        given.oneOf(
-            "BootMode",
-            new RpcException(
-                400, "InvalidBootMode.NotSupport", "The specified BootMode is not valid."),
-            "BIOS",
-            "UEFI",
-            "UEFI-Preferred"),
+        given
+            .oneOf(
+                "BootMode",
+                new RpcException(
+                    400, "InvalidBootMode.NotSupport", "The specified BootMode is not valid."),
+                "BIOS",
+                "UEFI",
+                "UEFI-Preferred")
+            .or(() -> Traits.defaultBootMode(given.text("Architecture"))),
         Optional.empty(),
         Optional.empty(),
         given.oneOf(

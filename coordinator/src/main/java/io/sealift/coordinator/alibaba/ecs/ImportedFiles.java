@@ -41,7 +41,7 @@ final class ImportedFiles {
           mapping.text("OSSBucket").orElseThrow(() -> RpcException.missing(prefix + "OSSBucket"));
       String object =
           mapping.text("OSSObject").orElseThrow(() -> RpcException.missing(prefix + "OSSObject"));
-      if (!ExportRules.BUCKET.matcher(bucket).matches()) {
+      if (!BucketFile.BUCKET.matcher(bucket).matches()) {
         throw malformed("InvalidOSSBucket.Malformed", "OSSBucket");
       }
       if (!isPlain(object)) {

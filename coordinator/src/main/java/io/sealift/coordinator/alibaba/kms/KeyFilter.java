@@ -43,7 +43,7 @@ record KeyFilter(Map<String, Set<String>> wanted) {
   private static List<Pair> pairs(String text) {
     try {
       List<Pair> pairs = StrictJson.mapper().readValue(text, new TypeReference<List<Pair>>() {});
-      if (pairs.size() > MAX_PAIRS || pairs.contains(null)) {
+      if (pairs == null || pairs.size() > MAX_PAIRS || pairs.contains(null)) {
         throw malformed();
       }
       return pairs;

@@ -156,6 +156,9 @@ record KeyUseActions(KmsServices services) {
     try {
       Map<String, String> pairs =
           StrictJson.mapper().readValue(text, new TypeReference<TreeMap<String, String>>() {});
+      if (pairs == null) {
+        throw RpcException.invalid(name);
+      }
       return StrictJson.mapper().writeValueAsString(pairs);
     } catch (JsonProcessingException e) {
       throw RpcException.invalid(name);

@@ -19,12 +19,12 @@ import java.util.stream.Stream;
 
 /** {@code /v1/shares}, and the shares of a single image. */
 public record SharesResource(ClusterView view, Commands commands) {
-  /** Up to 10 accounts in each list, and at least one in both. */
+  /** Up to 10 accounts in each list, and at least one in either. */
   private record ImageShares(
       Optional<List<String>> addAccounts, Optional<List<String>> removeAccounts) {}
 
   /**
-   * Up to 10 accounts in each list, and at least one in both.
+   * Up to 10 accounts in each list, and at least one in either.
    *
    * @param image a bare name for all versions, a version as {@code web:7}, or the id of a single
    *     image

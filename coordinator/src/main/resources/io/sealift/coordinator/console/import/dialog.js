@@ -20,7 +20,11 @@ const NEAR = 10;
 /** A name that the API accepts, made from the name of the file. */
 const nameOf = (file) => file.name.replace(/\.[^.]*$/, '').replace(/[^\p{L}\p{N}.:_-]+/gu, '-').replace(/^[^\p{L}]+/u, '').slice(0, 128) || 'image';
 
-const wishOf = (form) => ({ region: form.get('region'), name: form.get('name'), label: form.get('label').trim() || undefined, ...keyFields(form.get('key')) });
+// Without `encrypt`, the coordinator takes the key of the rule.
+const OF_RULE = 'rule';
+const keyWish = (key) => (key === OF_RULE ? {} : { encrypt: false, ...keyFields(key) });
+
+const wishOf = (form) => ({ region: form.get('region'), name: form.get('name'), label: form.get('label').trim() || undefined, ...keyWish(form.get('key')) });
 
 /**
  * @param dropped the file that was dropped on the page, if any
@@ -83,6 +87,7 @@ export function ImportDialog({ dropped, region, name, onClose }) {
       value=${chosenKeys[to] ?? usual} onChange=${(e) => setChosenKeys({ ...chosenKeys, [to]: e.target.value })}>
       <option value="">${t('key.default')}</option>
       ${[usual, chosenKeys[to]].includes(SERVICE) && html`<option value=${SERVICE}>${t('key.service')}</option>`}
+      ${[usual, chosenKeys[to]].includes(OF_RULE) && html`<option value=${OF_RULE}>${t('import.key.rule')}</option>`}
       <${KeyOptions} keys=${keys} /></select><//>
     <${OlderVersion} key=${to} region=${to} kind="image" chosen=${bases[to] || ''} onChoose=${(id) => setBases({ ...bases, [to]: id })} />
   <//>`;
@@ -109,10 +114,11 @@ function useHistory(name) {
   return history;
 }
 
-/** The key that the rule or the newest version has in a region. */
-function usualKey({ family, newest }, region, keys) {
+/** The key that the rule or the newest version has in a region. The default key never replaces a rule's unlisted key. */
+function usualKey({ family, newest, isUnknown }, region, keys) {
   const { keyName } = [...(family?.rule?.regions || []), ...(newest?.regions || [])].find((each) => each.region === region) || {};
-  return keyName === 'service' ? SERVICE : keys.find(({ name }) => name === keyName)?.keyId || '';
+  const mayBeRuled = isUnknown || family?.rule?.regions.some((each) => each.region === region && each.keyName !== 'default');
+  return keyName === 'service' ? SERVICE : keys.find(({ name }) => name === keyName)?.keyId || (mayBeRuled ? OF_RULE : '');
 }
 
 /** The name of the image, and whether the disk becomes a new version of it. */

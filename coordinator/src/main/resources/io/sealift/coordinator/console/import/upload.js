@@ -111,7 +111,7 @@ async function sendBlocks(offer, segment, mayCompare, onShare, signal) {
  *     sent. With `isSame`, the version existed before and has this content
  */
 export function upload(file, disk, wish, onProgress, signal) {
-  const name = [wish.region, wish.name, wish.keyId, file.name, file.size, file.lastModified].join('/');
+  const name = [wish.region, wish.name, wish.keyId ?? wish.encrypt, file.name, file.size, file.lastModified].join('/');
   return navigator.locks.request(`import ${name}`, { ifAvailable: true }, (lock) => {
     refuseIf(!lock, 'import.twice');
     return uploadAlone(name, disk, wish, onProgress, signal);
@@ -155,9 +155,10 @@ async function uploadAlone(name, disk, wish, onProgress, signal) {
   if (known && !(await isRunning(known.jobId))) known = undefined;
   if (!known) {
     const request = { requestToken: token(), ...wish, disks: [{ sizeBytes: disk.sizeBytes }] };
-    known = kept(name, { ...(await api.post('/v1/imports', request)), baseId: wish.baseId });
+    known = kept(name, { ...(await api.post('/v1/imports', request)), baseId: wish.baseId, label: wish.label });
   }
   refuseIf(wish.baseId && wish.baseId !== known.baseId, 'import.otherBase');
+  refuseIf(wish.label && wish.label !== known.label, 'import.otherLabel');
   let offer = await ready(known.jobId, 'upload', signal);
   const { geometry, snapshotId, baseSnapshotId } = offer.disks[0];
   const withData = [];

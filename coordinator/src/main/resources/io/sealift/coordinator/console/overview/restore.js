@@ -47,8 +47,9 @@ function Confirm({ accessKeys, shares, suspendedRegions, rules, onClose, onConfi
     ${rules.length > 0 && html`<ul>${rules.map((rule) => html`<li key=${rule.owner + '/' + rule.name}><strong>${rule.owner}/${rule.name}</strong> <span>${ruleText(rule)}</span></li>`)}</ul>`}<//>`;
 }
 
-const ruleText = ({ latest, waiting, keep }) => [
+const ruleText = ({ latest, waiting, keep, expiring }) => [
   latest ? t('versions.latest', { name: latest }) : t('versions.unreleased'),
   waiting.length > 0 && t('restore.rule.waiting', { versions: waiting.join(', ') }),
   `${t('rule.keep')}: ${keep ?? t('rule.keep.all')}`,
+  expiring.length > 0 && t('restore.rule.expiring', { versions: expiring.join(', ') }),
 ].filter(Boolean).join(' · ');

@@ -5,6 +5,7 @@ import static io.sealift.disk.image.ImageRefusedException.refuseIf;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.disk.image.ImageFormat;
 import io.sealift.disk.image.ImageRefusedException;
+import io.sealift.protocol.FileInspection;
 import io.sealift.protocol.ForeignText;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -31,8 +32,6 @@ final class OvfDescription {
   private static final Set<String> HARD_DISKS = Set.of("17", "31");
 
   /** As many as an image can have. */
-  private static final int MAX_DISKS = 17;
-
   private final List<XmlElement> elements;
 
   /**
@@ -80,10 +79,10 @@ final class OvfDescription {
         listed.isEmpty(),
         "its OVF file describes no disk; unpack the archive with tar, and import the disk's file");
     refuseIf(
-        listed.size() > MAX_DISKS,
+        listed.size() > FileInspection.MAX_DISKS,
         "it has %d disks, and an image can have %d",
         listed.size(),
-        MAX_DISKS);
+        FileInspection.MAX_DISKS);
     Map<String, VirtualDisk> disks = new LinkedHashMap<>();
     for (XmlElement disk : listed) {
       String id = disk.attribute("diskId").orElse("number " + disks.size());

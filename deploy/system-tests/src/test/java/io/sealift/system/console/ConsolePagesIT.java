@@ -325,9 +325,9 @@ class ConsolePagesIT {
     assertThat(user.page().locator(".restore tbody")).hasCount(2);
     user.examine("restore");
     user.button("Review").click();
+    assertThat(user.page().locator("dialog")).containsText("Will be deleted: 9, 10");
     user.page().getByLabel("for contractor").uncheck();
     user.examine("restore-confirm");
-
     user.confirm();
 
     assertThat(user.page().evaluate("sent[0].except")).isEqualTo(List.of("m-1:contractor"));
@@ -354,7 +354,8 @@ class ConsolePagesIT {
 
     Locator dialog = user.page().locator("dialog");
     assertThat(dialog).containsText("Delete web-frontend:12 in eu-frankfurt?");
-    assertThat(dialog).containsText("Running copies of this image fail: eu-dublin");
+    assertThat(dialog)
+        .containsText("First cancel these running copies, or wait for them: eu-dublin");
     assertThat(dialog).containsText("These accounts lose access: partner");
     assertThat(dialog.locator("button.primary")).hasCSS("background-color", "rgb(192, 38, 46)");
     user.examine("delete");
@@ -394,7 +395,6 @@ class ConsolePagesIT {
     user.examine("image-repair");
 
     user.button("Repair").click();
-
     assertThat(user.page()).hasURL(Pattern.compile("#/jobs/j-"));
   }
 }
