@@ -1,6 +1,7 @@
 package io.sealift.agent;
 
 import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.kms.local.KeyRingPlace;
 import io.sealift.agent.kms.local.KnownKeys;
 import io.sealift.agent.kms.local.RegionKeyRing;
 import io.sealift.copy.FailureCode;
@@ -13,7 +14,6 @@ import io.sealift.protocol.ReportMessage.KeyRingChecked;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
 import io.sealift.schedule.Schedule;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -193,7 +193,7 @@ final class KeyRingWatch implements AutoCloseable {
         if (accepted.ringId().filter(id -> !id.equals(findings.ringId())).isPresent()) {
           problem = Optional.of(advice("%s holds another key ring than region %s's"));
         }
-      } else if (Files.isDirectory(settings.storeDirectory().resolve("keys"))
+      } else if (KeyRingPlace.cameFromBucket(settings.storeDirectory())
           && !ring.place().isInBucket()) {
         problem =
             Optional.of(

@@ -15,7 +15,7 @@ import java.util.Optional;
  * The files of a key ring below {@code keys/} in the region's bucket. This object guards its cache.
  */
 final class KeyRingBucket implements RingFiles {
-  private static final String PREFIX = "keys/";
+  static final String PREFIX = "keys/";
   private static final Duration KEPT = Duration.ofSeconds(30);
 
   /** Threads that waited for a failed request do not repeat it one after the other. */

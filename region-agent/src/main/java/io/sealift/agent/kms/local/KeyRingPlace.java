@@ -10,6 +10,7 @@ import io.sealift.agent.kms.vault.VaultKey;
 import io.sealift.agent.store.SharedFiles;
 import io.sealift.agent.store.StoreException;
 import io.sealift.ticket.SteadyClock;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Objects;
@@ -151,5 +152,10 @@ public final class KeyRingPlace {
    */
   boolean takesPassword(byte[] sealed) throws KmsException {
     return !OuterKey.hasSealed(sealed) && !isInBucket();
+  }
+
+  /** Whether a store's directory holds a key ring that was copied there from a bucket. */
+  public static boolean cameFromBucket(Path storeDirectory) {
+    return Files.isDirectory(storeDirectory.resolve(KeyRingBucket.PREFIX));
   }
 }
