@@ -18,16 +18,21 @@
   </modules>
 
   <properties>
-    <!-- JUnit tags of the integration tests that run. The profile "full" runs all of them. -->
+    <!-- JUnit tags of the tests that run. The profile "full" runs all of them. -->
+    <unit.tests>!slow</unit.tests>
     <integration.tests>smoke</integration.tests>
-    <containers.skip>true</containers.skip>
+    <serial-tests.skip>true</serial-tests.skip>
+    <class-archive.skip>true</class-archive.skip>
+    <!-- The log of each test class is a file beside its report. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+    <surefire.printSummary>false</surefire.printSummary>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Where tests write. Clusters under test wait for their disk more than for anything else. -->
     <tests.tmp>${java.io.tmpdir}</tests.tmp>
     <!-- In so short a life C2 costs more than it gives, up to half of the processor's time; and key stores in
-         memory need no slow protection. -->
-    <tests.jvm>-Djava.io.tmpdir="${tests.tmp}" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dkeystore.pkcs12.keyPbeIterationCount=1</tests.jvm>
+         memory need no slow protection. Without C2, Java would keep only 48 MB of compiled code. -->
+    <tests.jvm>-Djava.io.tmpdir="${tests.tmp}" -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:MetaspaceSize=256m -Dkeystore.pkcs12.keyPbeIterationCount=1</tests.jvm>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <aliyun-core.version>4.7.10</aliyun-core.version>
     <aliyun-ecs.version>5.11.7</aliyun-ecs.version>
@@ -643,82 +648,14 @@
         <version>3.15.0</version>
         <configuration>
           <showWarnings>true</showWarnings>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${errorprone.version}</version>
-            </path>
-            <path>
-              <groupId>com.uber.nullaway</groupId>
-              <artifactId>nullaway</artifactId>
-              <version>${nullaway.version}</version>
-            </path>
-          </annotationProcessorPaths>
           <compilerArgs>
             <arg>-parameters</arg>
             <arg>-Xlint:all,-processing,-classfile,-path,-serial</arg>
             <arg>-Werror</arg>
-            <arg>-XDcompilePolicy=simple</arg>
             <!-- Otherwise Java generates code for each joined text at run time, which slows down short commands. -->
             <arg>-XDstringConcat=inline</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
           </compilerArgs>
         </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
-        <dependencies>
-          <dependency>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>extra-enforcer-rules</artifactId>
-            <version>1.12.1</version>
-          </dependency>
-        </dependencies>
-        <executions>
-          <execution>
-            <id>rules</id>
-            <goals>
-              <goal>enforce</goal>
-            </goals>
-            <phase>verify</phase>
-            <configuration>
-              <rules>
-                <requireMavenVersion>
-                  <version>[3.8.7,)</version>
-                </requireMavenVersion>
-                <requireJavaVersion>
-                  <version>[17,)</version>
-                </requireJavaVersion>
-                <requirePluginVersions/>
-                <dependencyConvergence/>
-                <bannedDependencies>
-                  <message>junit:junit and jqwik: tests are JUnit 5, seeds are enough. Old Netty: request smuggling. Old kafka-clients: records to wrong topics.</message>
-                  <excludes>
-                    <exclude>junit:junit</exclude>
-                    <exclude>net.jqwik:*</exclude>
-                    <exclude>io.netty:*:(,4.2.18)</exclude>
-                    <exclude>org.apache.kafka:kafka-clients:(,4.2.0)</exclude>
-                    <exclude>io.vertx:vertx-kafka-client</exclude>
-                  </excludes>
-                  <includes>
-                    <!-- Numbered apart from the rest of Netty. -->
-                    <include>io.netty:netty-tcnative-classes</include>
-                  </includes>
-                </bannedDependencies>
-                <enforceBytecodeVersion>
-                  <maxJdkVersion>17</maxJdkVersion>
-                </enforceBytecodeVersion>
-                <banDuplicateClasses>
-                  <findAllDuplicates>true</findAllDuplicates>
-                </banDuplicateClasses>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -727,6 +664,7 @@
         <configuration>
           <argLine>${tests.jvm}</argLine>
           <forkCount>2</forkCount>
+          <groups>${unit.tests}</groups>
           <runOrder>random</runOrder>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
@@ -747,36 +685,6 @@
               <goal>integration-test</goal>
               <goal>verify</goal>
             </goals>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-checkstyle-plugin</artifactId>
-        <version>3.6.0</version>
-        <configuration>
-          <configLocation>${maven.multiModuleProjectDirectory}/build/checkstyle.xml</configLocation>
-          <propertyExpansion>config_loc=${maven.multiModuleProjectDirectory}/build</propertyExpansion>
-          <includeTestSourceDirectory>true</includeTestSourceDirectory>
-          <includeResources>false</includeResources>
-          <includeTestResources>false</includeTestResources>
-          <violationSeverity>warning</violationSeverity>
-          <consoleOutput>true</consoleOutput>
-        </configuration>
-        <dependencies>
-          <dependency>
-            <groupId>com.puppycrawl.tools</groupId>
-            <artifactId>checkstyle</artifactId>
-            <version>${checkstyle.version}</version>
-          </dependency>
-        </dependencies>
-        <executions>
-          <execution>
-            <id>limits</id>
-            <goals>
-              <goal>check</goal>
-            </goals>
-            <phase>verify</phase>
           </execution>
         </executions>
       </plugin>
@@ -813,15 +721,6 @@
             <dependency>ch.qos.logback:logback-core</dependency>
           </ignoredNonTestScopedDependencies>
         </configuration>
-        <executions>
-          <execution>
-            <id>used-is-declared</id>
-            <goals>
-              <goal>analyze-only</goal>
-            </goals>
-            <phase>verify</phase>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
@@ -843,13 +742,25 @@
             </sortPom>
           </pom>
         </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <version>3.5.0</version>
         <executions>
           <execution>
-            <id>format</id>
+            <id>skipped-tests</id>
             <goals>
-              <goal>check</goal>
+              <goal>exec</goal>
             </goals>
-            <phase>verify</phase>
+            <phase>post-integration-test</phase>
+            <configuration>
+              <executable>${maven.multiModuleProjectDirectory}/build/skipped-tests</executable>
+              <arguments>
+                <argument>${project.build.directory}</argument>
+                <argument>${maven.build.timestamp}</argument>
+              </arguments>
+            </configuration>
           </execution>
         </executions>
       </plugin>
@@ -858,14 +769,159 @@
 
   <profiles>
     <profile>
-      <!-- Everything that `mvn verify` leaves out to stay quick. -->
+      <!-- For pull requests: the static checks and the slow unit tests. -->
+      <id>checks</id>
+      <properties>
+        <unit.tests>slow | !slow</unit.tests>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+              <compilerArgs combine.children="append">
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
+              </compilerArgs>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <version>3.7.0</version>
+            <dependencies>
+              <dependency>
+                <groupId>org.codehaus.mojo</groupId>
+                <artifactId>extra-enforcer-rules</artifactId>
+                <version>1.12.1</version>
+              </dependency>
+            </dependencies>
+            <executions>
+              <execution>
+                <id>rules</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <phase>verify</phase>
+                <configuration>
+                  <rules>
+                    <requireMavenVersion>
+                      <version>[3.8.7,)</version>
+                    </requireMavenVersion>
+                    <requireJavaVersion>
+                      <version>[17,)</version>
+                    </requireJavaVersion>
+                    <requirePluginVersions/>
+                    <dependencyConvergence/>
+                    <bannedDependencies>
+                      <message>junit:junit and jqwik: tests are JUnit 5, seeds are enough. Old Netty: request smuggling. Old kafka-clients: records to wrong topics.</message>
+                      <excludes>
+                        <exclude>junit:junit</exclude>
+                        <exclude>net.jqwik:*</exclude>
+                        <exclude>io.netty:*:(,4.2.18)</exclude>
+                        <exclude>org.apache.kafka:kafka-clients:(,4.2.0)</exclude>
+                        <exclude>io.vertx:vertx-kafka-client</exclude>
+                      </excludes>
+                      <includes>
+                        <!-- Numbered apart from the rest of Netty. -->
+                        <include>io.netty:netty-tcnative-classes</include>
+                      </includes>
+                    </bannedDependencies>
+                    <enforceBytecodeVersion>
+                      <maxJdkVersion>17</maxJdkVersion>
+                    </enforceBytecodeVersion>
+                    <banDuplicateClasses>
+                      <findAllDuplicates>true</findAllDuplicates>
+                    </banDuplicateClasses>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-checkstyle-plugin</artifactId>
+            <version>3.6.0</version>
+            <configuration>
+              <configLocation>${maven.multiModuleProjectDirectory}/build/checkstyle.xml</configLocation>
+              <propertyExpansion>config_loc=${maven.multiModuleProjectDirectory}/build</propertyExpansion>
+              <includeTestSourceDirectory>true</includeTestSourceDirectory>
+              <includeResources>false</includeResources>
+              <includeTestResources>false</includeTestResources>
+              <violationSeverity>warning</violationSeverity>
+              <consoleOutput>true</consoleOutput>
+            </configuration>
+            <dependencies>
+              <dependency>
+                <groupId>com.puppycrawl.tools</groupId>
+                <artifactId>checkstyle</artifactId>
+                <version>${checkstyle.version}</version>
+              </dependency>
+            </dependencies>
+            <executions>
+              <execution>
+                <id>limits</id>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+                <phase>verify</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>used-is-declared</id>
+                <goals>
+                  <goal>analyze-only</goal>
+                </goals>
+                <phase>verify</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>format</id>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+                <phase>verify</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- All tests that `mvn verify` leaves out to stay quick. -->
       <id>full</id>
       <modules>
         <module>deploy/benchmarks</module>
       </modules>
       <properties>
-        <integration.tests>!containers</integration.tests>
-        <containers.skip>false</containers.skip>
+        <unit.tests>slow | !slow</unit.tests>
+        <integration.tests>!(containers | alone)</integration.tests>
+        <serial-tests.skip>false</serial-tests.skip>
+        <class-archive.skip>false</class-archive.skip>
       </properties>
     </profile>
     <profile>

@@ -13,14 +13,28 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        test: [FaultSweepIT, ParserFuzzIT, CopySimulationTest]
+        test:
+          - CopySimulationTest
+          - RepairSimulationTest
+          - RestoreSimulationTest
+          - VersionSimulationTest
+          - OlderVersionTest
+          - FaultSweepIT
+          - ParserFuzzIT
+          - LargeBaseIT
+          - LongLinkIT
+          - SiteTrafficIT
+          - ComposeReplaceIT
+          - ComposeRotationIT
+          - BucketSpeedIT -Dtests.jvm=-Xmx1g
+          - RepeatedBuildIT -Pdist
     steps:
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
         with:
           persist-credentials: false
       - uses: ./.github/actions/java
       - run: sudo apt-get update && sudo apt-get install -y qemu-utils acl
-      - if: matrix.test == 'FaultSweepIT'
+      - if: matrix.test == 'FaultSweepIT' || startsWith(matrix.test, 'BucketSpeedIT')
         run: |
           "$CONDA/bin/conda" create -y -p "$RUNNER_TEMP/servers" --override-channels -c conda-forge seaweedfs=4.18 vault=2.0.1
           echo "$RUNNER_TEMP/servers/bin" >>"$GITHUB_PATH"

@@ -16,7 +16,7 @@ jobs:
           persist-credentials: false
       - uses: ./.github/actions/java
       - run: sudo apt-get update && sudo apt-get install -y qemu-utils acl
-      - run: ./sealift test
+      - run: ./sealift test --checks
   dependencies:
     if: github.event_name == 'pull_request'
     runs-on: ubuntu-24.04

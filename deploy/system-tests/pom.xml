@@ -190,7 +190,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <!-- Most of a test's time goes in waiting for clusters that start, die and time out. -->
-          <forkCount>2</forkCount>
+          <forkCount>3</forkCount>
         </configuration>
         <executions>
           <execution>
@@ -201,6 +201,19 @@
             </configuration>
           </execution>
           <execution>
+            <!-- They check promises of one second, so they need the processors for themselves. -->
+            <id>alone</id>
+            <goals>
+              <goal>integration-test</goal>
+              <goal>verify</goal>
+            </goals>
+            <configuration>
+              <skip>${serial-tests.skip}</skip>
+              <forkCount>1</forkCount>
+              <groups>alone</groups>
+            </configuration>
+          </execution>
+          <execution>
             <!-- All of them share one cluster, and nothing else runs beside it. -->
             <id>containers</id>
             <goals>
@@ -208,9 +221,30 @@
               <goal>verify</goal>
             </goals>
             <configuration>
-              <skip>${containers.skip}</skip>
+              <skip>${serial-tests.skip}</skip>
               <forkCount>1</forkCount>
               <groups>containers</groups>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>class-archive</id>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <phase>pre-integration-test</phase>
+            <configuration>
+              <skip>${class-archive.skip}</skip>
+              <executable>${maven.multiModuleProjectDirectory}/build/archive-classes</executable>
+              <arguments>
+                <argument>${java.home}/bin/java</argument>
+                <argument>../standalone/target/lib</argument>
+              </arguments>
             </configuration>
           </execution>
         </executions>

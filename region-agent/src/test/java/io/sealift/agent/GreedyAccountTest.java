@@ -23,10 +23,12 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An import of many disks, with more transfers than an agent runs at once. */
+@Tag("slow")
 class GreedyAccountTest {
   private static final SnapshotGeometry GEOMETRY = new SnapshotGeometry(40_000, 4096, 16_384);
   private static final SnapshotId OTHERS = new SnapshotId("s-other");

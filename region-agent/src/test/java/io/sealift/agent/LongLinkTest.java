@@ -31,11 +31,13 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Copies over a long link: several connections pull parts of a segment at the same time. */
+@Tag("slow")
 class LongLinkTest {
   private static final int BLOCK = 64 << 10;
   private static final SnapshotGeometry GEOMETRY = new SnapshotGeometry(12_000_100, BLOCK, 8 << 20);

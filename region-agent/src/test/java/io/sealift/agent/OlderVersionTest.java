@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Copies of a disk to a region that has an older version of it. */
 class OlderVersionTest {
+  private static final int SEEDS = Boolean.getBoolean("sealift.long") ? 5 : 1;
   private static final int BLOCK = 4096;
   private static final int SEGMENT = 16 * BLOCK;
   private static final SnapshotId OLD = new SnapshotId("s-old");
@@ -217,7 +218,7 @@ class OlderVersionTest {
     return Arrays.equals(disk, from, to, new byte[to - from], 0, to - from);
   }
 
-  /** Starting a cluster takes longer than a copy, so each way of copying has one for 5 seeds. */
+  /** Starting a cluster takes longer than a copy, so each way of copying has one for all seeds. */
   @ParameterizedTest
   @CsvSource({
     "VERBATIM, PLAIN, 0",
@@ -228,7 +229,7 @@ class OlderVersionTest {
   void onlyChangesCrossAndTheCopyNeedsNoOlderVersion(
       CopyMode mode, Transfer transfer, long firstSeed) throws Exception {
     cluster.transfer = transfer;
-    for (long seed = firstSeed; seed < firstSeed + 5; seed++) {
+    for (long seed = firstSeed; seed < firstSeed + SEEDS; seed++) {
       onlyChangesCross(mode, seed);
     }
     assertThat(cluster.south.seconds("compare")).isPositive();

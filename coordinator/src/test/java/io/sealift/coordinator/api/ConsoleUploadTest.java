@@ -36,6 +36,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +46,9 @@ final class ConsoleUploadTest extends WithApi {
   private static final String PASSWORD = "password";
   private static final String START = "{\"sealedKey\":\"key\",\"transfer\":\"PLAIN\"}";
   private static final int MOST_OF_ONE_ACCOUNT = 22;
+
+  private static Path store;
+  private static String sha256;
 
   private final Vertx vertx = Vertx.vertx();
   private final BlockingQueue<String> announced = new LinkedBlockingQueue<>();
@@ -57,9 +61,7 @@ final class ConsoleUploadTest extends WithApi {
               body -> request.response().setChunked(true).end("frames for " + body));
 
   @BeforeEach
-  void startAgent(@TempDir Path directory) throws Exception {
-    Path store = directory.resolve("agent.p12");
-    String sha256 = createCertificate(store);
+  void startAgent() throws Exception {
     HttpServer blocks =
         await(vertx.createHttpServer().requestHandler(this::store).listen(0, "127.0.0.1"));
     Endpoint blockPort = new Endpoint("127.0.0.1", blocks.actualPort());
@@ -115,7 +117,9 @@ final class ConsoleUploadTest extends WithApi {
     return future.toCompletionStage().toCompletableFuture().get(20, TimeUnit.SECONDS);
   }
 
-  private static String createCertificate(Path store) throws Exception {
+  @BeforeAll
+  static void createCertificate(@TempDir Path directory) throws Exception {
+    store = directory.resolve("agent.p12");
     String keytool = Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
     String options =
         "-genkeypair -alias agent -keyalg EC -dname CN=agent -storetype PKCS12 -storepass ";
@@ -128,7 +132,7 @@ final class ConsoleUploadTest extends WithApi {
       keys.load(stream, PASSWORD.toCharArray());
     }
     byte[] certificate = keys.getCertificate("agent").getEncoded();
-    return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(certificate));
+    sha256 = HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(certificate));
   }
 
   private void store(HttpServerRequest request) {

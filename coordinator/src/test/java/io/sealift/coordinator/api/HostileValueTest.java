@@ -19,6 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -91,6 +92,7 @@ final class HostileValueTest {
 
   @ParameterizedTest
   @MethodSource("actions")
+  @Tag("slow")
   void aHostileValueIsRefusedByNameAndNothingIsWritten(ActionSpec spec) throws Exception {
     for (ParameterRule rule : spec.rules()) {
       if (rule.treatment() instanceof Honoured) {

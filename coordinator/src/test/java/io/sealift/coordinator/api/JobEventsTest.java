@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -71,6 +72,7 @@ final class JobEventsTest {
   }
 
   @Test
+  @Tag("slow")
   void whatDoesNotChangeIsToldEachSecond() throws Exception {
     try (Follower follower = new Follower()) {
       JsonNode first = follower.next();

@@ -21,12 +21,14 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A stack's template is the one thing that makes a body long. */
+@Tag("slow")
 final class LargeTemplateTest {
   private static final int LIMIT = 32_768;
   private static final int ENCODED_LIMIT = 3 * LIMIT + (64 << 10);

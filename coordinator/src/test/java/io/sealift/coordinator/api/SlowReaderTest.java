@@ -20,6 +20,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * answer that no socket takes as a whole, and the next one behind it. The kernel's buffers can be
  * as large as they like below that.
  */
+@Tag("slow")
 final class SlowReaderTest {
   private static final int ANSWER_BYTES = 16 << 20;
   private static final int ANSWERS_AT_HAND = 2;

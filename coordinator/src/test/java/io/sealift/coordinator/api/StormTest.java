@@ -13,11 +13,13 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Many bad requests at once or on one connection, and odd HTTP, at the RPC interfaces. */
+@Tag("slow")
 final class StormTest extends UnwantedRequests {
   private static final byte[] NO_BODY = {};
   private static final int CLIENTS = 16;

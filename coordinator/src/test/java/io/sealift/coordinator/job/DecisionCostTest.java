@@ -46,6 +46,7 @@ import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,6 +58,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * not depend on the machine.
  */
 @TestInstance(Lifecycle.PER_CLASS)
+@Tag("slow")
 class DecisionCostTest {
   private static final int ROUNDS = 20;
 

@@ -33,12 +33,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * What a decision costs when there is much in the state. Counted in bytes allocated, which do not
  * depend on the machine.
  */
+@Tag("slow")
 class LargeStateTest {
   private static final Duration TICK = Duration.ofMillis(200);
 

@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -58,6 +59,7 @@ class OutageTest {
   }
 
   @Test
+  @Tag("slow")
   void aCopyKeepsWhatItHasAndGoesOnWhenItsSourceIsBack() {
     TargetCopy target = creating(0, 1, 2, 3);
     cluster.perform(cluster.take(TaskMessage.CopySegment.class));
@@ -86,6 +88,7 @@ class OutageTest {
   }
 
   @Test
+  @Tag("slow")
   void afterADayItFailsAndSaysWhy() {
     TargetCopy target = creating(0, 1);
 

@@ -6,6 +6,7 @@ import io.sealift.coordinator.simulation.OlderVersionReads.Result;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -16,7 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class CopySimulationTest {
   private static final int PER_TEST = 10;
-  private static final long SEEDS = 300;
+  private static final long SEEDS = 100;
 
   static LongStream decades() {
     Long one = Long.getLong("sealift.simulation.seed");
@@ -28,6 +29,7 @@ class CopySimulationTest {
 
   @ParameterizedTest(name = "seeds from {0}0", allowZeroInvocations = true)
   @MethodSource("decades")
+  @Tag("slow")
   void whateverGoesWrongEveryPromiseIsKept(long decade) {
     int cancelled = 0;
     for (long seed = decade * PER_TEST; seed < (decade + 1) * PER_TEST; seed++) {
@@ -42,9 +44,10 @@ class CopySimulationTest {
   }
 
   @Test
+  @Tag("slow")
   void someOlderVersionsAreDeletedOrLockedBeforeTheyAreRead() {
     Set<Result> seen = EnumSet.noneOf(Result.class);
-    for (long seed = 0; seed < SEEDS && seen.size() < Result.values().length; seed++) {
+    for (long seed = 0; seed < 3 * SEEDS && seen.size() < Result.values().length; seed++) {
       Cluster cluster = new Cluster(seed);
       CancelRaces unused = run(cluster, seed);
       seen.addAll(cluster.olderVersions.seen);

@@ -2,6 +2,7 @@ package io.sealift.coordinator.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -9,6 +10,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Clusters with faults and flipped bits, one for each seed. The properties of {@link
  * CopySimulationTest} choose the seeds.
  */
+@Tag("slow")
 class RepairSimulationTest {
   private static final int PER_TEST = 20;
 

@@ -3,6 +3,7 @@ package io.sealift.coordinator.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -10,12 +11,13 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Clusters under faults that lose their journal and get an older backup, one for each seed. The
  * properties of {@link CopySimulationTest} choose the seeds.
  */
+@Tag("slow")
 class RestoreSimulationTest {
   private static final int PER_TEST = 20;
 
   static LongStream firstSeeds() {
     Long one = Long.getLong("sealift.simulation.seed");
-    long seeds = Long.getLong("sealift.simulation.seeds", 100);
+    long seeds = Long.getLong("sealift.simulation.seeds", 2 * PER_TEST);
     return one != null
         ? LongStream.of(one)
         : LongStream.iterate(0, seed -> seed < seeds, seed -> seed + PER_TEST);

@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -38,6 +39,7 @@ class VersionSimulationTest {
 
   @ParameterizedTest(name = "seeds from {0}", allowZeroInvocations = true)
   @MethodSource("firstSeeds")
+  @Tag("slow")
   void noInvariantOfVersionsBreaks(long first) {
     Set<VersionModel.Seen> seen = EnumSet.noneOf(VersionModel.Seen.class);
     for (long seed = first; seed < first + PER_TEST; seed++) {

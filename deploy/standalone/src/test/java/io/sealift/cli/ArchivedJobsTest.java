@@ -7,6 +7,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The command line reads the archive page by page. Job 0 is the newest at the first page. */
@@ -56,6 +57,7 @@ class ArchivedJobsTest {
 
   /** Twelve tries take longer than a command waits before its work has begun. */
   @Test
+  @Tag("slow")
   void aPageThatIsRefusedForAWhileDoesNotEndTheList() {
     page(0, 200, ids(0, 100));
     page(100, 200, ids(100, 200));

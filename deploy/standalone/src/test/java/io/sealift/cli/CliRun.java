@@ -23,7 +23,7 @@ record CliRun(int exitCode, String out, String err) {
     CommandLine command =
         new CommandTree(
                 environment, new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)))
-            .build();
+            .buildFor(arguments);
     command.setOut(new PrintWriter(out)).setErr(new PrintWriter(err));
     int exitCode = command.execute(arguments);
     return new CliRun(exitCode, out.toString(), err.toString());

@@ -13,12 +13,14 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Exports to a loop device that is full of random bytes, through a link as LVM has them. */
 @SuppressWarnings("try") // The device only has to be held.
+@Tag("slow")
 class DeviceExportTest extends WithTransfers {
   private Path volume;
   private byte[] before;

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Formats, names and rights of exported files. A segment has four blocks. */
 @SuppressWarnings("try") // A VM only has to run.
+@Tag("slow")
 class ExportedFilesTest extends WithTransfers {
   private Path system;
   private Path raw;

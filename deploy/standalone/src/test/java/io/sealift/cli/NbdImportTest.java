@@ -12,11 +12,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code image import} from the servers {@code qemu-nbd} and {@code nbdkit}. */
+@Tag("slow")
 class NbdImportTest extends WithTransfers {
   private static final String QEMU =
       "qemu-nbd --fork --pid-file $PWD/pid -k $PWD/s -t -e 4 -x vda ";

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Signals end commands in separate processes: no file and no child process is left. */
 @EnabledOnOs(OS.LINUX)
+@Tag("slow")
 class StoppedCommandTest extends WithTransfers {
   @ParameterizedTest
   @CsvSource({"INT, 130", "TERM, 143", "HUP, 129", "KILL, 137"})
@@ -102,7 +104,7 @@ class StoppedCommandTest extends WithTransfers {
   }
 
   private static void signal(Process process, String name) throws Exception {
-    Process kill = new ProcessBuilder("kill", "-" + name, Long.toString(process.pid())).start();
+    Process kill = new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid()).start();
     assertThat(kill.waitFor()).isZero();
   }
 

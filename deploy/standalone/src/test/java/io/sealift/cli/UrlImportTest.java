@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -164,6 +165,7 @@ class UrlImportTest extends WithTransfers {
   /** In a process, because the JDK decides only once whether a proxy may get a password. */
   @ParameterizedTest
   @CsvSource({"se%40cret, Imported as image-a", "wrong, check the user and password"})
+  @Tag("slow")
   void httpsGoesThroughAProxyThatGetsThePasswordOnce(String password, String message)
       throws Exception {
     try (WebServer secure = secureServer()) {

@@ -3,9 +3,11 @@ package io.sealift.agent.envelope;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.cipher.AeadEngine;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("slow")
 class SealSelfTestTest {
   @ParameterizedTest
   @EnumSource(AeadEngine.class)

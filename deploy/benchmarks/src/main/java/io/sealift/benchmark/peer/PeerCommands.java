@@ -1,8 +1,7 @@
 package io.sealift.benchmark.peer;
 
+import io.sealift.standalone.FreePort;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -68,7 +67,7 @@ record PeerCommands(Path image, Path directory) {
    * @param producer writes to the standard input of the sender; may be empty
    */
   private void stream(String from, List<String> producer) throws IOException, InterruptedException {
-    int port = freePort();
+    int port = FreePort.any();
     String listen = "TCP-LISTEN:%d,bind=127.0.0.1,reuseaddr".formatted(port);
     List<String> sender = socat(from, "TCP:127.0.0.1:" + port);
     try (Programs.Running receiving =
@@ -105,7 +104,7 @@ record PeerCommands(Path image, Path directory) {
 
   /** The same from a network block device. */
   private void luksFromNbd() throws IOException, InterruptedException {
-    int port = freePort();
+    int port = FreePort.any();
     List<String> server =
         List.of("qemu-nbd", "-r", "-f", "raw", "-b", "127.0.0.1", "-p", "" + port, "" + image);
     try (Programs.Running serving = Programs.start(directory, server, Map.of())) {
@@ -117,7 +116,7 @@ record PeerCommands(Path image, Path directory) {
 
   /** {@code rclone} copies from a WebDAV server to its encrypted remote. */
   private void rclone() throws IOException, InterruptedException {
-    int port = freePort();
+    int port = FreePort.any();
     String address = "127.0.0.1:" + port;
     Map<String, String> environment =
         Map.of(
@@ -159,7 +158,7 @@ record PeerCommands(Path image, Path directory) {
 
   /** {@code rsync} copies from its daemon. */
   private void rsync() throws IOException, InterruptedException {
-    int port = freePort();
+    int port = FreePort.any();
     Path configuration = directory.resolve("rsyncd.conf");
     Files.writeString(
         configuration,
@@ -199,11 +198,5 @@ record PeerCommands(Path image, Path directory) {
 
   private String folder() {
     return image.resolveSibling("").toString();
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 }

@@ -16,12 +16,14 @@ import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
+@Tag("slow")
 class HttpCallTest {
   private static final int BYTES = 40;
   private static final String HEAD = "HTTP/1.1 200 OK\r\nContent-Length: " + BYTES + "\r\n\r\n";

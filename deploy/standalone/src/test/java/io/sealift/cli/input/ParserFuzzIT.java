@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class ParserFuzzIT {
   private static final int SECONDS =
-      Integer.getInteger("sealift.fuzz.seconds", Boolean.getBoolean("sealift.long") ? 600 : 30);
+      Integer.getInteger("sealift.fuzz.seconds", Boolean.getBoolean("sealift.long") ? 600 : 15);
 
   @TempDir Path directory;
   private int seeds;

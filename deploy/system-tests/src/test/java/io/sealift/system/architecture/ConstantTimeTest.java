@@ -8,12 +8,14 @@ import com.tngtech.archunit.core.domain.JavaMethodCall;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A comparison that ends at the first difference tells by its time how much of a guess was right.
  * So whatever makes a signature, a code or a commitment compares it in constant time.
  */
+@Tag("slow")
 class ConstantTimeTest {
   private static final String SIGNATURES = "io.sealift.signature";
   private static final Set<String> END_EARLY =

@@ -28,7 +28,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -95,7 +94,6 @@ class EcsSdkIT {
     assertThat(Files.mismatch(disk, exported)).isEqualTo(-1);
   }
 
-  @Tag("smoke")
   @Test
   void anEncryptedCopyBearsTheKeyItWasAskedFor() throws Exception {
     String keyId = kms.createKey(new CreateKeyRequest()).getBody().getKeyMetadata().getKeyId();

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Cancel, pause, resume, limit and retry, on copies that a rate holds long enough in each phase.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("alone")
 class JobControlIT {
   private static final TestDisk DISK = new TestDisk(11, 5, 8);
   private static final long SLOW = 1 << 20;
@@ -217,7 +218,6 @@ class JobControlIT {
     }
   }
 
-  @Tag("smoke")
   @Test
   void aPauseHoldsWithinASecondAndAResumedCopySendsOnlyWhatIsMissing() throws Exception {
     String jobId =

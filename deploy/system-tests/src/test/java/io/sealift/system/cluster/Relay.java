@@ -1,5 +1,6 @@
 package io.sealift.system.cluster;
 
+import io.sealift.standalone.FreePort;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -44,7 +45,7 @@ public final class Relay implements AutoCloseable {
 
   /** Listens on a port that is free on both addresses. */
   Relay() throws IOException {
-    this(freePort());
+    this(FreePort.any());
   }
 
   /** Stands before a server that listens on this port of the loopback address. */
@@ -52,12 +53,6 @@ public final class Relay implements AutoCloseable {
     this.port = port;
     server.bind(new InetSocketAddress(HOST, port));
     start(this::accept);
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket free = new ServerSocket(0)) {
-      return free.getLocalPort();
-    }
   }
 
   /** Breaks the open connections. */

@@ -26,7 +26,7 @@ class RestingAgentsIT {
   @TempDir Path work;
 
   @Test
-  void eachAsksForTasksAFewTimesASecond() throws Exception {
+  void eachAsksForTasksAFewTimesASecondAndOtherAgentsHearItRarely() throws Exception {
     try (TestCluster cluster = TestCluster.start(work)) {
       assertThat(cluster.client().get("/v1/images").path("images")).isEmpty();
       long before = fetches();
@@ -37,13 +37,8 @@ class RestingAgentsIT {
       double seconds = (System.nanoTime() - start) / 1e9;
 
       assertThat((fetches() - before) / seconds / TAKERS).as("a second, by each").isLessThan(5);
-    }
-  }
 
-  /** Otherwise, a thousand agents would send each other 500,000 messages a second. */
-  @Test
-  void otherAgentsHearOneRarely() throws Exception {
-    try (TestCluster cluster = TestCluster.start(work)) {
+      // Otherwise, a thousand agents would send each other 500,000 messages a second.
       RegionId region = new RegionId(TestCluster.NORTH);
       Awaitility.await("registrations")
           .atMost(Duration.ofMinutes(1))

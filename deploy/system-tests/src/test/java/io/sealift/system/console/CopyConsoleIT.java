@@ -18,7 +18,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,7 +69,6 @@ class CopyConsoleIT {
     return client.submit(request);
   }
 
-  @Tag("smoke")
   @Test
   void anImageIsCopiedToTwoRegionsUnderACustomerKeyUntilBothAreAvailable() throws Exception {
     String keyId = client.createKey(SOUTH);

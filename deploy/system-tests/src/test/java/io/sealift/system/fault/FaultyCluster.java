@@ -65,8 +65,7 @@ final class FaultyCluster implements AutoCloseable {
         List.of("a-1", "b-1", "b-2", "b-3").subList(0, servers.isPresent() ? 4 : 3);
     layout =
         plan.separateRoles() || servers.isPresent()
-            ? ClusterLayout.separateRoles(
-                directory, outputs, new SplittableRandom(plan.seed()), agents)
+            ? ClusterLayout.separateRoles(directory, outputs, agents)
             : ClusterLayout.oneProcess(directory, outputs);
     if (servers.isPresent()) {
       for (String name : agents.subList(1, agents.size())) {

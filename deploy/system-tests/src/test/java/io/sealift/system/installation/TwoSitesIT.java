@@ -60,6 +60,7 @@ class TwoSitesIT {
         fi
         if [ "$verb" = stop ]; then continue; fi
         export "$(sed -n 's/^Environment=//p' "$unit" | tr -d '"')"
+        SEALIFT_JAVA_OPTS+=" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=128m"
         if grep -q Type=oneshot "$unit"; then
           export CREDENTIALS_DIRECTORY=/run/credentials
           IFS=: read -r id file < <(sed -n 's/^LoadCredential=//p' "$unit")

@@ -11,9 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What Prometheus itself says of its configuration and rules. */
+@Tag("slow")
 class PromtoolTest {
   private static final long PATIENCE_SECONDS = 60;
 

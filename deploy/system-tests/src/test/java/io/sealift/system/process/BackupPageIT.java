@@ -154,7 +154,13 @@ class BackupPageIT {
 
   private SealiftProcess start(String command) {
     return SealiftProcess.startShell(
-        directory, Map.of("PATH", directory.resolve("bin") + ":" + System.getenv("PATH")), command);
+        directory,
+        Map.of(
+            "PATH",
+            directory.resolve("bin") + ":" + System.getenv("PATH"),
+            "SEALIFT_JAVA_OPTS",
+            String.join(" ", QuickStart.options())),
+        command);
   }
 
   private void run(String command) {

@@ -1,16 +1,14 @@
 package io.sealift.system.process;
 
+import io.sealift.standalone.FreePort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SplittableRandom;
 import java.util.function.Function;
 
 /**
@@ -23,9 +21,6 @@ public record ClusterLayout(
     Map<String, Function<Map<String, String>, SealiftProcess>> starts, List<Path> clientFiles) {
   /** The regions of a cluster in one process. */
   public static final List<String> REGIONS = List.of("a", "b");
-
-  private static final int FIRST_PORT = 20_000;
-  private static final int LAST_PORT = 32_000;
 
   /** {@code sealift up}. */
   public static ClusterLayout oneProcess(Path directory, Path outputs) {
@@ -41,10 +36,9 @@ public record ClusterLayout(
    * A broker, two coordinators, and agents with names such as {@code a-1}. The letter is the
    * region.
    */
-  public static ClusterLayout separateRoles(
-      Path directory, Path outputs, SplittableRandom random, List<String> agents) {
+  public static ClusterLayout separateRoles(Path directory, Path outputs, List<String> agents) {
     try {
-      String kafka = Integer.toString(freePort(random));
+      String kafka = Integer.toString(FreePort.any());
       Map<String, Function<Map<String, String>, SealiftProcess>> starts = new LinkedHashMap<>();
       starts.put(
           "kafka",
@@ -54,7 +48,7 @@ public record ClusterLayout(
                   environment,
                   KafkaMain.class,
                   List.of(directory.resolve("kafka").toString(), kafka)));
-      int port = freePort(random);
+      int port = FreePort.any();
       for (int number = 1; number <= 2; number++) {
         Path file =
             Files.write(
@@ -65,7 +59,7 @@ public record ClusterLayout(
                     "kafka.bootstrap-servers = localhost:" + kafka,
                     "kafka.replication-factor = 1",
                     "coordinator.data-directory = " + directory.resolve("coordinator"),
-                    "coordinator.port = " + (number == 1 ? port : freePort(random))));
+                    "coordinator.port = " + (number == 1 ? port : FreePort.any())));
         starts.put("coordinator-" + number, role(outputs, "coordinator", file));
       }
       for (String name : agents) {
@@ -106,18 +100,6 @@ public record ClusterLayout(
       Path outputs, String command, Path file) {
     return environment ->
         SealiftProcess.start(outputs, environment, List.of(command, "--config", file.toString()));
-  }
-
-  // Below the system's ports for outgoing connections, so that none of them takes the port.
-  static int freePort(SplittableRandom random) throws IOException {
-    while (true) {
-      int port = random.nextInt(FIRST_PORT, LAST_PORT);
-      try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-        return socket.getLocalPort();
-      } catch (java.net.BindException e) {
-        // In use: try the next one.
-      }
-    }
   }
 
   /** The environment of a client. The cluster must have been ready once. */

@@ -27,7 +27,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,8 +51,7 @@ class LargeBaseIT {
   void anAgentFindsPagesOfTheWholeDiskWithLessThan400MiB() throws Exception {
     assumeTrue(Boolean.getBoolean("sealift.long"), "needs -Dsealift.long=true");
     try {
-      ClusterLayout layout =
-          ClusterLayout.separateRoles(work, work, new SplittableRandom(), List.of("a-1", "b-1"));
+      ClusterLayout layout = ClusterLayout.separateRoles(work, work, List.of("a-1", "b-1"));
       for (String name : List.of("kafka", "coordinator-1", "a-1")) {
         started(Objects.requireNonNull(layout.starts().get(name)).apply(Map.of()));
       }

@@ -9,7 +9,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,8 +59,7 @@ class LongLinkIT {
   }
 
   private Terminal startRoles(LongLink link) {
-    ClusterLayout layout =
-        ClusterLayout.separateRoles(work, work, new SplittableRandom(), List.of("a-1", "b-1"));
+    ClusterLayout layout = ClusterLayout.separateRoles(work, work, List.of("a-1", "b-1"));
     String kafka = started(layout, "kafka", Map.of()).awaitLine("ready ");
     link.share(Integer.parseInt(kafka.substring(kafka.lastIndexOf(':') + 1)));
     started(layout, "coordinator-1", Map.of()).awaitLine("ready ");

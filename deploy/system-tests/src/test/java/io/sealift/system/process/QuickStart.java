@@ -15,6 +15,8 @@ public final class QuickStart {
    */
   public static List<String> options() {
     List<String> options = new ArrayList<>(List.of("-XX:TieredStopAtLevel=1"));
+    // Otherwise the loading of classes causes several full collections.
+    options.add("-XX:MetaspaceSize=128m");
     String ciphers = System.getProperty(CIPHERS);
     if (ciphers != null) {
       options.add("-D" + CIPHERS + "=" + ciphers);

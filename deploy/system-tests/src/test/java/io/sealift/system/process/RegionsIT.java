@@ -22,7 +22,7 @@ class RegionsIT {
       Terminal terminal = cluster.terminal();
       String source =
           terminal
-              .json("image", "import", "--region", "a", "--name", "web", disk.toString())
+              .here("image", "import", "--region", "a", "--name", "web", disk.toString())
               .path("imageId")
               .asText();
       String leaving = copy(terminal, source, "b");
@@ -32,13 +32,13 @@ class RegionsIT {
 
       String added = copy(terminal, source, "c");
 
-      terminal.json("image", "delete", leaving);
-      terminal.json("region", "remove", "b");
+      terminal.here("image", "delete", leaving);
+      terminal.here("region", "remove", "b");
       stop(cluster);
       Files.move(directory.resolve("regions").resolve("b"), work.resolve("b"));
       cluster.startAgainWith("a,c");
 
-      assertThat(ids(terminal.json("image", "list").path("images")))
+      assertThat(ids(terminal.here("image", "list").path("images")))
           .containsExactlyInAnyOrder(source, added);
       Terminal.Ended gone =
           terminal.run("image", "copy", source, "--region", "a", "--to", "b", "--name", "again");
@@ -56,7 +56,7 @@ class RegionsIT {
 
   private static String copy(Terminal terminal, String imageId, String region) {
     return terminal
-        .json(
+        .here(
             "image",
             "copy",
             imageId,

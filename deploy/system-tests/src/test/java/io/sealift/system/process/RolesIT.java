@@ -33,7 +33,7 @@ class RolesIT {
       String source =
           roles
               .standbyTerminal()
-              .json("image", "import", "--region", "a", "--name", "roles", disk.toString())
+              .here("image", "import", "--region", "a", "--name", "roles", disk.toString())
               .path("imageId")
               .asText();
 
@@ -42,7 +42,7 @@ class RolesIT {
       copyWhileOthersAreKilledAndHeld(roles, source, disk);
 
       Terminal terminal = roles.terminal();
-      assertThat(terminal.json("image", "list").path("images")).hasSize(3);
+      assertThat(terminal.here("image", "list").path("images")).hasSize(3);
       terminal.assertExportIsSame(drained, "b", disk);
     }
   }
@@ -96,7 +96,7 @@ class RolesIT {
   }
 
   private static JsonNode copy(Terminal terminal, String source, String target, String name) {
-    return terminal.json(
+    return terminal.here(
         "image",
         "copy",
         source,
@@ -111,7 +111,7 @@ class RolesIT {
   }
 
   private static void unlimit(Terminal terminal, String jobId) {
-    terminal.json("job", "limit", jobId, "--max-rate", "none");
+    terminal.here("job", "limit", jobId, "--max-rate", "none");
   }
 
   /** Waits for the end of a copy, which must be a good one, and gives the image's id. */
@@ -123,7 +123,7 @@ class RolesIT {
   }
 
   private static long bytesDone(Terminal terminal, String jobId) {
-    return RunningCluster.bytesDone(terminal.json("job", "show", jobId));
+    return RunningCluster.bytesDone(terminal.here("job", "show", jobId));
   }
 
   private static long awaitMore(Terminal terminal, String jobId, long before) {

@@ -72,6 +72,11 @@ public final class SealiftProcess implements AutoCloseable {
     line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     line.addAll(List.of("-Xmx512m", "-XX:-UsePerfData", "-XX:+UseSerialGC"));
     line.addAll(QuickStart.options());
+    // From build/archive-classes.
+    Path archive = LIBRARY.resolve("tests.options");
+    if (Files.exists(archive)) {
+      line.add("@" + archive);
+    }
     line.addAll(List.of("-cp", LIBRARY + "/*" + classes, main));
     line.addAll(arguments);
     String prefix =
@@ -167,7 +172,7 @@ public final class SealiftProcess implements AutoCloseable {
   public void signal(String name) {
     try {
       int code =
-          new ProcessBuilder("kill", "-" + name, Long.toString(process.pid())).start().waitFor();
+          new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid()).start().waitFor();
       assertThat(code == 0 || !process.isAlive()).as("kill -%s works", name).isTrue();
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -2,6 +2,7 @@ package io.sealift.system.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.standalone.FreePort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -16,7 +17,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
@@ -43,10 +43,8 @@ final class SeparateRoles implements AutoCloseable {
     agentCount = agents.size();
     layout =
         ClusterLayout.separateRoles(
-            work,
-            work,
-            new SplittableRandom(),
-            Stream.concat(agents.stream(), spare.stream()).toList());
+            work, work, Stream.concat(agents.stream(), spare.stream()).toList());
+
     boolean started = false;
     try {
       // In this order, agents have no reason for warnings.
@@ -71,7 +69,7 @@ final class SeparateRoles implements AutoCloseable {
 
   private Map<String, String> coordinatorSettings(String name) {
     try {
-      int port = ClusterLayout.freePort(new SplittableRandom());
+      int port = FreePort.any();
       metrics.put(name, URI.create("http://127.0.0.1:%d/metrics".formatted(port)));
       // A second copy to a region must take as long as the first one.
       return Map.of(

@@ -84,7 +84,7 @@ public final class Terminal {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     int code =
-        Sealift.program(environment, InputStream.nullInputStream())
+        Sealift.programFor(environment, InputStream.nullInputStream(), arguments)
             .setOut(new PrintWriter(out))
             .setErr(new PrintWriter(err))
             .execute(arguments);

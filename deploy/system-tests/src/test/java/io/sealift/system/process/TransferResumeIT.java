@@ -12,12 +12,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kill -9} of the command line itself, while it moves an image. */
-@Tag("smoke")
 class TransferResumeIT {
   private static final int MEBIBYTES = 200;
   private static final int EXPORTS = 10;
