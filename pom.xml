@@ -665,6 +665,10 @@
           <argLine>${tests.jvm}</argLine>
           <forkCount>2</forkCount>
           <groups>${unit.tests}</groups>
+          <environmentVariables>
+            <!-- As the launcher does, for file names of any language. -->
+            <LC_ALL>C.UTF-8</LC_ALL>
+          </environmentVariables>
           <runOrder>random</runOrder>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
@@ -676,6 +680,10 @@
         <configuration>
           <!-- Without C2 nothing uses the processor's AES: ChaCha20 costs TLS less than half. -->
           <argLine>${tests.jvm} -Djdk.tls.client.cipherSuites=TLS_CHACHA20_POLY1305_SHA256,TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256</argLine>
+          <environmentVariables>
+            <!-- As the launcher does, for file names of any language. -->
+            <LC_ALL>C.UTF-8</LC_ALL>
+          </environmentVariables>
           <runOrder>random</runOrder>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
@@ -749,13 +757,13 @@
         <version>3.5.0</version>
         <executions>
           <execution>
-            <id>skipped-tests</id>
+            <id>test-summary</id>
             <goals>
               <goal>exec</goal>
             </goals>
             <phase>post-integration-test</phase>
             <configuration>
-              <executable>${maven.multiModuleProjectDirectory}/build/skipped-tests</executable>
+              <executable>${maven.multiModuleProjectDirectory}/build/test-summary</executable>
               <arguments>
                 <argument>${project.build.directory}</argument>
                 <argument>${maven.build.timestamp}</argument>
