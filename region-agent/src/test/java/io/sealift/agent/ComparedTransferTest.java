@@ -24,12 +24,14 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Transfers of a disk when the other side has an older version: only changes cross. */
+@Tag("slow")
 class ComparedTransferTest {
   private static final int BLOCK = 4096;
   private static final SnapshotGeometry GEOMETRY = new SnapshotGeometry(2 * BLOCK, BLOCK, 16_384);

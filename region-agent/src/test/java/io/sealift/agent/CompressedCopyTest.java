@@ -24,12 +24,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Copies over a slow link: their blocks arrive compressed. */
+@Tag("slow")
 class CompressedCopyTest {
   private static final SnapshotGeometry GEOMETRY =
       new SnapshotGeometry(3_000_100, 64 << 10, 1 << 20);

@@ -43,12 +43,14 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Images that come in and go out through an exchange directory, and what is kept out of it. */
+@Tag("slow")
 class FileTransferTest {
   private static final int DISK_BYTES = 3 << 20;
   private static final SnapshotGeometry GEOMETRY =

@@ -33,10 +33,12 @@ import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An agent gets a data key only with the certificate that it registered. */
+@Tag("slow")
 class GrantCertificateTest {
   private static final SnapshotGeometry GEOMETRY = new SnapshotGeometry(8192, 4096, 16_384);
   private static final AgentId CALLER = new AgentId("agent-caller");

@@ -24,12 +24,14 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** How often agents ask the key service for the keys of a disk with ten segments. */
+@Tag("slow")
 class UnwrapCountsTest {
   private static final int SEGMENT = 4 * 4096;
   private static final SnapshotGeometry GEOMETRY =

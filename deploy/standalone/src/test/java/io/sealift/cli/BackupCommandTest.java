@@ -20,10 +20,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backups of a site that has only an agent. They need neither Kafka nor an access key. */
+@Tag("slow")
 class BackupCommandTest {
   private static final String PASSPHRASE = "a long passphrase\n";
 

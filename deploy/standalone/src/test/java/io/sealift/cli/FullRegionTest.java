@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The region's store has no room for an import. */
+@Tag("slow")
 class FullRegionTest extends WithTransfers {
   @Test
   void theImportStopsSoonAndCanContinue() throws IOException {

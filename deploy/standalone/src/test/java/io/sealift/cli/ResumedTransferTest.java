@@ -11,11 +11,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Transfers that are interrupted, paused, cancelled or started twice, and files that change. */
+@Tag("slow")
 class ResumedTransferTest extends WithTransfers {
   @Test
   void anInterruptedImportGoesOnWithTheSameToken() throws IOException {

@@ -4,9 +4,11 @@ import io.sealift.copy.FailureCode;
 import io.sealift.copy.RandomIdSource;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The fake keeps the contract too, as long as it is not told to fail. */
+@Tag("slow")
 class FailingKmsTest extends KmsContract {
   @TempDir Path home;
 

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the contract through a key service that fails twice before each first answer, and looks at
  * the records and the metrics.
  */
+@Tag("slow")
 class MonitoredKmsTest extends KmsContract {
   private static final KeyWork WORK =
       new KeyWork(

@@ -21,10 +21,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A restore of a key ring onto what the directory holds. */
+@Tag("slow")
 class KeyRingCopyTest {
   private static final RegionId REGION = new RegionId("north");
   private static final KeyId KEY = new KeyId("key-a");
