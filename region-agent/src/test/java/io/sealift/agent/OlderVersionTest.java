@@ -29,12 +29,14 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Copies of a disk to a region that has an older version of it. */
+@Tag("slow")
 class OlderVersionTest {
   private static final int SEEDS = Boolean.getBoolean("sealift.long") ? 5 : 1;
   private static final int BLOCK = 4096;

@@ -38,10 +38,12 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Segments that web pages upload through a coordinator to an agent, which is a real server. */
+@Tag("slow")
 final class ConsoleUploadTest extends WithApi {
   private static final String PASSWORD = "password";
   private static final String START = "{\"sealedKey\":\"key\",\"transfer\":\"PLAIN\"}";

@@ -24,12 +24,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The owner's live state is the one that the full and the compacted journal give, with every index.
  */
+@Tag("slow")
 class ReplayTest {
   private static final long STEP_MILLIS = 3_000;
   private static final int STEPS = 20;

@@ -28,12 +28,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The cost of a page in a long list. Counted in bytes allocated, which do not depend on the
  * machine.
  */
+@Tag("slow")
 class PageCostTest {
   private static final Instant NOON = Instant.parse("2026-03-01T12:00:00Z");
   private static final AccountId ALICE = new AccountId("alice");
