@@ -263,7 +263,9 @@ class ImportedFilesTest {
 
   /** Runs a program that not every machine has, or allows. */
   private static String run(String... command) throws Exception {
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    // With env, a missing program is an exit code.
+    String[] line = WithTransfers.concat(new String[] {"env"}, command);
+    Process process = new ProcessBuilder(line).redirectErrorStream(true).start();
     String said = new String(process.getInputStream().readAllBytes(), US_ASCII).strip();
     assumeTrue(process.waitFor() == 0, said);
     return said;

@@ -133,10 +133,10 @@ class ClusterFinderTest {
 
   /** Only root can do this. */
   private static void giveAway(Path file) throws IOException {
-    UserPrincipal nobody =
-        file.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("65534");
+    UserPrincipal stranger =
+        file.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("65533");
     try {
-      Files.setAttribute(file, "owner:owner", nobody, LinkOption.NOFOLLOW_LINKS);
+      Files.setAttribute(file, "owner:owner", stranger, LinkOption.NOFOLLOW_LINKS);
     } catch (FileSystemException e) {
       Assumptions.abort("needs root: " + e.getMessage());
     }
