@@ -67,6 +67,7 @@
     <jna.version>5.18.1</jna.version>
     <scala.version>2.13.18</scala.version>
     <slf4j.version>2.0.20</slf4j.version>
+    <testcontainers.version>2.0.5</testcontainers.version>
     <vertx-web.version>5.1.6</vertx-web.version>
     <vertx.version>5.1.10</vertx.version>
     <hash4j.version>0.22.0</hash4j.version>
@@ -563,6 +564,11 @@
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit</artifactId>
         <version>${archunit.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.testcontainers</groupId>
+        <artifactId>testcontainers</artifactId>
+        <version>${testcontainers.version}</version>
       </dependency>
       <dependency>
         <groupId>commons-io</groupId>

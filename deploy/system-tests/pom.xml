@@ -107,6 +107,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.testcontainers</groupId>
+      <artifactId>testcontainers</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>com.deque.html.axe-core</groupId>
       <artifactId>dequeutilites</artifactId>
       <scope>test</scope>
@@ -224,6 +229,11 @@
               <skip>${serial-tests.skip}</skip>
               <forkCount>1</forkCount>
               <groups>containers</groups>
+              <environmentVariables>
+                <!-- No image of Testcontainers' own: the tests remove what they start. -->
+                <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
+                <TESTCONTAINERS_HOST_OVERRIDE>localhost</TESTCONTAINERS_HOST_OVERRIDE>
+              </environmentVariables>
             </configuration>
           </execution>
         </executions>
