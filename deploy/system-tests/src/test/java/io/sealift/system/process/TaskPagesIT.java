@@ -1,0 +1,171 @@
+package io.sealift.system.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.sealift.agent.testing.InstalledProgram;
+import io.sealift.file.Directories;
+import io.sealift.system.installation.PageCommands;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Pastes the commands of the pages for everyday tasks into Bash. All pages share one cluster. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class TaskPagesIT {
+  private static final Path DOCS = Path.of("../../docs");
+  private static final String IMPORT = "sealift image import web.qcow2 --region north";
+
+  private final RunningCluster cluster;
+  private final Terminal terminal;
+  private final Workplace administrator;
+
+  TaskPagesIT(@TempDir Path work) throws IOException {
+    assumeTrue(InstalledProgram.find("qemu-img").isPresent(), "qemu-img is not installed");
+    cluster =
+        new RunningCluster(work.resolve(".sealift"), work, "north,south,west,eu-hub,shop-1,shop-2");
+    terminal = cluster.terminal();
+    administrator =
+        new Workplace(work, Map.of()).withFile(cluster.directory().resolve("client.env"));
+  }
+
+  @BeforeAll
+  void importAnImage() throws IOException {
+    build(administrator, 1);
+    administrator.run(commands("files.md", "Import a file"));
+  }
+
+  @AfterAll
+  void stop() {
+    cluster.close();
+  }
+
+  @Test
+  void versions(@TempDir Path directory) throws IOException {
+    administrator.run(List.of("sealift account create weekly > weekly.env"));
+    Workplace user = user("weekly.env", directory);
+    List<String> weekly = commands("versions.md", "");
+    build(user, 1);
+    user.run(weekly.subList(0, 2));
+    Path second = build(user, 2);
+
+    user.run(weekly.subList(2, 4));
+    user.run(
+        commands("versions.md", "Rollback").stream()
+            .map(line -> line.replace("web:8", "web:2"))
+            .toList());
+    user.run(commands("versions.md", "Replication rules"));
+
+    new Terminal(directory, user.environment()).assertExportIsSame("web", "west", second);
+  }
+
+  @Test
+  void access(@TempDir Path directory) throws IOException {
+    List<String> keys = commands("access.md", "");
+    administrator.run(keys.subList(0, 3));
+    administrator.run(List.of("sealift account create partner > partner.env"));
+    Workplace owner = user("owner.env", directory);
+    build(owner, 3);
+    owner.run(List.of(IMPORT.replace("north", "south"), "mv web.qcow2 built.qcow2"));
+    String compare = "qemu-img compare web.qcow2 built.qcow2; rm web.qcow2";
+    Files.copy(administrator.directory().resolve("pve1.env"), directory.resolve("pve1.env"));
+    String login =
+        keys.get(3)
+            .replace(
+                "https://north.example:8080 --ca ca.pem",
+                Objects.requireNonNull(owner.environment().get("SEALIFT_ENDPOINT")));
+    new Workplace(directory, Map.of()).run(List.of(login, keys.get(4), compare));
+
+    List<String> share = commands("access.md", "Share an image");
+    owner.run(share.subList(0, 1));
+    user("partner.env", directory).run(List.of(share.get(1), compare));
+    administrator.run(commands("access.md", "Quotas"));
+
+    String job =
+        new Terminal(directory, owner.environment())
+            .here("image", "copy", "web", "--to", "west", "--max-rate", "64K")
+            .path("jobId")
+            .asText();
+    administrator.run(
+        commands("access.md", "Jobs of other accounts").stream()
+            .map(line -> line.replace("JOB", job))
+            .toList());
+    cluster.awaitJob(
+        job, "the cancellation", now -> now.path("state").asText().equals("CANCELLED"));
+  }
+
+  @Test
+  void files(@TempDir Path directory) throws IOException {
+    administrator.run(List.of("sealift account create files > files.env"));
+    Workplace user = user("files.env", directory);
+    build(user, 4);
+    user.run(commands("files.md", "Describe the machine"));
+    new Terminal(directory, user.environment())
+        .here("image", "copy", "web", "--to", "south", "--wait");
+    Files.delete(directory.resolve("web.qcow2"));
+
+    user.run(
+        commands("files.md", "Export").stream()
+            .map(line -> line.replace("/dev/vg0/web", "volume").replace("ssh HOST", "sh -c"))
+            .toList());
+
+    user.run(List.of("cmp volume own.raw", "qemu-img compare web.qcow2 own.raw"));
+  }
+
+  @Test
+  void sites() throws IOException {
+    for (String section : List.of("Hubs", "Bandwidth", "Remove a region")) {
+      administrator.run(commands("sites.md", section));
+    }
+
+    assertThat(cluster.get("/v1/regions").findValuesAsText("via")).containsExactly("eu-hub");
+    // The other pages need neither a hub nor a limit.
+    terminal.here("region", "set", "shop-1", "--via", "none");
+    terminal.here("region", "set", "south", "--max-rate", "none", "--during", "none");
+  }
+
+  @Test
+  void scrubAndRepair() throws IOException {
+    terminal.here("image", "copy", "web", "--to", "south", "--wait");
+    String snapshot =
+        terminal.here("image", "show", "web", "--region", "south").findPath("snapshotId").asText();
+    administrator.run(commands("operations/scrub.md", "Scrub"));
+    // Only a lost image waits for the command. Others repair themselves.
+    Directories.delete(
+        cluster.directory().resolve("regions/south/store/snapshots").resolve(snapshot));
+    terminal.here("rebuild", "--region", "south");
+
+    administrator.run(commands("operations/scrub.md", "Repair"));
+
+    terminal.assertExportIsSame("web", "south", administrator.directory().resolve("own.raw"));
+  }
+
+  @Test
+  void console() throws IOException {
+    administrator.with("BROWSER", "true").run(commands("console.md", ""));
+  }
+
+  private static List<String> commands(String page, String section) throws IOException {
+    return PageCommands.of(DOCS.resolve(page), section);
+  }
+
+  /** Writes {@code web.qcow2}, and returns its raw disk. */
+  private static Path build(Workplace place, long seed) throws IOException {
+    Path disk = DiskImages.write(place.directory().resolve("own.raw"), 24, seed);
+    place.run(List.of("qemu-img convert -f raw -O qcow2 own.raw web.qcow2"));
+    return disk;
+  }
+
+  private Workplace user(String keyFile, Path directory) throws IOException {
+    return new Workplace(directory, administrator.environment())
+        .withFile(administrator.directory().resolve(keyFile));
+  }
+}
