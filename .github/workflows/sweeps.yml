@@ -33,7 +33,7 @@ jobs:
         with:
           persist-credentials: false
       - uses: ./.github/actions/java
-      - run: sudo apt-get update && sudo apt-get install -y qemu-utils acl
+      - run: sudo apt-get update && sudo apt-get install -y qemu-utils acl socat vde2
       - if: matrix.test == 'FaultSweepIT' || startsWith(matrix.test, 'BucketSpeedIT')
         run: |
           "$CONDA/bin/conda" create -y -p "$RUNNER_TEMP/servers" --override-channels -c conda-forge seaweedfs=4.18 vault=2.0.1

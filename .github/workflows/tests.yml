@@ -3,7 +3,6 @@ on:
   pull_request:
   push:
     branches: [main]
-  workflow_call:
 permissions:
   contents: read
 jobs:

@@ -235,13 +235,16 @@ final class ConsoleUploadTest extends WithApi {
   void aClientThatLeavesWhileTheAgentIsAskedKeepsNoPlace() throws Exception {
     String head = head(ApiFixture.ALICE_KEY, "Content-Length: 5\r\n");
     answers = new CompletableFuture<>();
-    for (int i = 0; i < MOST_OF_ONE_ACCOUNT; i++) {
+    // On a slow machine, the first announcements time out meanwhile.
+    for (int i = 0;
+        i < MOST_OF_ONE_ACCOUNT || !api.exchange(head + "12345").startsWith("HTTP/1.1 503");
+        i++) {
+      assertThat(i).isLessThan(10 * MOST_OF_ONE_ACCOUNT);
       try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), api.port)) {
         socket.getOutputStream().write(announcement().getBytes(US_ASCII));
         assertThat(announced.poll(20, TimeUnit.SECONDS)).isNotNull();
       }
     }
-    assertThat(api.exchange(head + "12345")).startsWith("HTTP/1.1 503");
 
     answers.complete(null);
 

@@ -31,7 +31,6 @@ final class OvfDescription {
   /** The resource types "disk drive" and "logical disk". */
   private static final Set<String> HARD_DISKS = Set.of("17", "31");
 
-  /** As many as an image can have. */
   private final List<XmlElement> elements;
 
   /**

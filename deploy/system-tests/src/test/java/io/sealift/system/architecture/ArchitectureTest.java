@@ -71,7 +71,6 @@ class ArchitectureTest {
   private static final String[] TALK_TO_KAFKA = {
     "io.sealift.kafka..",
     "io.sealift.coordinator.backup..",
-    "io.sealift.coordinator.dispatch..",
     "io.sealift.coordinator.engine..",
     "io.sealift.coordinator.progress..",
     "io.sealift.coordinator.region..",

@@ -32,12 +32,16 @@ class DocumentedCommandsTest {
           "(?m)(?:^|[ (\"]|\\./)sealift(?! (?:bench|test|compose|/|\\w+ v1))((?: +(?:%s))+)"
               .formatted(WORD));
 
+  private static final Pattern IN_CONTAINER =
+      Pattern.compile("(\\./cluster|sealift compose) (?!up|down|build)(?=[a-z])");
+
   @Test
   void everyCommandParses() throws IOException {
     List<String> problems = new ArrayList<>();
     int commands = 0;
     for (Path page : LinksTest.pages()) {
-      Matcher code = CODE.matcher(Files.readString(page));
+      Matcher code =
+          CODE.matcher(IN_CONTAINER.matcher(Files.readString(page)).replaceAll("sealift "));
       while (code.find()) {
         boolean isBlock = code.group(1) != null;
         Matcher command =
