@@ -115,8 +115,7 @@ record JobControl(
       throw RefusedException.conflict(
           "jobId", "a failed import cannot be retried; import the image again");
     }
-    if (job.kind() == CopyJob.Kind.SNAPSHOT_COPY && !targets.isEmpty()) {
-      // The name, the tags and the retention were deleted with the failed snapshot.
+    if (!job.kind().canBeRetried() && !targets.isEmpty()) {
       throw RefusedException.conflict(
           "jobId", "a failed copy of a snapshot cannot be retried; copy the snapshot again");
     }

@@ -106,7 +106,15 @@ public record CopyJob(
     IMPORT,
     SNAPSHOT_COPY,
     /** Copies a healthy snapshot, and puts the copy in place of a damaged or lost one. */
-    REPAIR
+    REPAIR;
+
+    /**
+     * Whether a failed target can start again. Only its client has the disks of an import. The
+     * name, the tags and the retention of a snapshot's copy are deleted when it fails.
+     */
+    public boolean canBeRetried() {
+      return this == COPY || this == REPAIR;
+    }
   }
 
   /** All states except {@code RUNNING} are final, unless the user retries the job. */

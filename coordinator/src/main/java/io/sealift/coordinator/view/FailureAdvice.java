@@ -1,10 +1,20 @@
 package io.sealift.coordinator.view;
 
+import io.sealift.coordinator.state.CopyJob;
 import io.sealift.copy.FailureCode;
 
 /** Tells users what to do after a failure. */
 public final class FailureAdvice {
   private FailureAdvice() {}
+
+  /** Returns the advice for a failed target of a job, without a retry that would be refused. */
+  public static String of(FailureCode code, CopyJob.Kind kind) {
+    return kind.canBeRetried()
+        ? of(code)
+        : of(code)
+            .replaceAll("retry (this target|the job)", "start a new job")
+            .replaceAll("Retry (this target|the job)", "Start a new job");
+  }
 
   /** Returns one sentence of advice for a failed target. */
   public static String of(FailureCode code) {

@@ -134,7 +134,7 @@ public final class JobReader {
                 why ->
                     why.code() != FailureCode.SOURCE_UNREACHABLE
                         || done.bytesPerSecond().isEmpty()),
-        failure(target.state()));
+        failure(state, target));
   }
 
   /** Returns why a target has failed or waits. */
@@ -145,7 +145,7 @@ public final class JobReader {
             target ->
                 target.state() instanceof TargetState.Paused
                     ? Optional.of("paused")
-                    : failure(target.state())
+                    : failure(state, target)
                         .or(() -> new WaitingReasons(state, agents, now).of(target))
                         .map(FailureJson::message));
   }
@@ -215,10 +215,16 @@ public final class JobReader {
             : Optional.empty());
   }
 
-  private static Optional<FailureJson> failure(TargetState state) {
-    return state instanceof TargetState.CreateFailed failed
-        ? Optional.of(
-            new FailureJson(failed.code(), failed.reason(), FailureAdvice.of(failed.code())))
+  private static Optional<FailureJson> failure(ClusterState state, TargetCopy target) {
+    return target.state() instanceof TargetState.CreateFailed failed
+        ? state
+            .job(target.jobId())
+            .map(
+                job ->
+                    new FailureJson(
+                        failed.code(),
+                        failed.reason(),
+                        FailureAdvice.of(failed.code(), job.kind())))
         : Optional.empty();
   }
 

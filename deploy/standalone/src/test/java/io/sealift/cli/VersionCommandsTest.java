@@ -86,6 +86,7 @@ class VersionCommandsTest {
   void aKeyForAllRegionsGoesToThoseThatNameNoOther() {
     reply("GET /v1/regions", "{'regions':[{'region':'north'},{'region':'west'}]}");
     reply("GET /v1/keys?region=north", "{'keys':[{'keyId':'key-1','name':'prod'}]}");
+    reply("GET /v1/families", "{'families':[]}");
     reply("POST /v1/families/replicate", PLAN);
 
     CliRun run = run("image replicate web --to all=prod,west=default");
@@ -138,5 +139,16 @@ class VersionCommandsTest {
     assertThat(run("image list").out())
         .startsWith("NAME  VERSION")
         .contains("\nweb   1", "x".repeat(90) + "  1");
+  }
+
+  @Test
+  void aRegionThatLeavesTheRuleIsNamed() {
+    reply(
+        "GET /v1/families",
+        "{'families':[{'rule':{'regions':[{'region':'south'},{'region':'west'}]}}]}");
+    reply("POST /v1/families/replicate", "{'family':{'rule':{'regions':[{'region':'south'}]}}}");
+
+    assertThat(run("image replicate web --to south").err())
+        .isEqualTo("west is no longer in the rule, and gets no new copies\n");
   }
 }

@@ -125,7 +125,7 @@ const Facts = ({ job, isForeign, line }) => html`<${State} state=${job.state} />
   <${Id} id=${job.jobId} /><${Line} line=${line} />`;
 
 function Controls({ job, isForeign, onControl, onLimits }) {
-  const possible = actionsFor(job.targets);
+  const possible = actionsFor(job.targets, job.kind);
   const button = (action) => !isForeign && possible.includes(action) && html`<button type="button" onClick=${() => onControl(action)}>${t('do.' + action)}</button>`;
   return html`<div class="row controls">${button('resume')} ${button('pause')} ${button('retry')}
     ${!isForeign && job.state === 'RUNNING' && html`<button type="button" onClick=${onLimits}>${t('limits')}</button>`}

@@ -14,13 +14,13 @@ const OPEN = ['WAITING', 'PREFLIGHT', 'CREATING'];
 const CAN = {
   pause: (target) => OPEN.includes(target.state),
   resume: (target) => target.state === 'PAUSED',
-  // Only the client that started an import has its disks.
-  retry: (target) => target.state === 'CREATE_FAILED' && target.mode !== 'IMPORTED',
+  // Only the client that started an import has its disks. A failed copy of a snapshot has lost its name and tags.
+  retry: (target, kind) => target.state === 'CREATE_FAILED' && target.mode !== 'IMPORTED' && kind !== 'SNAPSHOT_COPY',
   cancel: (target) => OPEN.includes(target.state) || target.state === 'PAUSED' || target.state === 'COMMITTING',
 };
 
-/** The actions that at least one of the targets allows. */
-export const actionsFor = (targets) => Object.keys(CAN).filter((action) => targets.some(CAN[action]));
+/** The actions that at least one of the targets allows, in a job of this kind. */
+export const actionsFor = (targets, kind) => Object.keys(CAN).filter((action) => targets.some((target) => CAN[action](target, kind)));
 
 /** Progress of a disk in per cent. An empty disk is complete. */
 const share = ({ bytesDone, bytesTotal }) => (bytesTotal === 0 ? 100 : Math.floor((100 * bytesDone) / bytesTotal));
@@ -38,11 +38,11 @@ const Facts = ({ target }) => [
 const Disks = ({ target }) => html`<ul class="plain disks">${target.disks.map((disk, i) => html`<li key=${disk.snapshotId} class="row"><span class="small soft">${t('job.disk', { n: i + 1 })}</span>
   <${Progress} value=${share(disk)} state=${target.state} label=${t('progress.of', { name: `${target.region}, ${t('job.disk', { n: i + 1 })}` })} /></li>`)}</ul>`;
 
-function Below({ target, onControl }) {
+function Below({ target, kind, onControl }) {
   return html`${target.waitingReason && html`<${Alert} kind="warn"><span>${reasonText('waitingReason', target.waitingReason)}</span> <span class="small"><${Detail} text=${target.waitingReason.message} /></span><//>`}
     ${target.failure && html`<${Alert}><span>${reasonText('failure', target.failure)}</span> <span class="small"><${Detail} text=${target.failure.message} /></span>
       ${target.failure.code.startsWith('KEY_') && html`<a href=${address('keys')}>${t('nav.keys')}</a>`}
-      ${onControl && CAN.retry(target) && html`<button type="button" class="link" aria-label=${t('job.retry.of', target)} onClick=${() => onControl('retry', target.region)}>${t('do.retry')}</button>`}
+      ${onControl && CAN.retry(target, kind) && html`<button type="button" class="link" aria-label=${t('job.retry.of', target)} onClick=${() => onControl('retry', target.region)}>${t('do.retry')}</button>`}
       ${target.mode === 'IMPORTED' && html`<span>${t('job.import.again')}</span>`}<//>`}`;
 }
 
@@ -59,8 +59,8 @@ export function Targets({ job, onControl }) {
     { id: 'key', isRare: true, isLabelled: true, label: t('key'), cell: (target) => html`<${Key} ...${target} />` },
     { id: 'image', only: 'table', label: t('image'), cell: (target) => target.imageId && html`<${Link} key=${target.state} page="images" id=${target.imageId} />` },
     ...(onControl ? [{ id: 'actions', label: t('actions'), cell: (target) => html`<${Menu} label=${t('actions.of', { name: target.region })}
-      items=${actionsFor([target]).map((action) => ({ text: t('do.' + action), danger: action === 'cancel', onPress: () => onControl(action, target.region) }))} />` }] : []),
+      items=${actionsFor([target], job.kind).map((action) => ({ text: t('do.' + action), danger: action === 'cancel', onPress: () => onControl(action, target.region) }))} />` }] : []),
   ];
   return html`<${Table} caption=${t('copy.targets')} columns=${columns} rows=${job.targets} rowKey=${(target) => target.region}
-    below=${(target) => (target.waitingReason || target.failure) && html`<${Below} target=${target} onControl=${onControl} />`} />`;
+    below=${(target) => (target.waitingReason || target.failure) && html`<${Below} target=${target} kind=${job.kind} onControl=${onControl} />`} />`;
 }

@@ -9,12 +9,14 @@ import io.sealift.cli.setup.MachineLayout;
 import io.sealift.cli.setup.Role;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.ShellWord;
 import io.sealift.standalone.ClusterFiles;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -80,6 +82,12 @@ final class BackupOptions {
         passphraseFile.toString().equals("-") ? input : Files.newInputStream(passphraseFile)) {
       // Without the buffer, Java would seek in a pipe.
       bytes = new BufferedInputStream(file).readNBytes(MAX_PASSPHRASE_BYTES);
+    } catch (NoSuchFileException e) {
+      throw new CommandFailure(
+          ExitCode.NOT_FOUND,
+          "no such file: %s; for a first backup, create it: (umask 077; openssl rand -base64 32 > %s)"
+              .formatted(passphraseFile, ShellWord.quoted(passphraseFile.toString())),
+          e);
     }
     String line = new String(bytes, StandardCharsets.UTF_8).lines().findFirst().orElse("").strip();
     // Bytes that are no text would all count as the same character.

@@ -18,10 +18,14 @@ import io.sealift.protocol.ForeignText;
 import io.sealift.ticket.SteadyClock;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
@@ -34,6 +38,7 @@ public abstract class ClientCommand implements Callable<Integer> {
 
   private static final String PROGRESS = "SEALIFT_PROGRESS";
   private static final String TERMINAL = "SEALIFT_TERMINAL";
+  private static final Pattern PROGRAM_IN_HINT = Pattern.compile("(?<=: |'|run )sealift(?= [a-z])");
 
   private final Map<String, String> environment;
   private final Waits waits = new Waits(this::note);
@@ -70,7 +75,7 @@ public abstract class ClientCommand implements Callable<Integer> {
             stop.isRequested()
                 ? new InterruptedException()
                 : limit.isOver() ? waits.timedOut(timeout().orElseThrow()) : e;
-        int exitCode = CommandFailures.report(problem, spec.commandLine());
+        int exitCode = CommandFailures.report(problem, spec.commandLine(), this::asCalled);
         if (!advice.isEmpty()) {
           CommandFailures.print(err(), advice);
         }
@@ -117,7 +122,9 @@ public abstract class ClientCommand implements Callable<Integer> {
 
   /** Where the cluster's address comes from, as {@code context berlin}. */
   protected final String clusterSource() {
-    return clusterSource;
+    return isInteractive()
+        ? clusterSource.replace(" " + Path.of("").toAbsolutePath() + "/", " ")
+        : clusterSource;
   }
 
   /** The environment variables of the command. */
@@ -147,7 +154,7 @@ public abstract class ClientCommand implements Callable<Integer> {
     if (!printout.asJson() || line.startsWith("warning: ")) {
       display.note(
           () -> {
-            err().println(ForeignText.printable(line));
+            err().println(ForeignText.printable(asCalled(line)));
             err().flush();
           });
     }
@@ -170,6 +177,22 @@ public abstract class ClientCommand implements Callable<Integer> {
   /** Whether a person reads the output at a terminal. */
   protected final boolean isInteractive() {
     return isTerminal(environment) && !printout.asJson();
+  }
+
+  /** Whether standard output, too, goes to a person's terminal, and not to a script. */
+  protected final boolean printsResultOnTerminal() {
+    try {
+      return isInteractive() && Files.isSameFile(Path.of("/dev/stdout"), Path.of("/dev/stderr"));
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /** Names the program in hints as a person has called it, so that they can be pasted. */
+  private String asCalled(String line) {
+    return isInteractive()
+        ? PROGRAM_IN_HINT.matcher(line).replaceAll(Matcher.quoteReplacement(spec.root().name()))
+        : line;
   }
 
   /** Whether standard error is a terminal. The launcher checks it, because Java cannot. */

@@ -167,7 +167,7 @@ public final class StatusCommand extends ClientCommand {
     int damaged = region.path("damagedSnapshots").asInt();
     if (damaged > 0) {
       printout.line(
-          "Warning: region %s has %d damaged %s. To repair an image, or to see why that fails: %s"
+          "Warning: region %s has %d damaged %s. To repair an image, or to see why that fails, its owner runs: %s"
               .formatted(name, damaged, damaged == 1 ? "disk" : "disks", repair));
     }
     int lost = region.path("lostImages").asInt();

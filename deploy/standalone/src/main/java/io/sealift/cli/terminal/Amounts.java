@@ -26,6 +26,15 @@ public final class Amounts {
     return bytes == 0 ? bytes(0) : bytes(bytes) + " at " + rate(bytes, elapsed);
   }
 
+  /** For example {@code 5.0 MiB of 100.0 MiB sent, 95 % saved}. */
+  public static String sent(long sentBytes, long totalBytes) {
+    // Encryption adds a few bytes to each block.
+    long sent = Math.min(sentBytes, totalBytes);
+    long saved = 100 * (totalBytes - sent) / Math.max(1, totalBytes);
+    return "%s of %s sent%s"
+        .formatted(bytes(sent), bytes(totalBytes), saved == 0 ? "" : ", " + saved + " % saved");
+  }
+
   /** For example {@code 50 s}, {@code 3 min 20 s} or {@code 1 h 5 min}. */
   public static String duration(long seconds) {
     int unit = unit(seconds);

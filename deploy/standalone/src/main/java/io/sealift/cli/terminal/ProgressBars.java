@@ -63,6 +63,13 @@ public final class ProgressBars implements ProgressDisplay {
     draw(nanoTime.getAsLong());
   }
 
+  @Override
+  public synchronized void remove(String work) {
+    if (bars.remove(work) != null) {
+      draw(nanoTime.getAsLong());
+    }
+  }
+
   private void draw(long now) {
     int width = columns.getAsInt();
     erase(width);

@@ -23,6 +23,9 @@ public interface ProgressDisplay extends AutoCloseable {
    */
   void report(String work, String state, long bytesDone, long bytesTotal);
 
+  /** Takes a task off the screen, until its next report. A log keeps its lines. */
+  default void remove(String work) {}
+
   /** Prints other lines between two reports. */
   default void note(Runnable printing) {
     printing.run();

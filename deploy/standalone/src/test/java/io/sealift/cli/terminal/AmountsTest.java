@@ -35,4 +35,11 @@ class AmountsTest {
   void theWidthOfATerminalIsItsSecondNumber(String size, int columns) {
     assertThat(TerminalWidth.parse(size + "\n")).isEqualTo(columns);
   }
+
+  @Test
+  void aSavingIsRoundedDownAndNeverNegative() {
+    assertThat(Amounts.sent(1, 1000)).endsWith(" sent, 99 % saved");
+    assertThat(Amounts.sent(110, 100)).isEqualTo("100 B of 100 B sent");
+    assertThat(Amounts.sent(0, 0)).isEqualTo("0 B of 0 B sent");
+  }
 }

@@ -144,4 +144,17 @@ class ProgressBarsTest {
     assertThat(screen()).hasSize(2).first().isEqualTo("the coordinator is away");
     assertThat(screen().get(1)).isEqualTo("south  available  100.0 MiB  50.0 MiB/s  1 s");
   }
+
+  @Test
+  void aRemovedTaskLeavesNoLine() {
+    report("south", "CREATING", 50);
+    report("west", "CREATING", 20);
+
+    bars.remove("south");
+    assertThat(screen()).singleElement().asString().startsWith("west ");
+
+    bars.remove("west");
+    bars.close();
+    assertThat(screen()).isEmpty();
+  }
 }

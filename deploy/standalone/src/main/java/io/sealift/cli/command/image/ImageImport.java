@@ -204,6 +204,7 @@ public final class ImageImport extends FollowingCommand {
                   display,
                   this::note)
               .compare(yieldsJob);
+      display.remove(NewestVersion.WORK);
     }
     if (verdict instanceof NewestVersion.IsSame same) {
       state.delete();
@@ -239,7 +240,8 @@ public final class ImageImport extends FollowingCommand {
         };
     UsedCluster cluster = UsedCluster.announce(client, clusterSource(), this::note);
     return cluster.addTo(
-        new UnchangedImport(client, printout, follower, this::note).finish(request, same));
+        new UnchangedImport(client, result -> printId(printout, result), follower, this::note)
+            .finish(request, same));
   }
 
   private void awaitRelease(RestClient client, ObjectNode result)
@@ -291,18 +293,24 @@ public final class ImageImport extends FollowingCommand {
         .put("region", job.at("/targets/0/region").asText())
         .put("sentBytes", upload.sentBytes())
         .put("upToDate", false);
-    printout.line(result.path("imageId").asText());
+    printId(printout, result);
     long sizeBytes = source.disks().stream().mapToLong(LocalDisk::sizeBytes).sum();
     note(
-        "Imported as %s: size %s, sent %s"
+        "Imported as %s: %ssent %s"
             .formatted(
                 Wording.version(result),
-                Amounts.bytes(sizeBytes),
+                // The lines of the regions follow with another size: that of the data.
+                wait && isInteractive() ? "" : "size %s, ".formatted(Amounts.bytes(sizeBytes)),
                 Amounts.moved(upload.sentBytes(), elapsed)));
     if (result.path("version").asInt() == 1) {
       suggest("copy it", "image copy %s --to REGION".formatted(result.path("family").asText()));
     }
     return result;
+  }
+
+  /** A script gets the bare id. */
+  private void printId(Printout printout, JsonNode result) {
+    printout.line((printsResultOnTerminal() ? "Image id: " : "") + result.path("imageId").asText());
   }
 
   private JsonNode start(
@@ -339,8 +347,11 @@ public final class ImageImport extends FollowingCommand {
   private JsonNode upload(ImportJob job, ImageUpload upload, ImportState state)
       throws IOException, InterruptedException, CommandFailure {
     try (ProgressDisplay display = progress()) {
-      return job.run(
-          upload, new ShownTransfer(display, "import", () -> "sending", this::note), waits());
+      JsonNode ended =
+          job.run(
+              upload, new ShownTransfer(display, "import", () -> "sending", this::note), waits());
+      display.remove("import");
+      return ended;
     } catch (IOException e) {
       boolean passing =
           !(e instanceof LocalFileException

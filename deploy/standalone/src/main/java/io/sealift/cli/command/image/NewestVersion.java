@@ -42,6 +42,9 @@ record NewestVersion(
   /** How many failed and unfinished versions may hide the newest one. */
   static final int VERSIONS = 20;
 
+  /** The name of the comparison in the display. */
+  static final String WORK = "newest version";
+
   /** An import without progress for this time has lost its client. */
   private static final Duration ABANDONED = Duration.ofSeconds(10);
 
@@ -246,6 +249,6 @@ record NewestVersion(
   }
 
   private TransferProgress shown() {
-    return new ShownTransfer(display, "newest version", () -> "comparing", notes);
+    return new ShownTransfer(display, WORK, () -> "comparing", notes);
   }
 }

@@ -53,6 +53,8 @@ record ReleaseWatcher(
               .findFirst()
               .orElseThrow(() -> failure("was deleted"));
       if (isDone(family.path("rule"), version, reasons)) {
+        // Otherwise the last line would be above the remaining bars.
+        display.close();
         notes.accept(end(family, version));
         return version;
       }
@@ -165,13 +167,8 @@ record ReleaseWatcher(
         if (state.equals("AVAILABLE")
             && copy.has("bytesTransferred")
             && reasons.remove(region) != null) {
-          notes.accept(
-              "%s: %s of %s sent"
-                  .formatted(
-                      region,
-                      // Encryption adds a few bytes to each block.
-                      Amounts.bytes(Math.min(total, copy.path("bytesTransferred").asLong())),
-                      Amounts.bytes(total)));
+          display.remove(region);
+          notes.accept(region + ": " + Amounts.sent(copy.path("bytesTransferred").asLong(), total));
         }
       }
     }

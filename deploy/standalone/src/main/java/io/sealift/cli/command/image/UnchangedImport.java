@@ -7,7 +7,6 @@ import io.sealift.cli.client.RestClient;
 import io.sealift.cli.command.StartedCopy;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.Wording;
 import java.io.IOException;
 import java.util.List;
@@ -18,10 +17,11 @@ import java.util.stream.Stream;
 /**
  * Ends an import that equals the newest version.
  *
+ * @param printId takes the result, and prints the id of its image
  * @param notes takes lines for people
  */
 record UnchangedImport(
-    RestClient client, Printout printout, Follower follower, Consumer<String> notes) {
+    RestClient client, Consumer<JsonNode> printId, Follower follower, Consumer<String> notes) {
   /** Shows a copy to the user, and returns its ended job. */
   @FunctionalInterface
   interface Follower {
@@ -63,7 +63,7 @@ record UnchangedImport(
             .filter(field -> !request.path(field).isObject() || !request.path(field).isEmpty())
             .toList();
     boolean isWithdrawn = same.version().path("state").asText().equals("WITHDRAWN");
-    printout.line(result.path("imageId").asText());
+    printId.accept(result);
     notes.accept(
         "%s is up to date%s%s"
             .formatted(

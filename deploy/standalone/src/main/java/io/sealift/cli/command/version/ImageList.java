@@ -87,6 +87,8 @@ public final class ImageList extends ClientCommand {
         note(
             "no image is named \"%s\"%s"
                 .formatted(name, name.contains(":") ? "; leave out the version" : ""));
+      } else if (families.isEmpty() && search == null && !shared && isInteractive()) {
+        note("this access key sees no images; each account has its own");
       }
     }
     return ExitCode.DONE;

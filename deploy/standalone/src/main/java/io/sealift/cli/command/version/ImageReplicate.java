@@ -122,10 +122,21 @@ public final class ImageReplicate extends ClientCommand {
               .formatted(family.path("name").asText(), FamilyTable.latest(family)));
       return ExitCode.DONE;
     }
+    List<String> before = targets == null ? List.of() : ruleRegions(Families.own(client, name, 1));
     JsonNode plan =
         client.postRepeatable("/v1/families/replicate", changes.put("dryRun", changesNothing));
     printout.result(plan);
     print(plan, printout);
+    List<String> after = ruleRegions(plan.path("family"));
+    before.stream()
+        .filter(region -> !after.contains(region))
+        .forEach(
+            region ->
+                note(
+                    region
+                        + (dryRun
+                            ? " would leave the rule"
+                            : " is no longer in the rule, and gets no new copies")));
     if (targets != null
         && targets.stream()
             .anyMatch(
@@ -138,6 +149,10 @@ public final class ImageReplicate extends ClientCommand {
       suggest("follow it", "image list --name " + plan.at("/family/name").asText());
     }
     return ExitCode.DONE;
+  }
+
+  private static List<String> ruleRegions(JsonNode family) {
+    return family.at("/rule/regions").findValuesAsText("region");
   }
 
   private ObjectNode changes(RestClient client)
