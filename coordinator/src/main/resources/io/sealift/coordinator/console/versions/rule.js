@@ -23,7 +23,8 @@ function wishOf({ rule, versions }, keys) {
     optional: targets.filter(({ optional }) => optional).map(({ region }) => region),
     keys: Object.fromEntries(targets.map(({ region, keyId }) => [region, keyId || ''])),
     keep: rule?.keep ?? '',
-    hours: (rule?.graceSeconds ?? 24 * HOUR) / HOUR,
+    // Four decimals keep the exact second.
+    hours: Number(((rule?.graceSeconds ?? 24 * HOUR) / HOUR).toFixed(4)),
     manual: Boolean(rule?.manual),
   };
 }

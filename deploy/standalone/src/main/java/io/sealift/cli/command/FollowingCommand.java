@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
@@ -98,6 +99,28 @@ public abstract class FollowingCommand extends ClientCommand {
     printout.line(
         "%s: %s%s".formatted(name, Wording.constant(job.path("state").asText()), sent(job)));
     JobWatcher.failure(job).ifPresent(this::note);
+    if (job.path("kind").asText().equals("COPY")) {
+      explainSmallSaving(
+          job.path("version").asInt(), job.path("targets").valueStream(), "--transfer compact");
+    }
     return JobWatcher.exitCode(job);
+  }
+
+  /**
+   * Tells a person who chose no mode how to send less, if a later version has saved less than half.
+   */
+  protected final void explainSmallSaving(int version, Stream<JsonNode> copies, String remedy) {
+    if (isInteractive()
+        && version > 1
+        && !spec().commandLine().getParseResult().hasMatchedOption("--transfer")
+        && copies.anyMatch(
+            copy ->
+                copy.path("state").asText().equals("AVAILABLE")
+                    && 2 * copy.path("bytesTransferred").asLong()
+                        > copy.path("bytesTotal").asLong())) {
+      note(
+          "on a fast link, moved data is sent again by default; %s may send less"
+              .formatted(remedy));
+    }
   }
 }

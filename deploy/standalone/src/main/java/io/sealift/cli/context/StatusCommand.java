@@ -22,7 +22,7 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 
 /** {@code status}: the cluster that commands use, its regions and running jobs. */
-@Command(name = "status", description = "Show the current cluster, its regions and running jobs.")
+@Command(name = "status", description = "Show the current cluster, its regions and its warnings.")
 public final class StatusCommand extends ClientCommand {
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 

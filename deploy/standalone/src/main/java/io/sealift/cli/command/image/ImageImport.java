@@ -35,6 +35,7 @@ import picocli.CommandLine.Parameters;
 /** {@code image import}: creates an image in a region from disk image files. */
 @Command(
     name = "import",
+    customSynopsis = "${COMMAND-FULL-NAME} FILE [OPTIONS]",
     description = {
       "Import a disk image file, a block device or standard input as the next version of its name.",
       "If the newest version has the same content, nothing changes. If the import stops, run the"
@@ -256,6 +257,13 @@ public final class ImageImport extends FollowingCommand {
                   client, name, result.path("version").asInt(), display, this::note, waits())
               .await();
     }
+    explainSmallSaving(
+        result.path("version").asInt(),
+        version
+            .path("regions")
+            .valueStream()
+            .filter(copy -> !copy.path("region").equals(result.path("region"))),
+        "the setting copy.transfer=compact");
     result.setAll(version.<ObjectNode>deepCopy().retain("state", "regions"));
   }
 
