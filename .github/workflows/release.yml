@@ -12,12 +12,14 @@ env:
   GH_REPO: ${{ github.repository }}
 jobs:
   tests:
-    uses: ./.github/workflows/tests.yml
-  draft:
+    uses: ./.github/workflows/full.yml
+  # Runs Maven, its plugins and the built program, so it gets no secret and no right to write.
+  build:
     needs: tests
-    runs-on: ubuntu-24.04
-    permissions:
-      contents: write
+    strategy:
+      matrix:
+        system: [ubuntu-24.04, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.system }}
     steps:
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
         with:
@@ -26,24 +28,6 @@ jobs:
       - name: Compare the tag with the version in pom.xml
         # Without --non-recursive, each module would print its version.
         run: test "$TAG" = "v$(mvn -q -ntp --non-recursive help:evaluate -Dexpression=project.version -DforceStdout)"
-      - run: gh release create "$TAG" --draft --verify-tag --generate-notes
-        env:
-          GH_TOKEN: ${{ github.token }}
-  build:
-    needs: draft
-    strategy:
-      matrix:
-        system: [ubuntu-24.04, ubuntu-24.04-arm]
-    runs-on: ${{ matrix.system }}
-    permissions:
-      contents: write
-      id-token: write
-      attestations: write
-    steps:
-      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
-        with:
-          persist-credentials: false
-      - uses: ./.github/actions/java
       - run: mvn -B -ntp -Pdist -DskipTests package
       - name: Try the Debian package
         run: |
@@ -55,41 +39,50 @@ jobs:
           cp ../deploy/dist/target/sealift[-_]*.{tar.gz,deb} .
           cp ../deploy/standalone/target/bom.json "sealift-$(uname -m).cdx.json"
           sha256sum sealift* >"SHA256SUMS-$(uname -m)"
-      - name: Sign the provenance of all files
-        uses: actions/attest-build-provenance@e8998f949152b193b063cb0ec769d69d929409be # v2.4.0
-        with:
-          subject-path: release/*
-      - run: gh release upload "$TAG" --clobber release/*
-        env:
-          GH_TOKEN: ${{ github.token }}
-      - name: Push the images of this processor
-        if: vars.REGISTRY != ''
-        env:
-          REGISTRY_USER: ${{ secrets.REGISTRY_USER }}
-          REGISTRY_PASSWORD: ${{ secrets.REGISTRY_PASSWORD }}
+      - name: Build the images of this processor
         run: |
-          docker login --username "$REGISTRY_USER" --password-stdin "${REGISTRY%%/*}" <<<"$REGISTRY_PASSWORD"
+          mkdir images
+          if [ -z "$REGISTRY" ]; then exit 0; fi
           for role in coordinator region-agent; do
-            image=$REGISTRY/$role:${TAG#v}-$(uname -m)
-            docker build --file deploy/images/Dockerfile --target "$role" --tag "$image" .
-            docker push "$image"
+            docker build --file deploy/images/Dockerfile --target "$role" --tag "$REGISTRY/$role:${TAG#v}-$(uname -m)" .
           done
+          docker save --output "images/$(uname -m).tar" "$REGISTRY"/{coordinator,region-agent}:"${TAG#v}-$(uname -m)"
+      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+        with:
+          name: release-${{ matrix.system }}
+          path: |
+            release
+            images
+          if-no-files-found: error
+          retention-days: 7
   publish:
     needs: build
     runs-on: ubuntu-24.04
     permissions:
       contents: write
+      id-token: write
+      attestations: write
     steps:
-      - name: Give the images of both processors one name
+      - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
+        with:
+          pattern: release-*
+          merge-multiple: true
+      - name: Sign the provenance of all files
+        uses: actions/attest-build-provenance@e8998f949152b193b063cb0ec769d69d929409be # v2.4.0
+        with:
+          subject-path: release/*
+      - name: Push the images of both processors, and give them one name
         if: vars.REGISTRY != ''
         env:
           REGISTRY_USER: ${{ secrets.REGISTRY_USER }}
           REGISTRY_PASSWORD: ${{ secrets.REGISTRY_PASSWORD }}
         run: |
           docker login --username "$REGISTRY_USER" --password-stdin "${REGISTRY%%/*}" <<<"$REGISTRY_PASSWORD"
+          for file in images/*.tar; do docker load --input "$file"; done
           for role in coordinator region-agent; do
+            for processor in x86_64 aarch64; do docker push "$REGISTRY/$role:${TAG#v}-$processor"; done
             docker buildx imagetools create --tag "$REGISTRY/$role:${TAG#v}" "$REGISTRY/$role:${TAG#v}"-{x86_64,aarch64}
           done
-      - run: gh release edit "$TAG" --draft=false
+      - run: gh release create "$TAG" --verify-tag --generate-notes release/*
         env:
           GH_TOKEN: ${{ github.token }}
