@@ -100,6 +100,8 @@ x-kafka-client: &kafka-client
 x-init: &init
   <<: *common
   image: sealift/coordinator:0.1.0
+  # This name on Docker Hub may belong to anybody.
+  pull_policy: never
   restart: "no"
   mem_limit: 256m
   cpus: 2
@@ -113,6 +115,7 @@ x-after-kafka: &after-kafka
 x-coordinator: &coordinator
   <<: *common
   image: sealift/coordinator:0.1.0
+  pull_policy: never
   build:
     context: ../..
     dockerfile: deploy/images/Dockerfile
@@ -159,6 +162,7 @@ x-coordinator-environment: &coordinator-environment
 x-agent: &agent
   <<: *common
   image: sealift/region-agent:0.1.0
+  pull_policy: never
   build:
     context: ../..
     dockerfile: deploy/images/Dockerfile
@@ -435,6 +439,7 @@ services:
   sealift:
     <<: *common
     image: sealift/coordinator:0.1.0
+    pull_policy: never
     profiles: [command-line]
     user: ${SEALIFT_USER:-1000:1000}
     restart: "no"

@@ -117,6 +117,8 @@ launch() {
 # Runs a main class with the array options in place of this shell.
 launch_java() {
   local run=()
+  # Libraries unpack native code into temporary files. No other user may change them.
+  umask go-w
   # A program that a script starts in the background ignores SIGINT, and Java keeps that. A cluster must stop at it.
   if [[ " ${options[*]} " == *" -Xms"* ]] && env --default-signal=INT true 2>/dev/null; then
     run=(env --default-signal=INT)

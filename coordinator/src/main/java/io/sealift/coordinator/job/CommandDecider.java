@@ -186,7 +186,7 @@ final class CommandDecider {
 
   /** The name is taken at once, so that two requests cannot get the same one. */
   private String createKey(AccountId account, Command.CreateKey create) {
-    KeyCommands.Wanted wanted = keys().create(create);
+    KeyCommands.Wanted wanted = keys().create(account, create);
     create
         .name()
         .ifPresent(

@@ -4,6 +4,7 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.refusal.Reason;
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.FieldRules;
+import io.sealift.coordinator.rules.KeyBudget;
 import io.sealift.coordinator.rules.KeyRules;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.KeyProfile;
@@ -36,13 +37,14 @@ record KeyCommands(ClusterState state, IdSource ids) {
   /** A change to a key, and the region that makes it. */
   record Wanted(RegionId region, KeyChange change) {}
 
-  Wanted create(Command.CreateKey create) {
+  Wanted create(AccountId account, Command.CreateKey create) {
     RegionId region = FieldRules.region("region", create.region(), state.regions());
     String description = create.description().orElse("");
     requireDescription(description);
     requireInterval(create.rotationSeconds());
     requireRing(region);
     KeyId keyId = new KeyId(KeyId.PREFIX + ids.next());
+    KeyBudget.require(state, account, region, keyId, description);
     return new Wanted(
         region,
         new KeyChange(
@@ -86,6 +88,7 @@ record KeyCommands(ClusterState state, IdSource ids) {
   Wanted describe(AccountId account, Command.DescribeKey describe) {
     requireDescription(describe.description());
     KeyDescription key = changeable(account, describe.keyId(), KeyAction.DESCRIBE);
+    KeyBudget.require(state, account, key.region(), key.keyId(), describe.description());
     return new Wanted(
         key.region(),
         new KeyChange(

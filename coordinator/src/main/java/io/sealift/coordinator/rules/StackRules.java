@@ -22,6 +22,9 @@ public final class StackRules {
   private static final int LEAST_TIMEOUT = 10;
   private static final int MOST_TIMEOUT = 1440;
 
+  /** For each account. A stack can take 100 KB in the memory of every coordinator. */
+  private static final int MAX_STACKS = 200;
+
   private StackRules() {}
 
   public static void check(ClusterState state, AccountId account, StackRequest request) {
@@ -29,6 +32,12 @@ public final class StackRules {
     FieldRules.region("region", request.copy().region(), state.regions());
     if (state.references().hasStack(account, request.copy().region(), request.name())) {
       throw new RefusedException(Reason.STACK_EXISTS, "StackName", request.name());
+    }
+    if (state.references().stacksOf(account) >= MAX_STACKS) {
+      throw invalid(
+          "StackName",
+          "the account has %d stacks, which is the limit; delete one and wait 15 minutes"
+              .formatted(MAX_STACKS));
     }
     new AccountResources(state, account).requireGroup("ResourceGroupId", request.resourceGroup());
   }

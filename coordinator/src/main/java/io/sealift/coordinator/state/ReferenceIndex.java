@@ -37,6 +37,8 @@ public final class ReferenceIndex {
 
   private record StackName(AccountId account, String region, String name) {}
 
+  private record Stacks(AccountId account) {}
+
   private record OwnKeys(RegionId region) {}
 
   private record Keys(RegionId region) {}
@@ -135,9 +137,12 @@ public final class ReferenceIndex {
   private static void memberships(@Nullable Entity entity, Consumer<Object> each) {
     if (entity instanceof Image image) {
       image.attributes().resourceGroup().map(id -> new Group(image.account(), id)).ifPresent(each);
-    } else if (entity instanceof Stack stack && !stack.isDeleted()) {
-      stack.resourceGroup().map(id -> new Group(stack.account(), id)).ifPresent(each);
-      each.accept(new StackName(stack.account(), stack.region().value(), stack.name()));
+    } else if (entity instanceof Stack stack) {
+      each.accept(new Stacks(stack.account()));
+      if (!stack.isDeleted()) {
+        stack.resourceGroup().map(id -> new Group(stack.account(), id)).ifPresent(each);
+        each.accept(new StackName(stack.account(), stack.region().value(), stack.name()));
+      }
     } else if (entity instanceof RegionKey key) {
       each.accept(new Keys(key.description().region()));
       if (key.isOfRegion()) {
@@ -245,6 +250,11 @@ public final class ReferenceIndex {
   /** Whether a stack has this name. Deleted stacks do not count. */
   public boolean hasStack(AccountId account, String region, String name) {
     return referrers.containsKey(new StackName(account, region, name));
+  }
+
+  /** Counts the account's stacks, including the deleted ones that are still shown. */
+  public int stacksOf(AccountId account) {
+    return referrers.getOrDefault(new Stacks(account), Set.of()).size();
   }
 
   /** Returns the number of keys that belong to the region itself. */

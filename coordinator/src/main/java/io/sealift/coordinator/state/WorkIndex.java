@@ -7,6 +7,7 @@ import io.sealift.copy.TaskId;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -241,6 +242,14 @@ public final class WorkIndex {
 
   public boolean isRebuilding(RegionId region) {
     return rebuilds.containsKey(region);
+  }
+
+  /** Returns the running operations that create or change a key of the region, in any order. */
+  public List<Operation> keyChangesIn(RegionId region) {
+    return keyChanges.values().stream()
+        .filter(id -> id.region().equals(region))
+        .flatMap(id -> state.operation(id.jobId()).stream())
+        .toList();
   }
 
   /** Whether agents are changing the key. */

@@ -280,4 +280,10 @@ final class AuditedRequestsTest {
 
     assertThat(onlyRecord().path("outcome").asText()).isEqualTo("DENIED");
   }
+
+  @Test
+  void anOperatorsAttemptToAdministerIsRecordedAsDenied() throws Exception {
+    assertThat(api.post("/v1/region-settings", "{}").status()).isEqualTo(403);
+    assertThat(onlyRecord().path("outcome").asText()).isEqualTo("DENIED");
+  }
 }

@@ -381,4 +381,18 @@ class StackTest {
     assertThat(cluster.state.all(Stack.class, Stack.KIND)).isEmpty();
     assertThat(cluster.state.all(Image.class, Image.KIND)).containsExactly(source);
   }
+
+  @Test
+  void anAccountHasALimitedNumberOfStacks() {
+    agents();
+    for (int i = 0; i < 200; i++) {
+      Stack stack = created(request("stack-" + i, to(SOUTH)));
+      cluster.done(ACME, new DeleteStack(NORTH.value(), stack.stackId(), Kept.NONE));
+      cluster.work();
+    }
+    refused(ACME, new CreateStack(request("more", to(SOUTH))), 400, "StackValidationFailed");
+
+    cluster.pass(Duration.ofMinutes(16));
+    created(request("more", to(SOUTH)));
+  }
 }

@@ -16,6 +16,7 @@ public final class KmsException extends FailureException {
           FailureCode.KEY_DISABLED,
           FailureCode.KEY_PENDING_DELETION,
           FailureCode.KEY_FOREIGN,
+          FailureCode.QUOTA_EXCEEDED,
           FailureCode.KEY_SERVICE_UNAVAILABLE);
 
   private enum Kind {
@@ -26,7 +27,10 @@ public final class KmsException extends FailureException {
 
   private final Kind kind;
 
-  /** Creates an exception. {@code code} must be one of the {@code KEY_} codes. */
+  /**
+   * Creates an exception. {@code code} must be one of the {@code KEY_} codes, or {@code
+   * QUOTA_EXCEEDED}.
+   */
   public KmsException(FailureCode code, String message) {
     super(requireKeyCode(code), message);
     this.kind = Kind.OTHER;

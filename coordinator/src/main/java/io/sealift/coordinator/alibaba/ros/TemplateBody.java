@@ -7,7 +7,9 @@ import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
 import io.sealift.protocol.StrictJson;
@@ -32,8 +34,14 @@ final class TemplateBody {
           .formatted(StackFields.RESOURCE_TYPE);
 
   private static final String COUNT = "{\"Fn::Length\":{\"Ref\":\"Destinations\"}}";
+
+  /** Has the limits of JSON, because deep nesting takes much processor time. */
   private static final ObjectMapper YAML =
-      YAMLMapper.builder()
+      YAMLMapper.builder(
+              YAMLFactory.builder()
+                  .streamReadConstraints(StrictJson.mapper().getFactory().streamReadConstraints())
+                  .build())
+          .enable(YAMLParser.Feature.EMPTY_STRING_AS_NULL)
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
           .build();

@@ -67,6 +67,7 @@ public record Call(
 
   public void requireAdministrator() {
     if (!isAdministrator()) {
+      audit.deny();
       throw new RefusedException(Reason.NOT_ADMINISTRATOR, "account");
     }
   }

@@ -70,6 +70,7 @@ public record RegionChangesResource(ClusterView view, RegionTopics topics, Comma
     call.requireAdministrator();
     RegionsChange body = call.body(RegionsChange.class);
     body.regions().forEach(region -> call.audit().names("region", region));
+    body.change().via().ifPresent(hub -> call.audit().sets("via", hub));
     return commands.send(
         call,
         new RegionCommand.SetRegions(body.regions(), body.change()),

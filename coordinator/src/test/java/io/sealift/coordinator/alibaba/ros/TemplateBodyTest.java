@@ -49,4 +49,10 @@ class TemplateBodyTest {
         .isInstanceOf(RpcException.class)
         .hasMessageContaining(message);
   }
+
+  @Test
+  void deepNestingIsRefused() {
+    String body = template("", "Metadata: " + "[".repeat(40) + "]".repeat(40));
+    assertThatThrownBy(() -> TemplateBody.check(body)).hasMessageContaining("must be JSON or YAML");
+  }
 }

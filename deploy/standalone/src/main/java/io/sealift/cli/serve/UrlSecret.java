@@ -4,10 +4,13 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.sealift.file.AtomicFile;
+import io.sealift.file.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.UserPrincipal;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.HexFormat;
@@ -39,6 +42,7 @@ public final class UrlSecret {
       new SecureRandom().nextBytes(random);
       AtomicFile.createPrivate(file, HexFormat.of().formatHex(random) + "\n");
     }
+    requireNotPlanted(file);
     boolean fits = Files.isRegularFile(file) && Files.size(file) <= MAX_FILE_BYTES;
     String text = fits ? Files.readString(file, ISO_8859_1).strip() : "";
     if (!FORM.matcher(text).matches()) {
@@ -51,6 +55,26 @@ public final class UrlSecret {
       throw new IOException("%s: is open to all users; run: chmod 600 %s".formatted(file, file));
     }
     return new UrlSecret(text);
+  }
+
+  /** Anybody can place a file or a link in /tmp, and would know the secret. Root is trusted. */
+  private static void requireNotPlanted(Path file) throws IOException {
+    Path directory = Directories.of(file);
+    UserPrincipal owner = Files.getOwner(file, LinkOption.NOFOLLOW_LINKS);
+    if (owner.getName().equals("root")
+        || !Files.getPosixFilePermissions(directory).contains(PosixFilePermission.OTHERS_WRITE)) {
+      return;
+    }
+    Path own = Files.createTempFile(directory, ".sealift", "");
+    try {
+      if (!owner.equals(Files.getOwner(own))) {
+        throw new IOException(
+            "%s: belongs to %s, and all users can create files there; choose another file"
+                .formatted(file, owner));
+      }
+    } finally {
+      Files.delete(own);
+    }
   }
 
   /** The start of all paths, with a slash at both ends. */

@@ -23,6 +23,9 @@ import java.util.stream.Stream;
  *     missing
  */
 record KeyRing(KeyRingId ringId, RegionId region, List<Entry> keys, List<KeyId> destroyed) {
+  /** For all descriptions together. A file that is too long could no longer be read. */
+  static final int MAX_CHARACTERS = 2 << 20;
+
   /**
    * A key and the bytes of its versions, oldest first. A version that was given up has no bytes. Do
    * not change the arrays, because many rings share them.
@@ -124,5 +127,18 @@ record KeyRing(KeyRingId ringId, RegionId region, List<Entry> keys, List<KeyId> 
 
   private static KmsException notFound(KeyId keyId) {
     return new KmsException(FailureCode.KEY_NOT_FOUND, "no key %s in this region".formatted(keyId));
+  }
+
+  /** Refuses a change that makes the descriptions too long. Other changes always fit. */
+  void requireRoomFor(KeyRing changed) throws KmsException {
+    if (changed.characters() > Math.max(MAX_CHARACTERS, characters())) {
+      throw new KmsException(
+          FailureCode.QUOTA_EXCEEDED,
+          "the key ring of region %s has no room for more descriptions".formatted(region));
+    }
+  }
+
+  private long characters() {
+    return keys.stream().mapToLong(entry -> entry.key().description().length()).sum();
   }
 }

@@ -148,6 +148,7 @@ public final class RegionKeyRing {
         newest -> {
           KeyRing before = due(expected, newest);
           KeyRing after = change.apply(before);
+          before.requireRoomFor(after);
           if (versions(after) > versions(before) && !expected.missing(before).isEmpty()) {
             throw outdated();
           }

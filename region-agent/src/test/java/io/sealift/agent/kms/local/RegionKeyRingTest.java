@@ -308,4 +308,16 @@ class RegionKeyRingTest {
     assertThatThrownBy(() -> kms.generateDataKey(KeyReference.STORAGE, OWNER, CONTEXT))
         .hasMessageContaining("set keys.outer = vault");
   }
+
+  @Test
+  void aRingThatIsFullOfDescriptionsStillDisablesKeys() throws KmsException {
+    KeyRing.Entry large =
+        new KeyRing.Entry(
+            LocalKey.ofCustomer(LATER, OWNER, "x".repeat(KeyRing.MAX_CHARACTERS), clock.instant()),
+            List.of(ring.newMaterial()));
+    assertThatThrownBy(() -> ring.change(old -> old.with(large))).hasMessageContaining("no room");
+
+    new StoredRing(ring.place(), new SecureRandom()).change(old -> old.with(large));
+    assertThat(change(KeyAction.DISABLE, KEY).state()).isEqualTo(KeyState.DISABLED);
+  }
 }
