@@ -184,9 +184,7 @@ public final class StandaloneCluster implements AutoCloseable {
     parts.push(waiting);
     List<Runnable> starts = new ArrayList<>();
     for (WaitingRegions.Start region : regions) {
-      if (waiting.canStartNow(region)) {
-        starts.addAll(region.agents());
-      }
+      starts.add(() -> AllAtOnce.run(waiting.canStartNow(region) ? region.agents() : List.of()));
     }
     try {
       AllAtOnce.run(starts);

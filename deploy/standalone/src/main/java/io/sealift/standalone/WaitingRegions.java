@@ -34,7 +34,7 @@ final class WaitingRegions implements AutoCloseable {
   /**
    * Starts no thread yet.
    *
-   * @param notices receives a line when a wait begins or ends
+   * @param notices receives a line when a wait begins, ends, or gets another reason
    * @param failures receives a region and the reason if waiting does not help
    */
   WaitingRegions(Consumer<String> notices, BiConsumer<RegionId, String> failures) {
@@ -54,16 +54,19 @@ final class WaitingRegions implements AutoCloseable {
       Optional<String> problem = serverProblem(start);
       if (problem.isPresent()) {
         waiting.add(start.region());
-        notices.accept(
-            "region %s has no agent yet: %s; trying again"
-                .formatted(start.region(), problem.get()));
-        threads.execute(() -> startLater(start));
+        report(start, problem.get());
+        threads.execute(() -> startLater(start, problem));
       }
       return problem.isEmpty();
     } catch (IOException e) {
       giveUp(start, e);
       return false;
     }
+  }
+
+  private void report(Start start, String problem) {
+    notices.accept(
+        "region %s has no agent yet: %s; trying again".formatted(start.region(), problem));
   }
 
   /** Throws if the settings do not allow the region's number of agents. */
@@ -80,12 +83,18 @@ final class WaitingRegions implements AutoCloseable {
   }
 
   @SuppressWarnings("checkstyle:IllegalCatch") // No caller could report a failed start.
-  private void startLater(Start start) {
+  private void startLater(Start start, Optional<String> firstProblem) {
     try {
       Retries retries = new Retries(Backoff.KEY_SERVICE);
-      do {
+      for (Optional<String> problem = firstProblem;
+          problem.isPresent() && !threads.isShutdown(); ) {
         retries.pause();
-      } while (!threads.isShutdown() && serverProblem(start).isPresent());
+        String before = problem.get();
+        problem = serverProblem(start);
+        problem
+            .filter(text -> !text.equals(before) && !threads.isShutdown())
+            .ifPresent(text -> report(start, text));
+      }
       if (!threads.isShutdown()) {
         notices.accept(
             "the servers of region %s work; starting its agents".formatted(start.region()));

@@ -16,7 +16,7 @@ import org.testcontainers.containers.startupcheck.OneShotStartupCheckStrategy;
 @OnContainers
 class ComposeImagesIT {
   @ParameterizedTest
-  @CsvSource({"coordinator, SEALIFT_REGIONS", "region-agent, SEALIFT_AGENT_ID"})
+  @CsvSource({"coordinator, SEALIFT_REGIONS", "region-agent, SEALIFT_AGENT_REGION"})
   void anImageWithoutSettingsNamesItsVariablesAndStops(
       String role, String variable, ComposeCluster cluster) {
     String image =

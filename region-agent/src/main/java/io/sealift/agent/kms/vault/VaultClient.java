@@ -167,6 +167,7 @@ final class VaultClient {
     }
     throw new IOException(
         switch (status) {
+          case 400 -> "gives no usable answer (status 400): keys.vault.url may need https://";
           case 403 ->
               "refuses the token: it has expired, was revoked, or may not update "
                   + settings.path(operation);
