@@ -154,7 +154,10 @@ final class HostileValueTest {
   /** Valid values of a change: descriptions and tags are any printable text up to a length. */
   private static boolean isGood(Product product, String parameter, String value) {
     return switch (parameter) {
-      case "Description", "DestinationDescription", "DestinationSnapshotDescription" ->
+      case "Description",
+          "DeletionProtectionDescription",
+          "DestinationDescription",
+          "DestinationSnapshotDescription" ->
           value.length() <= (product == Product.KMS ? 8192 : 256) && isPrintable(value);
       case "Tag.N.Key", "Tag.N.key", "Tag.N.Value", "Tag.N.value", "Tags.N.Key", "Tags.N.Value" ->
           value.length() <= 128 && isPrintable(value);

@@ -19,14 +19,17 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -127,9 +130,11 @@ final class VaultClient {
       throw new IOException("does not answer within %d s".formatted(PATIENCE.toSeconds()), e);
     } catch (ExecutionException e) {
       throw new IOException(
-          e.getCause() instanceof SSLException
-              ? "shows no trusted certificate for its name: check keys.vault.url and keys.vault.ca"
-              : "cannot be reached",
+          Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
+                  .anyMatch(CertificateException.class::isInstance)
+              ? "shows no trusted certificate for its name: check keys.vault.url and keys.vault.ca,"
+                  + " and restart"
+              : "cannot be reached" + (e.getCause() instanceof SSLException ? " with TLS" : ""),
           e);
     } finally {
       response.cancel(true);

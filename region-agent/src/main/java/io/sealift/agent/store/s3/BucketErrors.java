@@ -50,7 +50,7 @@ final class BucketErrors {
       } else if (cause instanceof CertificateException) {
         return Optional.of(
             "the server's certificate is not trusted for this address; check s3.endpoint and"
-                + " s3.ca");
+                + " s3.ca, and restart");
       }
     }
     return Optional.empty();
@@ -82,7 +82,8 @@ final class BucketErrors {
     }
     return error.getCause() != null
         ? outage(error.getCause())
-        : "the server does not answer (%.120s)".formatted(error.getMessage());
+        : "the server does not answer (%.120s)"
+            .formatted(Objects.toString(error.getMessage(), error.getClass().getSimpleName()));
   }
 
   private static String answer(S3Exception refusal) {

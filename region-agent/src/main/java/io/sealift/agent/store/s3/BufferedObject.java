@@ -24,6 +24,10 @@ final class BufferedObject implements StoredFile {
   private final FileChannel file;
   private final BitSet present = new BitSet();
   private int next;
+
+  /** Two readers far apart would cause a jump for each part. Then no further gap is skipped. */
+  private boolean wentBack;
+
   private volatile @Nullable StoreException failure;
 
   BufferedObject(StoredFile source, FileChannel file) {
@@ -53,7 +57,7 @@ final class BufferedObject implements StoredFile {
         source.read(target, end - target.remaining());
       }
     } catch (StoreException e) {
-      failure = e;
+      failure = Thread.currentThread().isInterrupted() ? null : e;
       throw e;
     }
   }
@@ -63,7 +67,9 @@ final class BufferedObject implements StoredFile {
     try {
       int wanted = present.nextClearBit((int) ((end - target.remaining()) / PIECE_BYTES));
       if ((long) wanted * PIECE_BYTES < end) {
-        receive(wanted >= next && wanted - next <= MAX_GAP_PIECES ? next : wanted, end);
+        wentBack |= wanted < next;
+        boolean continues = wanted >= next && (wentBack || wanted - next <= MAX_GAP_PIECES);
+        receive(continues ? next : wanted, end);
       }
       while (target.hasRemaining()) {
         if (file.read(target, end - target.remaining()) < 0) {
