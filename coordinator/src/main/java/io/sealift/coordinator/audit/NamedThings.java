@@ -58,6 +58,10 @@ final class NamedThings {
       put(keys, value);
     } else if (name.equals("protectedresourcearn")) {
       put(keys, value.substring(value.lastIndexOf('/') + 1));
+    } else if (name.equals("enabledeletionprotection")) {
+      if (value.equalsIgnoreCase("true") || value.equalsIgnoreCase("false")) {
+        addFact("deletion-protection", Boolean.parseBoolean(value) ? "on" : "off");
+      }
     } else if (name.endsWith("region") || name.endsWith("regionid")) {
       put(regions, value);
     } else if (REFERENCES.contains(name)) {

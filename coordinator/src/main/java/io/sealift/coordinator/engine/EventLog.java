@@ -4,6 +4,7 @@ import io.sealift.coordinator.job.Changes;
 import io.sealift.copy.TraceParent;
 import io.sealift.protocol.JobEventMessage;
 import io.sealift.telemetry.TraceScope;
+import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +53,15 @@ final class EventLog {
     if (code != null) {
       line = line.addKeyValue("failureCode", code);
     }
+    if (event.type().startsWith("io.sealift.version.")) {
+      line = line.addKeyValue("subject", version(event.data()));
+    }
     line.log("job event");
+  }
+
+  /** Names the version of an event by ids, because its name is text from a user. */
+  static String version(Map<String, ?> data) {
+    return "version %s of account %s, images %s"
+        .formatted(data.get("version"), data.get("account"), data.get("images"));
   }
 }

@@ -134,8 +134,10 @@ record KeyReports(Changes changes, TargetLifecycle lifecycle, TargetRights right
     KeyReference reference = KeyReference.of(key.keyId());
     int ended = rights.endLost(lifecycle, reference);
     long closed = state().counts().finishedImages(reference);
-    return "%d running copies were stopped, %d images cannot be used until the key is enabled"
-        .formatted(ended, closed);
+    return "%s stopped, %s cannot be used until the key is enabled"
+        .formatted(
+            Counted.of(ended, "running copy was", "running copies were"),
+            Counted.of(closed, "image", "images"));
   }
 
   private ClusterState state() {

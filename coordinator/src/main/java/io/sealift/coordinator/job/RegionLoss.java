@@ -32,10 +32,10 @@ record RegionLoss(Changes changes, TargetLifecycle lifecycle, IdSource ids, Inst
     }
 
     String words(String verb) {
-      return "%d images and %d snapshots %s lost%s"
+      return "%s and %s %s lost%s"
           .formatted(
-              images.size(),
-              snapshots,
+              Counted.of(images.size(), "image", "images"),
+              Counted.of(snapshots, "snapshot", "snapshots"),
               verb,
               images.size() > MAX_LINES ? ", the first %d are listed".formatted(MAX_LINES) : "");
     }

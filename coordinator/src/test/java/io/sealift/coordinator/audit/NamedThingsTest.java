@@ -99,4 +99,13 @@ class NamedThingsTest {
     assertThat(things.resources()).hasSize(50).allMatch(id -> id.length() <= 131);
     assertThat(things.omitted()).contains(9_950);
   }
+
+  @Test
+  void deletionProtectionIsRecordedAsOnOrOff() {
+    List.of("a secret", "True", "false")
+        .forEach(value -> things.add("EnableDeletionProtection", value));
+
+    assertThat(things.resources())
+        .containsExactly("deletion-protection:on", "deletion-protection:off");
+  }
 }

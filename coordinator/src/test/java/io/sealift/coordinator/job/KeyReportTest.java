@@ -80,7 +80,7 @@ class KeyReportTest {
 
     assertThat(cluster.operation(operation).result())
         .contains(
-            "key %s, version 1, is disabled; 1 running copies were stopped, 0 images cannot be"
+            "key %s, version 1, is disabled; 1 running copy was stopped, 0 images cannot be"
                     .formatted(key)
                 + " used until the key is enabled");
   }

@@ -7,6 +7,7 @@ import io.sealift.agent.kms.local.KeyRingCopy;
 import io.sealift.agent.kms.local.KeyRingPlace;
 import io.sealift.agent.kms.local.KnownKeys;
 import io.sealift.agent.kms.local.RegionKeyRing;
+import io.sealift.cli.setup.MachineLayout;
 import io.sealift.copy.RandomIdSource;
 import io.sealift.copy.RegionId;
 import io.sealift.file.Directories;
@@ -148,5 +149,45 @@ class BackupCommandTest {
 
     Directories.delete(keys);
     assertThat(run(PASSPHRASE, "restore").exitCode()).isEqualTo(3);
+  }
+
+  private Path site(String name) throws IOException {
+    Path directory = Files.createDirectory(home.resolve(name));
+    Files.writeString(
+        directory.resolve("region-agent.properties"), "agent.region = south\n# " + name);
+    Files.writeString(MachineLayout.in(directory).s3Credentials(), "# the same everywhere");
+    return directory;
+  }
+
+  @Test
+  void aMachineGetsNoFilesOfAnotherOneWithItsName() throws Exception {
+    Path server = site("server");
+    Path secret =
+        Files.writeString(
+            Files.createDirectory(server.resolve("tls")).resolve("key.pem"), "secret");
+    assertThat(run(PASSPHRASE, "backup", "--machine=vm", "--dir=" + server).exitCode()).isZero();
+    Path other = site("other");
+
+    CliRun refused = run(PASSPHRASE, "restore", "--machine=vm", "--dir=" + other);
+
+    assertThat(refused.exitCode()).isEqualTo(4);
+    assertThat(refused.err()).contains("--machine");
+    assertThat(other.toFile().list()).hasSize(2).doesNotContain("tls");
+
+    Files.delete(secret);
+    for (Path own : List.of(server, home.resolve("new"))) {
+      assertThat(run(PASSPHRASE, "restore", "--machine=vm", "--dir=" + own).exitCode()).isZero();
+      assertThat(own.resolve("tls/key.pem")).hasContent("secret");
+    }
+  }
+
+  @Test
+  void aMachineThatWasSetUpAgainGetsItsKeyRingBack() throws Exception {
+    run(PASSPHRASE, "backup", "--machine=vm", "--dir=" + site("old"));
+    Directories.delete(keys);
+
+    assertThat(run(PASSPHRASE, "restore", "--machine=vm", "--dir=" + site("new")).exitCode())
+        .isZero();
+    assertThat(keys).isNotEmptyDirectory();
   }
 }

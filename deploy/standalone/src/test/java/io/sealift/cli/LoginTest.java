@@ -53,7 +53,12 @@ class LoginTest {
     CliRun status = CliRun.of(environment, "status", "--context", "berlin");
     assertThat(status.exitCode()).as(status.err()).isZero();
     assertThat(status.out())
-        .contains(coordinator.endpoint(), "context berlin", "ops (operator)", "3 running", "north");
+        .contains(
+            coordinator.endpoint(),
+            "context berlin",
+            "ops (operator)",
+            "3 running or paused",
+            "north");
   }
 
   @Test

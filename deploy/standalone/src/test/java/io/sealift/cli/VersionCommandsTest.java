@@ -151,4 +151,38 @@ class VersionCommandsTest {
     assertThat(run("image replicate web --to south").err())
         .isEqualTo("west is no longer in the rule, and gets no new copies\n");
   }
+
+  @Test
+  void aRebuildSaysWhenRulesWait() {
+    String done = "{'operationId':'j-1','state':'SUCCEEDED','result':'4 added'}";
+    reply("POST /v1/regions/shop/rebuild", done);
+    reply("GET /v1/operations/j-1", done);
+    reply("GET /v1/restore", "{'confirmed':false}");
+    assertThat(run("rebuild --region shop").out()).endsWith("sealift confirm-restore\n");
+    assertThat(run("rebuild --region shop --json").json().path("needsConfirmation").asBoolean())
+        .isTrue();
+
+    reply("GET /v1/restore", "{'confirmed':true}");
+    assertThat(run("rebuild --region shop").out()).endsWith("4 added\n");
+  }
+
+  @Test
+  void aDryRunSaysWhatKeepsARegion() {
+    reply("GET /v1/regions/shop/removal", "{'onlyCopies':['web:1']}");
+    assertThat(run("region remove shop --dry-run").out()).contains("needs --force");
+
+    reply("GET /v1/regions/shop/removal", "{'hubOf':['west']}");
+    assertThat(run("region remove shop --dry-run --force").out()).contains("cannot be removed");
+  }
+
+  @Test
+  void aCopyToAllLeavesOutItsSource() {
+    reply("GET /v1/regions", "{'regions':[{'region':'a'},{'region':'b'},{'region':'c'}]}");
+    reply("GET /v1/images/m-1", "{'imageId':'m-1','region':'a','name':'web'}");
+    reply("GET /v1/images", "{'images':[]}");
+    reply("POST /v1/jobs", "{'targets':[]}");
+
+    assertThat(run("image copy m-1 --to all --dry-run").exitCode()).isZero();
+    assertThat(lastBody()).contains("'targets':[{'region':'b'},{'region':'c'}]");
+  }
 }

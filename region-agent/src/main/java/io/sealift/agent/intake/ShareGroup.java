@@ -91,16 +91,21 @@ public record ShareGroup(RegionId region) {
   /** In a new cluster, the coordinator may still be creating the access rules. */
   private void awaitAccess(Admin admin) throws InterruptedException {
     Retries retries = new Retries(Backoff.REQUEST, ACCESS_PATIENCE);
+    boolean logged = false;
     while (true) {
       try {
         setNecessary(admin);
         return;
       } catch (AuthorizationException e) {
+        String reason =
+            "Kafka gives region %s no access: no coordinator has started, the region was removed, or a restore is not confirmed"
+                .formatted(region);
         if (retries.isOver()) {
-          throw new IllegalStateException(
-              "Kafka gives region %s no access: no coordinator has started, the region was removed, or a restore is not confirmed"
-                  .formatted(region),
-              e);
+          throw new IllegalStateException(reason, e);
+        }
+        if (!logged) {
+          LOGGER.atInfo().addKeyValue("reason", reason).log("waiting for access to Kafka");
+          logged = true;
         }
       } catch (TimeoutException e) {
         if (retries.isOver()) {

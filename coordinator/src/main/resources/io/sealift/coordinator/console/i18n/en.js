@@ -201,6 +201,7 @@ export default {
   'job.eta': '{time} left',
   'job.attempts': 'Attempt {n}',
   'job.disk': 'Disk {n}',
+  'job.snapshot.again': 'To retry the copy of a snapshot, start a new copy.',
   'job.import.again': 'A failed import cannot be retried. Import the disk again.',
   'job.started': 'Started',
   'job.source': 'From {region}:',

@@ -201,6 +201,7 @@ export default {
   'job.eta': '残り {time}',
   'job.attempts': '{n} 回目',
   'job.disk': 'ディスク {n}',
+  'job.snapshot.again': 'スナップショットのコピーを再試行するには、新しくコピーしてください。',
   'job.import.again': '失敗したインポートは再試行できません。ディスクをもう一度インポートしてください。',
   'job.started': '開始',
   'job.source': '{region} から:',

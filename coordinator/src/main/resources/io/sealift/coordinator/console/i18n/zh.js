@@ -201,6 +201,7 @@ export default {
   'job.eta': '剩余 {time}',
   'job.attempts': '第 {n} 次尝试',
   'job.disk': '磁盘 {n}',
+  'job.snapshot.again': '要重试快照复制，请发起新的复制。',
   'job.import.again': '失败的导入无法重试。请重新导入磁盘。',
   'job.started': '开始',
   'job.source': '来自 {region}：',

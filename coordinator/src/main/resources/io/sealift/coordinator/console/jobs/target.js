@@ -43,6 +43,7 @@ function Below({ target, kind, onControl }) {
     ${target.failure && html`<${Alert}><span>${reasonText('failure', target.failure)}</span> <span class="small"><${Detail} text=${target.failure.message} /></span>
       ${target.failure.code.startsWith('KEY_') && html`<a href=${address('keys')}>${t('nav.keys')}</a>`}
       ${onControl && CAN.retry(target, kind) && html`<button type="button" class="link" aria-label=${t('job.retry.of', target)} onClick=${() => onControl('retry', target.region)}>${t('do.retry')}</button>`}
+      ${kind === 'SNAPSHOT_COPY' && html`<span>${t('job.snapshot.again')}</span>`}
       ${target.mode === 'IMPORTED' && html`<span>${t('job.import.again')}</span>`}<//>`}`;
 }
 

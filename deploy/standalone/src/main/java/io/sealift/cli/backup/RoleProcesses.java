@@ -133,7 +133,7 @@ record RoleProcesses(
                   .map(Role::service)
                   .collect(Collectors.joining(" ")));
     } else {
-      steps.add("# Start the coordinators and agents that do not run.");
+      steps.add("# Start Kafka, the coordinators and the agents, if they do not run.");
     }
     Optional<CoordinatorSettings> coordinator = coordinator();
     if (confirm && coordinator.isPresent()) {

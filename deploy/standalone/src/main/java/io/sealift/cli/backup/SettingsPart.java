@@ -10,6 +10,8 @@ import io.sealift.cli.backup.series.RestoreRun;
 import io.sealift.cli.setup.MachineLayout;
 import io.sealift.cli.setup.Role;
 import io.sealift.cli.setup.SystemServices;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
 import io.sealift.signature.Hashes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,6 +37,10 @@ record SettingsPart(MachineLayout layout, String machine) implements Part {
   @Override
   public BackupSeries.Written backUp(BackupSeries series, Passphrase passphrase, Instant now)
       throws IOException {
+    return series.write(contents(), rest -> {}, passphrase, now);
+  }
+
+  private BackupContents contents() throws IOException {
     Map<String, byte[]> files = new SavedCertificates(layout.certificates()).read();
     for (Path file : present()) {
       files.put(String.valueOf(file.getFileName()), Files.readAllBytes(file));
@@ -44,20 +50,21 @@ record SettingsPart(MachineLayout layout, String machine) implements Part {
     files.forEach(
         (name, content) -> {
           holds.put(name, BackupContents.FOREVER);
-          // All machines have the same authorities.
-          if (!name.endsWith(RoleCertificate.AUTHORITIES)) {
+          // All machines have the same authorities, and may have the same S3 credentials.
+          if (!name.endsWith(RoleCertificate.AUTHORITIES)
+              && !layout.s3Credentials().endsWith(name)) {
             marks.add(Hashes.sha256Hex(content));
           }
         });
-    return series.write(
-        new BackupContents(name(), marks, holds, files), rest -> {}, passphrase, now);
+    return new BackupContents(name(), marks, holds, files);
   }
 
   /** A file of the package counts as missing until its role is configured. */
   @Override
-  public void restore(BackupSeries series, RestoreRun run) throws IOException {
+  public void restore(BackupSeries series, RestoreRun run) throws IOException, CommandFailure {
     Backup backup = run.chosenOrOldest(series);
     BackupContents saved = series.read(backup, run.passphrase());
+    requireOwn(saved);
     Collection<Path> configured = present();
     layout.createDirectories(List.of());
     int restored = new SavedCertificates(layout.certificates()).restore(saved, run);
@@ -73,6 +80,26 @@ record SettingsPart(MachineLayout layout, String machine) implements Part {
     }
     new SystemServices(layout).allowDirectories();
     run.report().restoredFiles(name(), restored, directory(), backup);
+  }
+
+  /**
+   * Refuses to add the files of another machine with the same name, which may have the authority's
+   * key. A machine that was set up again lacks no file, so its other parts are restored.
+   */
+  private void requireOwn(BackupContents saved) throws IOException, CommandFailure {
+    if (Role.configuredIn(directory()).isEmpty()) {
+      return;
+    }
+    BackupContents own = contents();
+    if (saved.isOfAnotherCluster(own)
+        && !own.files().keySet().containsAll(saved.files().keySet())) {
+      throw new CommandFailure(
+          ExitCode.REFUSED,
+          ("the backup %s seems to be of another machine than %s: choose another name with"
+                  + " --machine. If it is of this machine, first move the settings and certificates"
+                  + " away")
+              .formatted(name(), directory()));
+    }
   }
 
   private List<Path> present() throws IOException {

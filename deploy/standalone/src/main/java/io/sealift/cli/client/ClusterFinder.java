@@ -159,7 +159,8 @@ public final class ClusterFinder {
     } catch (IOException e) {
       throw new CommandFailure(
           ExitCode.USAGE,
-          "cannot read %s: is a cluster running with this directory?".formatted(file),
+          "cannot read %s: does 'sealift up' run with this directory? For other clusters, log in and name no directory"
+              .formatted(file),
           e);
     }
   }

@@ -23,7 +23,7 @@ public final class CopyOptions {
       split = ",",
       paramLabel = "REGION[=KEY]",
       description = {
-        "Target regions, as south,west or south,west=KEY.",
+        "Target regions, as south,west or south,west=KEY; or all.",
         "KEY is the name or id of your key in that region, or service. Without KEY, a copy gets the"
             + " region's default key, or its service key if the source has another key than the"
             + " default."
@@ -100,7 +100,7 @@ public final class CopyOptions {
     request.set("region", source.path("region"));
     request.set(kind.idField(), source.path(kind.idField()));
     ArrayNode list = request.putArray("targets");
-    for (String target : targets) {
+    for (String target : targets(client, source.path("region").asText())) {
       list.add(target(client, kind, target));
     }
     if (priority != null) {
@@ -114,6 +114,14 @@ public final class CopyOptions {
       request.put("dryRun", true);
     }
     return request;
+  }
+
+  /** The values of {@code --to}. {@code all} alone means every region but the source's. */
+  private List<String> targets(RestClient client, String source)
+      throws IOException, InterruptedException {
+    return targets.equals(List.of("all"))
+        ? Regions.all(client).stream().filter(region -> !region.equals(source)).toList()
+        : targets;
   }
 
   private ObjectNode target(RestClient client, ObjectFinder.Kind kind, String text)

@@ -125,7 +125,7 @@ public final class StatusCommand extends ClientCommand {
             .formatted(certificate.path("holder").asText(), Expiry.words(end, now), advice));
   }
 
-  private static void printAccount(JsonNode status, Printout printout) {
+  private void printAccount(JsonNode status, Printout printout) {
     printout.line(
         "Account   %s (%s)"
             .formatted(
@@ -137,7 +137,12 @@ public final class StatusCommand extends ClientCommand {
       printout.line("Expires   " + Wording.expiry(status.get("keyExpiresAt"), Instant.now()));
     }
     if (status.has("runningJobs")) {
-      printout.line("Jobs      %d running".formatted(status.get("runningJobs").asInt()));
+      int jobs = status.get("runningJobs").asInt();
+      printout.line(
+          jobs == 0
+              ? "Jobs      0 running"
+              : "Jobs      %d running or paused; see: %s job list"
+                  .formatted(jobs, spec().root().name()));
     }
   }
 

@@ -48,6 +48,12 @@ public final class RegionRemove extends ClientCommand {
     ObjectNode losses = (ObjectNode) client.get(path + "/removal", Map.of());
     print(losses, printout);
     if (dryRun) {
+      if (!losses.path("hubOf").isEmpty()) {
+        printout.line("A hub cannot be removed while regions fetch from it.");
+      } else if (!force
+          && (!losses.path("onlyCopies").isEmpty() || losses.path("holds").asLong() > 0)) {
+        printout.line("The removal needs --force.");
+      }
       printout.result(losses);
       return ExitCode.DONE;
     }

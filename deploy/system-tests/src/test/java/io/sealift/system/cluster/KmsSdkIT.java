@@ -283,8 +283,7 @@ class KmsSdkIT {
     ClusterClient.Run disabling =
         ClusterClient.Run.of(new KeyAction(client.environment(), "disable"), key);
     assertThat(disabling.out())
-        .contains(
-            "0 running copies were stopped, 1 images cannot be used until the key is enabled");
+        .contains("0 running copies were stopped, 1 image cannot be used until the key is enabled");
     assertThat(client.export(image, WEST, work.resolve("closed.raw")).exitCode()).isNotZero();
     west.enableKey(new EnableKeyRequest().setKeyId(key));
     assertThat(Files.mismatch(disk, client.exportImage(image, WEST, work.resolve("open.raw"))))

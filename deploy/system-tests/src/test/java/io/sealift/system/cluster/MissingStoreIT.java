@@ -44,7 +44,7 @@ class MissingStoreIT {
       String told = ClusterClient.run(new AcceptStoreCommand(client.environment()), NORTH);
       assertThat(told)
           .contains("image %s (web:1) of account administrator is lost".formatted(image))
-          .contains("region north now uses another store; 1 images and 1 snapshots are lost");
+          .contains("region north now uses another store; 1 image and 1 snapshot are lost");
       awaitStatus(client, image, "LOST");
 
       cluster.startAgent(NORTH, 1);

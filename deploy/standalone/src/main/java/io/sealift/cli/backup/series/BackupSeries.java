@@ -154,8 +154,9 @@ public record BackupSeries(Path root, String part) {
       }
       if (previous.isOfAnotherCluster(next)) {
         throw new IOException(
-            ("the backups in %s belong to another cluster or machine: use another directory. If"
-                    + " this machine has lost its data, run sealift restore instead")
+            ("the backups in %s belong to another cluster or machine: use another directory, or"
+                    + " --machine NAME if two machines have one host name. If this machine has lost"
+                    + " its data, run sealift restore instead")
                 .formatted(directory()));
       }
       return Optional.of(backup).filter(unused -> previous.holdsMoreThan(next, now));

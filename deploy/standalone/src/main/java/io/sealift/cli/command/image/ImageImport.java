@@ -263,7 +263,7 @@ public final class ImageImport extends FollowingCommand {
             .path("regions")
             .valueStream()
             .filter(copy -> !copy.path("region").equals(result.path("region"))),
-        "the setting copy.transfer=compact");
+        "a limit (region set REGION --max-rate 12M) or the setting copy.transfer=compact");
     result.setAll(version.<ObjectNode>deepCopy().retain("state", "regions"));
   }
 

@@ -127,8 +127,9 @@ public final class ConfirmRestoreCommand extends ClientCommand {
 
   private static void printRules(JsonNode rules, Printout printout) {
     printout.line(
-        "Pins, rollbacks and changes of rules since the backup are lost: repeat them first.");
-    printout.line("Holds since the backup are lost: pin the versions of such linked disks first.");
+        "If the journal was lost, so are recent pins, rollbacks and changes of rules: repeat them"
+            + " first.");
+    printout.line("Recent holds may be lost, too: pin the versions of such linked disks first.");
     printout.line("Without a rule, the newest version that came back is the latest already.");
     if (!rules.isEmpty()) {
       printout.line("");

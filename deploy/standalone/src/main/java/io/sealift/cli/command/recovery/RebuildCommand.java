@@ -62,6 +62,15 @@ public final class RebuildCommand extends ClientCommand {
         failed.add(each.getKey() + ": " + Operations.failure(operation).getMessage());
       }
     }
+    if (!dryRun) {
+      boolean waits = !client.get("/v1/restore", Map.of()).path("confirmed").asBoolean();
+      result.put("needsConfirmation", waits);
+      if (waits) {
+        printout.line(
+            "Replication rules release and delete nothing until you run: %s confirm-restore"
+                .formatted(spec().root().name()));
+      }
+    }
     printout.result(result);
     if (!failed.isEmpty()) {
       throw new CommandFailure(ExitCode.FAILED, String.join("; ", failed));

@@ -153,7 +153,8 @@ final class FamilyTable {
               .formatted(
                   name,
                   at.isAfter(now)
-                      ? ", and is deleted %s unless you pin it".formatted(Amounts.age(at, now))
+                      ? ", and is deleted %s unless it is pinned or in use"
+                          .formatted(Amounts.age(at, now))
                       : ""));
     }
     Map<String, List<String>> regions = new LinkedHashMap<>();
