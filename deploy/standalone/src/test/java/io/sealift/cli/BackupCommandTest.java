@@ -7,6 +7,7 @@ import io.sealift.agent.kms.local.KeyRingCopy;
 import io.sealift.agent.kms.local.KeyRingPlace;
 import io.sealift.agent.kms.local.KnownKeys;
 import io.sealift.agent.kms.local.RegionKeyRing;
+import io.sealift.authority.CertificateDirectory;
 import io.sealift.cli.setup.MachineLayout;
 import io.sealift.copy.RandomIdSource;
 import io.sealift.copy.RegionId;
@@ -17,6 +18,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -189,5 +192,33 @@ class BackupCommandTest {
     assertThat(run(PASSPHRASE, "restore", "--machine=vm", "--dir=" + site("new")).exitCode())
         .isZero();
     assertThat(keys).isNotEmptyDirectory();
+  }
+
+  @Test
+  void anOlderBackupWithAReplacedAuthorityGetsAWarning() throws Exception {
+    Path server = site("server");
+    CertificateDirectory tls =
+        new CertificateDirectory(server.resolve("tls"), Instant.now(), Duration.ofDays(1));
+    for (int round = 0; round < 2; round++) {
+      tls.createAuthority();
+      tls.removeOldAuthorities();
+      run(PASSPHRASE, "backup", "--machine=vm", "--dir=" + server);
+    }
+    Directories.delete(server);
+
+    assertThat(
+            run(
+                    PASSPHRASE,
+                    "restore",
+                    "--machine=vm",
+                    "--dir=" + server,
+                    "--at=2000-01-01T00:00:00Z")
+                .out())
+        .contains("an authority that was replaced");
+
+    Directories.delete(server.resolve("tls"));
+    assertThat(run(PASSPHRASE, "restore", "--machine=vm", "--dir=" + server).out())
+        .contains("settings-vm: restored")
+        .doesNotContain("warning");
   }
 }

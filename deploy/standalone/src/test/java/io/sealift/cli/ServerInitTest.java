@@ -3,6 +3,7 @@ package io.sealift.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.authority.CertificateDirectory;
+import io.sealift.cli.client.SavedContexts;
 import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.file.Directories;
 import io.sealift.standalone.FreePort;
@@ -181,5 +182,20 @@ class ServerInitTest {
     run("server init --host localhost --region north --set log.format=json --dir " + server());
 
     assertThat(file).content().contains("log.format = json").doesNotContain("log.format = text");
+  }
+
+  @Test
+  void aRepetitionKeepsTheLoginWithARotatedKey() throws Exception {
+    setUp();
+    Path file = home.resolve("sealift/contexts.json");
+    String id =
+        SavedContexts.of(Map.of("XDG_CONFIG_HOME", home.toString()))
+            .accessKeyId("localhost")
+            .orElseThrow();
+    String rotated = Files.readString(file).replace(id, FakeCoordinator.KEY.id());
+    Files.writeString(file, rotated);
+
+    assertThat(repeat().out()).contains("Your saved login was kept");
+    assertThat(file).hasContent(rotated);
   }
 }

@@ -43,5 +43,8 @@ record AuthorityPart(Path directory) implements Part {
     int restored =
         new SavedCertificates(directory).restore(series.read(backup, run.passphrase()), run);
     run.report().restoredFiles(name(), restored, directory, backup);
+    if (restored > 0) {
+      new SavedCertificates(directory).warnIfReplaced(series, backup, run);
+    }
   }
 }

@@ -2,7 +2,9 @@ package io.sealift.cli.backup;
 
 import io.sealift.authority.CertificateDirectory;
 import io.sealift.authority.RoleCertificate;
+import io.sealift.cli.backup.series.Backup;
 import io.sealift.cli.backup.series.BackupContents;
+import io.sealift.cli.backup.series.BackupSeries;
 import io.sealift.cli.backup.series.Owners;
 import io.sealift.cli.backup.series.RestoreRun;
 import io.sealift.file.AtomicFile;
@@ -77,5 +79,35 @@ record SavedCertificates(Path directory) {
     }
     Owners.inheritAll(directory);
     return restored;
+  }
+
+  /**
+   * Warns if the directory has an authority that a newer backup than the chosen one has replaced.
+   */
+  void warnIfReplaced(BackupSeries series, Backup chosen, RestoreRun run) throws IOException {
+    Backup newest = series.list().get(0);
+    CertificateDirectory present = new CertificateDirectory(directory, run.now(), UNTIL_RENEWAL);
+    if (newest.equals(chosen) || !present.hasAuthority()) {
+      return;
+    }
+    String later;
+    try {
+      later = series.read(newest, run.passphrase()).text(AUTHORITIES);
+    } catch (IOException e) {
+      run.report()
+          .unchanged(
+              series.part(),
+              "warning: the newest backup cannot be read; if you have replaced the authority since %s, replace it again"
+                  .formatted(chosen.at()));
+      return;
+    }
+    if (!later.isEmpty()
+        && !Pem.certificates("the backup", later).containsAll(present.authorities())) {
+      run.report()
+          .unchanged(
+              series.part(),
+              "warning: %s has an authority that was replaced after this backup. For the newest one, move this directory away, and restore again without --at"
+                  .formatted(directory));
+    }
   }
 }

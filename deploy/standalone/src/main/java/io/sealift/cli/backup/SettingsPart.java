@@ -80,6 +80,9 @@ record SettingsPart(MachineLayout layout, String machine) implements Part {
     }
     new SystemServices(layout).allowDirectories();
     run.report().restoredFiles(name(), restored, directory(), backup);
+    if (restored > 0) {
+      new SavedCertificates(layout.certificates()).warnIfReplaced(series, backup, run);
+    }
   }
 
   /**

@@ -8,6 +8,7 @@ import io.sealift.cli.terminal.ExitCode;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
 import io.sealift.protocol.StrictJson;
+import io.sealift.signature.AccessKey;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -116,6 +117,17 @@ public final class SavedContexts {
   public Optional<String> accessKeyId(String name) {
     return Optional.ofNullable(contexts.get(name))
         .map(saved -> saved.get(ClientSettings.ACCESS_KEY_ID));
+  }
+
+  /** Returns the settings with the access key that is saved for their address, if there is one. */
+  public ClientSettings withSavedKey(ClientSettings settings) {
+    Map<String, String> saved = contexts.getOrDefault(nameFor(settings), Map.of());
+    String id = saved.get(ClientSettings.ACCESS_KEY_ID);
+    String secret = saved.get(ClientSettings.ACCESS_KEY_SECRET);
+    return id == null || secret == null
+        ? settings
+        : new ClientSettings(
+            settings.endpoint(), new AccessKey(id, secret), settings.authorities());
   }
 
   /** Adds or replaces a context, and makes it the current one. */

@@ -1,5 +1,6 @@
 package io.sealift.cli.setup;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.authority.CertificateDirectory;
 import io.sealift.authority.RoleCertificate;
@@ -24,6 +25,7 @@ import io.sealift.tls.TlsCertificate;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -128,7 +130,8 @@ public final class ServerInit implements Callable<Integer> {
     Path keyFile =
         new CoordinatorFiles(Path.of(roles.coordinator().get("coordinator.data-directory")))
             .administrator();
-    ClientSettings login =
+    boolean isRepeated = Files.exists(keyFile);
+    ClientSettings first =
         new ClientSettings(
             url,
             AccessKeyFile.openOrCreate(keyFile, new RandomIdSource()),
@@ -138,8 +141,11 @@ public final class ServerInit implements Callable<Integer> {
                     .directory()
                     .resolve(RoleCertificate.AUTHORITIES)));
     Owners.inherit(keyFile);
+    // The user may have rotated the first key, and the context may have the only copy of the new
+    // one.
+    ClientSettings login = isRepeated ? contexts.withSavedKey(first) : first;
     contexts.save(contexts.nameFor(login), login);
-    finish(new SystemServices(layout), roles, login);
+    finish(new SystemServices(layout), roles, first, login);
     return ExitCode.DONE.value();
   }
 
@@ -241,7 +247,8 @@ public final class ServerInit implements Callable<Integer> {
     certificates.renewAll();
   }
 
-  private void finish(SystemServices services, Roles roles, ClientSettings login)
+  private void finish(
+      SystemServices services, Roles roles, ClientSettings first, ClientSettings login)
       throws IOException, InterruptedException, CommandFailure {
     String program = spec.root().name();
     ObjectNode result =
@@ -250,11 +257,19 @@ public final class ServerInit implements Callable<Integer> {
             .put("region", region)
             .put("endpoint", url(roles))
             .put("running", services.canStart());
+    String who =
+        login.accessKey().id().equals(first.accessKey().id())
+            ? "You are logged in as administrator."
+            : "Your saved login was kept.";
     if (services.canStart()) {
-      start(services, roles, new RestClient(login, Duration.ZERO));
-      printout.line("Region %s is running. You are logged in as administrator.".formatted(region));
+      start(
+          services,
+          roles,
+          new RestClient(login, Duration.ZERO),
+          new RestClient(first, Duration.ZERO));
+      printout.line("Region %s is running. %s".formatted(region, who));
     } else {
-      printout.line("Region %s is set up. You are logged in as administrator.".formatted(region));
+      printout.line("Region %s is set up. %s".formatted(region, who));
       services.printCommands(program, roles.all(), result, printout);
     }
     if (newAuthority) {
@@ -266,7 +281,7 @@ public final class ServerInit implements Callable<Integer> {
     printout.result(result);
   }
 
-  private void start(SystemServices services, Roles roles, RestClient client)
+  private void start(SystemServices services, Roles roles, RestClient client, RestClient first)
       throws IOException, InterruptedException, CommandFailure {
     String verb = options.given().isEmpty() && !newAuthority ? "start" : "restart";
     String broker = host + ":" + roles.kafka().get(BROKER_PORT);
@@ -277,7 +292,16 @@ public final class ServerInit implements Callable<Integer> {
     services.run(
         verb, roles.coordinator(), () -> client.get("/health/ready", Map.of()).has("status"));
     printout.line("Starting the agent ...");
-    services.run(
-        verb, roles.agent(), () -> JoinClient.runs(client.get("/v1/agents", Map.of()), agentId));
+    services.run(verb, roles.agent(), () -> JoinClient.runs(agents(client, first), agentId));
+  }
+
+  /** The saved key may lack the right, or be from before a restore. Then the first key is tried. */
+  private static JsonNode agents(RestClient saved, RestClient first)
+      throws IOException, InterruptedException {
+    try {
+      return saved.get("/v1/agents", Map.of());
+    } catch (IOException e) {
+      return first.get("/v1/agents", Map.of());
+    }
   }
 }
