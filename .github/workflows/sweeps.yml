@@ -40,3 +40,13 @@ jobs:
           echo "$RUNNER_TEMP/servers/bin" >>"$GITHUB_PATH"
       # Full disks and power cuts need root.
       - run: sudo -E env "PATH=$PATH" ./sealift test ${{ matrix.test }} -Dsealift.long=true -Dsealift.simulation.seeds=3000
+  compose:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/java
+      - run: ./sealift compose up --s3-vault && ./sealift compose status && ./sealift compose down --volumes
+      - run: deploy/compose/rehearse
