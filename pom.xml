@@ -31,8 +31,9 @@
     <!-- Where tests write. Clusters under test wait for their disk more than for anything else. -->
     <tests.tmp>${java.io.tmpdir}</tests.tmp>
     <!-- In so short a life C2 costs more than it gives, up to half of the processor's time; and key stores in
-         memory need no slow protection. Without C2, Java would keep only 48 MB of compiled code. -->
-    <tests.jvm>-Djava.io.tmpdir="${tests.tmp}" -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:MetaspaceSize=256m -Dkeystore.pkcs12.keyPbeIterationCount=1</tests.jvm>
+         memory need no slow protection. Without C2, Java would keep only 48 MB of compiled code.
+         Tests do not run Sealift.main, which sets retryPost. -->
+    <tests.jvm>-Djava.io.tmpdir="${tests.tmp}" -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:MetaspaceSize=256m -Dkeystore.pkcs12.keyPbeIterationCount=1 -Dsun.net.http.retryPost=false</tests.jvm>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <aliyun-core.version>4.7.10</aliyun-core.version>
     <aliyun-ecs.version>5.11.7</aliyun-ecs.version>

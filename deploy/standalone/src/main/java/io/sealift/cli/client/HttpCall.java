@@ -29,11 +29,6 @@ public final class HttpCall {
   /** How many times its patience a whole call may take, so that a trickle of bytes ends, too. */
   private static final int MAX_ROUNDS = 15;
 
-  static {
-    // Otherwise the JDK sends a POST again when its connection breaks.
-    System.setProperty("sun.net.http.retryPost", "false");
-  }
-
   private static final int CONNECT_TIMEOUT_MILLIS = 5_000;
 
   private final HttpURLConnection connection;
@@ -74,6 +69,14 @@ public final class HttpCall {
     headers.forEach(connection::setRequestProperty);
     connection.setConnectTimeout(CONNECT_TIMEOUT_MILLIS);
     connection.setInstanceFollowRedirects(false);
+  }
+
+  /**
+   * Keeps the JDK from sending a POST again when its connection breaks. It has an effect only
+   * before the first request of the process, which may be a download or a request to S3.
+   */
+  public static void sendPostsOnce() {
+    System.setProperty("sun.net.http.retryPost", "false");
   }
 
   /** Connections are reused only for the same factory. */

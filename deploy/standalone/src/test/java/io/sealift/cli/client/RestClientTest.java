@@ -106,6 +106,7 @@ class RestClientTest {
 
   @Test
   void aChangeIsRequestedOnceEvenIfTheConnectionBreaks() {
+    HttpCall.sendPostsOnce();
     AtomicInteger requests = new AtomicInteger();
     RestClient client =
         clientOf(
