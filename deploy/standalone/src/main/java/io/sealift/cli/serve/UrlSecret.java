@@ -61,8 +61,13 @@ public final class UrlSecret {
   private static void requireNotPlanted(Path file) throws IOException {
     Path directory = Directories.of(file);
     UserPrincipal owner = Files.getOwner(file, LinkOption.NOFOLLOW_LINKS);
-if (!owner.getName().equals("root") && Files.getPosixFilePermissions(directory).contains(PosixFilePermission.OTHERS_WRITE) && !Directories.isOwn(file, directory)) {
-throw new IOException("%s: belongs to %s, and all users can create files there; choose another file".formatted(file, owner)); }
+    if (!owner.getName().equals("root")
+        && Files.getPosixFilePermissions(directory).contains(PosixFilePermission.OTHERS_WRITE)
+        && !Directories.isOwn(file, directory)) {
+      throw new IOException(
+          "%s: belongs to %s, and all users can create files there; choose another file"
+              .formatted(file, owner));
+    }
   }
 
   /** The start of all paths, with a slash at both ends. */
