@@ -115,7 +115,7 @@ final class AuditFile implements AuditDestination {
     }
   }
 
-  /** The file itself has the number 0. Older files have higher numbers. */
+  /** Number 0 is the current file. Higher numbers are older files. */
   static Path numbered(Path file, int number) {
     return number == 0 ? file : file.resolveSibling(file.getFileName() + "." + number);
   }

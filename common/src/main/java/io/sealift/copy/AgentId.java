@@ -10,6 +10,22 @@ public record AgentId(@JsonValue String value) implements ComparableId<AgentId> 
     IdFormat.requireName("agent id", value);
   }
 
+  /**
+   * Returns for example {@code north-1}. A long region name is cut, and ends in a hash.
+   *
+   * @param suffix 1 to 9 lower-case letters or digits
+   */
+  public static AgentId of(RegionId region, String suffix) {
+    String name = region.value();
+    return new AgentId(
+        (name.length() > 30 ? "%.22s%08x".formatted(name, name.hashCode()) : name) + "-" + suffix);
+  }
+
+  /** Names an agent by its number in the region. */
+  public static AgentId of(RegionId region, int number) {
+    return of(region, Integer.toString(number));
+  }
+
   @Override
   public String toString() {
     return value;

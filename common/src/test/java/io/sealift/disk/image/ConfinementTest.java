@@ -28,7 +28,7 @@ class ConfinementTest {
     output = Files.createFile(directory.resolve("output"));
   }
 
-  /** The script stands for a defect in a parser. It gets its input as $1 and its output as $2. */
+  /** The script simulates a defect in a parser. It gets its input as $1 and its output as $2. */
   private int run(String script, long outputBytes) throws Exception {
     assumeSandbox();
     try (Confinement sandbox = Confinement.inSandbox(input)) {

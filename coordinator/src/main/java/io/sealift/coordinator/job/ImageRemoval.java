@@ -35,7 +35,7 @@ record ImageRemoval(Changes changes, TargetLifecycle lifecycle) {
     image.ifPresent(lifecycle.versions()::left);
   }
 
-  /** An image that a user has made of imported snapshots has the job of that import, too. */
+  /** Keeps the record of an import while another image uses its snapshots. */
   private void forgetFiles(Image removed) {
     ClusterState state = changes.state();
     String key = ImportSource.KIND + removed.jobId();

@@ -5,6 +5,7 @@ import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.KeyProfile;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionKey;
+import io.sealift.copy.Counted;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyReference;
 import io.sealift.protocol.KeyDescription;
@@ -137,7 +138,7 @@ record KeyReports(Changes changes, TargetLifecycle lifecycle, TargetRights right
     return "%s stopped, %s cannot be used until the key is enabled"
         .formatted(
             Counted.of(ended, "running copy was", "running copies were"),
-            Counted.of(closed, "image", "images"));
+            Counted.of(closed, "image"));
   }
 
   private ClusterState state() {

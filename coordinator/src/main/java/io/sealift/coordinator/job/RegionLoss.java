@@ -7,6 +7,7 @@ import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
+import io.sealift.copy.Counted;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.IdSource;
 import io.sealift.copy.RegionId;
@@ -34,8 +35,8 @@ record RegionLoss(Changes changes, TargetLifecycle lifecycle, IdSource ids, Inst
     String words(String verb) {
       return "%s and %s %s lost%s"
           .formatted(
-              Counted.of(images.size(), "image", "images"),
-              Counted.of(snapshots, "snapshot", "snapshots"),
+              Counted.of(images.size(), "image"),
+              Counted.of(snapshots, "snapshot"),
               verb,
               images.size() > MAX_LINES ? ", the first %d are listed".formatted(MAX_LINES) : "");
     }

@@ -94,7 +94,7 @@ public final class Hubs {
   }
 
   /**
-   * Refuses a target if its hub neither has the disks nor will get them. An image goes only to
+   * Refuses a target unless its hub stores the disks or will get them. An image goes only to
    * regions that a user has named.
    */
   public static void requireAtHub(

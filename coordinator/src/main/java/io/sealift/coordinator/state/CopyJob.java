@@ -109,8 +109,8 @@ public record CopyJob(
     REPAIR;
 
     /**
-     * Whether a failed target can start again. Only its client has the disks of an import. The
-     * name, the tags and the retention of a snapshot's copy are deleted when it fails.
+     * Whether a failed target can start again. Only the client can resend an import. The name, the
+     * tags and the retention of a snapshot's copy are deleted when it fails.
      */
     public boolean canBeRetried() {
       return this == COPY || this == REPAIR;

@@ -1,6 +1,5 @@
 package io.sealift.cli;
 
-import io.sealift.cli.client.HttpCall;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.InputStream;
@@ -13,7 +12,8 @@ public final class Sealift {
 
   /** Runs one command and ends the process with its exit code. */
   public static void main(String[] arguments) {
-    HttpCall.sendPostsOnce();
+    // The JDK would send a POST again when its connection breaks. It reads this only once.
+    System.setProperty("sun.net.http.retryPost", "false");
     // TLS clients keep their key store in memory only, so its password needs no protection.
     System.setProperty("keystore.pkcs12.keyPbeIterationCount", "1");
     // Unlike System.in, this stream can be interrupted while it waits for a pipe.

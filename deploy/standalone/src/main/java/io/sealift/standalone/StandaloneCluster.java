@@ -173,7 +173,7 @@ public final class StandaloneCluster implements AutoCloseable {
         ofRegion.add(
             () ->
                 startAgent(settings, own, region, ordinal, telemetry)
-                    .ifPresent(agent -> agents.put(AgentNames.of(region, ordinal), agent)));
+                    .ifPresent(agent -> agents.put(AgentId.of(region, ordinal), agent)));
       }
       regions.add(new WaitingRegions.Start(region, own, ofRegion));
     }
@@ -202,7 +202,7 @@ public final class StandaloneCluster implements AutoCloseable {
     ClusterFiles files = directory.files();
     RegionAgentSettings agent =
         new RegionAgentSettings(
-            AgentNames.of(region, number),
+            AgentId.of(region, number),
             region,
             kafka,
             own.bucket().isPresent() ? files.scratch(region, number) : files.store(region),
@@ -215,7 +215,7 @@ public final class StandaloneCluster implements AutoCloseable {
             Optional.of(
                 new RegionAgentSettings.ImportExport(files.exchange(region), Optional.empty())),
             new RegionAgentSettings.Management(HOST, Optional.empty()),
-            audit(settings.directory(), AgentNames.of(region, number).value()));
+            audit(settings.directory(), AgentId.of(region, number).value()));
     try {
       RegionAgent started = RegionAgent.start(agent, telemetry);
       started.failure().thenAccept(reason -> regionStopped(region, reason));

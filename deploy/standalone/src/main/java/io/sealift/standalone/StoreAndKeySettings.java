@@ -14,6 +14,7 @@ import io.sealift.config.ConfigException;
 import io.sealift.config.ConfigKey;
 import io.sealift.config.ConfigReader;
 import io.sealift.config.ConfigValues;
+import io.sealift.copy.AgentId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.StoreId;
 import io.sealift.kafka.KafkaSettings;
@@ -108,7 +109,7 @@ public final class StoreAndKeySettings {
         return;
       }
       try (StoreLocation location = RegionAgentSettings.storeLocation(Path.of(""), bucket())) {
-        location.check(AgentNames.of(region, 1));
+        location.check(AgentId.of(region, 1));
         Optional<String> reason =
             KeyRingPlace.whyNotShared(location.sharedFiles().isPresent(), keys.vault().isPresent());
         if (agents > 1 && reason.isPresent()) {

@@ -19,8 +19,8 @@ class UpCommandTest {
     "foo, 2, --kafka: must be HOST:PORT",
     "foo:port, 2, --kafka: must be HOST:PORT",
     "foo:70000, 2, --kafka: must be HOST:PORT",
-    "host.invalid:1, 1, --kafka: cannot reach host.invalid:1: unknown host",
-    "127.0.0.1:1, 1, --kafka: cannot reach 127.0.0.1:1: Connection refused"
+    "host.invalid:1, 1, cannot reach Kafka at host.invalid:1: the name is unknown",
+    "127.0.0.1:1, 1, cannot reach Kafka at 127.0.0.1:1: Connection refused"
   })
   void aKafkaThatIsNotThereIsNamedBeforeAnythingIsWritten(
       String kafka, int exitCode, String message) {

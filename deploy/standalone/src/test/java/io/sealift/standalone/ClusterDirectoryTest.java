@@ -3,6 +3,7 @@ package io.sealift.standalone;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sealift.copy.AgentId;
 import io.sealift.copy.RegionId;
 import io.sealift.signature.AccessKey;
 import java.io.IOException;
@@ -107,8 +108,8 @@ class ClusterDirectoryTest {
 
   @Test
   void longNamesOfRegionsStillGiveNamesOfAgents() {
-    assertThat(AgentNames.of(A, 1)).hasToString("a-1");
-    assertThat(AgentNames.of(new RegionId("r".repeat(40)), 8).value())
+    assertThat(AgentId.of(A, 1)).hasToString("a-1");
+    assertThat(AgentId.of(new RegionId("r".repeat(40)), 8).value())
         .hasSizeLessThanOrEqualTo(40)
         .endsWith("-8");
   }

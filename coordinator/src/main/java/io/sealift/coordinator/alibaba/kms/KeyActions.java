@@ -34,7 +34,6 @@ import java.util.concurrent.CompletionStage;
  * have made the change.
  */
 record KeyActions(KmsServices services, KeyOperations operations) {
-  private static final int MAX_DESCRIPTION = 8192;
 
   void addTo(RpcActions actions) {
     actions.add(
@@ -127,7 +126,7 @@ record KeyActions(KmsServices services, KeyOperations operations) {
   }
 
   private static Optional<String> description(RpcParameters given, String name) {
-    if (given.text(name).orElse("").length() > MAX_DESCRIPTION) {
+    if (given.text(name).orElse("").length() > KeyDescription.MAX_DESCRIPTION) {
       throw RpcException.invalid(name);
     }
     return given.text(name);

@@ -35,7 +35,7 @@ final class TemplateBody {
 
   private static final String COUNT = "{\"Fn::Length\":{\"Ref\":\"Destinations\"}}";
 
-  /** Has the limits of JSON, because deep nesting takes much processor time. */
+  /** Uses the same limits as JSON, because deep nesting takes much processor time. */
   private static final ObjectMapper YAML =
       YAMLMapper.builder(
               YAMLFactory.builder()

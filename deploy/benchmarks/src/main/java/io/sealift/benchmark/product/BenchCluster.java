@@ -10,7 +10,6 @@ import io.sealift.cli.client.RestClient;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.StrictJson;
-import io.sealift.standalone.AgentNames;
 import io.sealift.standalone.ClusterFiles;
 import io.sealift.standalone.ClusterSettings;
 import io.sealift.standalone.StandaloneCluster;
@@ -133,7 +132,7 @@ public final class BenchCluster implements AutoCloseable {
   /** Returns the sum of the source agent's series that have this name and contain this label. */
   double counted(String metric, String label) throws IOException {
     try (InputStream page =
-        URI.create(running.cluster().metrics(AgentNames.of(SOURCE, 1))).toURL().openStream()) {
+        URI.create(running.cluster().metrics(AgentId.of(SOURCE, 1))).toURL().openStream()) {
       return new String(page.readAllBytes(), UTF_8)
           .lines()
           .filter(line -> line.startsWith(metric + "{") && line.contains(label))
@@ -154,7 +153,7 @@ public final class BenchCluster implements AutoCloseable {
 
   /** Stops the target's agent, and returns the lines of a configuration for another process. */
   List<String> handOverTarget() throws IOException {
-    AgentId agent = AgentNames.of(TARGET, 1);
+    AgentId agent = AgentId.of(TARGET, 1);
     running.cluster().stopAgent(agent);
     ClusterFiles files = new ClusterFiles(directory());
     return Stream.concat(

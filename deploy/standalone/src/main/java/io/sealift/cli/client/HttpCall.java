@@ -71,14 +71,6 @@ public final class HttpCall {
     connection.setInstanceFollowRedirects(false);
   }
 
-  /**
-   * Keeps the JDK from sending a POST again when its connection breaks. It has an effect only
-   * before the first request of the process, which may be a download or a request to S3.
-   */
-  public static void sendPostsOnce() {
-    System.setProperty("sun.net.http.retryPost", "false");
-  }
-
   /** Connections are reused only for the same factory. */
   private static final class SystemTrust {
     static final SSLSocketFactory SOCKETS = (SSLSocketFactory) SSLSocketFactory.getDefault();

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.cli.terminal.Amounts;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.Wording;
+import io.sealift.copy.Counted;
 import io.sealift.protocol.StoreStatus;
 
 /** Words for the store and the key protection of a region, as the REST API shows it. */
@@ -72,14 +73,9 @@ public final class StoreAndKeys {
     long disks = keys.path("unprotectedSnapshots").asLong();
     if (disks > 0) {
       printout.line(
-          "Warning: region %1$s has %2$d older %3$s (%4$d %5$s) that Vault does not protect yet. Copy each: %6$s image copy IMAGE --to %1$s=service --name NEW_NAME (name its own key, if it has one). Then: %6$s image delete IMAGE --region %1$s"
+          "Warning: region %1$s has %2$s (%3$s) that Vault does not protect yet. Copy each: %4$s image copy IMAGE --to %1$s=service --name NEW_NAME (name its own key, if it has one). Then: %4$s image delete IMAGE --region %1$s"
               .formatted(
-                  name,
-                  images,
-                  images == 1 ? "image" : "images",
-                  disks,
-                  disks == 1 ? "disk" : "disks",
-                  program));
+                  name, Counted.of(images, "older image"), Counted.of(disks, "disk"), program));
     }
     for (JsonNode image : keys.path("examples")) {
       printout.line(

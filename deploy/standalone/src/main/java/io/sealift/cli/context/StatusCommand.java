@@ -10,6 +10,7 @@ import io.sealift.cli.terminal.Amounts;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.Wording;
+import io.sealift.copy.Counted;
 import io.sealift.protocol.StrictJson;
 import io.sealift.tls.Expiry;
 import java.io.IOException;
@@ -172,14 +173,14 @@ public final class StatusCommand extends ClientCommand {
     int damaged = region.path("damagedSnapshots").asInt();
     if (damaged > 0) {
       printout.line(
-          "Warning: region %s has %d damaged %s. To repair an image, or to see why that fails, its owner runs: %s"
-              .formatted(name, damaged, damaged == 1 ? "disk" : "disks", repair));
+          "Warning: region %s has %s. To repair an image, or to see why that fails, its owner runs: %s"
+              .formatted(name, Counted.of(damaged, "damaged disk"), repair));
     }
     int lost = region.path("lostImages").asInt();
     if (lost > 0) {
       printout.line(
-          "Warning: region %s has lost %d %s. Delete each, or run: %s"
-              .formatted(name, lost, lost == 1 ? "image" : "images", repair));
+          "Warning: region %s has lost %s. Delete each, or run: %s"
+              .formatted(name, Counted.of(lost, "image"), repair));
     }
     for (JsonNode image : region.path("brokenImages")) {
       printout.line(
@@ -202,11 +203,10 @@ public final class StatusCommand extends ClientCommand {
       int unsaved = backup.path("unsavedKeys").asInt();
       if (unsaved > 0 && backup.hasNonNull("lastAt")) {
         printout.line(
-            "Warning: region %s has %d %s newer than the last backup of its key ring (%s). %s"
+            "Warning: region %s has %s newer than the last backup of its key ring (%s). %s"
                 .formatted(
                     region.path("region").asText(),
-                    unsaved,
-                    unsaved == 1 ? "key" : "keys",
+                    Counted.of(unsaved, "key"),
                     Amounts.age(Instant.parse(backup.path("lastAt").asText()), Instant.now()),
                     advice));
       } else if (unsaved > 0) {

@@ -22,7 +22,7 @@ record ShortCommandList(List<CommandHelp.Group> groups, String sourceCommands)
         image list       Show which region has which version.
         image rollback   Go back to the version before.
         disk create      Create an encrypted disk for a VM.
-        status           Show the regions and the running jobs.
+        status           Show the regions and all warnings.
         console          Open the web console.
 
       """;

@@ -10,6 +10,7 @@ import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.config.ByteSize;
 import io.sealift.copy.RegionId;
+import io.sealift.kafka.KafkaRoute;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.protocol.StrictJson;
 import io.sealift.standalone.ClusterSettings;
@@ -107,7 +108,7 @@ public final class UpCommand implements Callable<Integer> {
         ClusterStart.settings(
             root, regions, port, Optional.ofNullable(kafka), agents, new ByteSize(diskReserve));
     if (kafka != null) {
-      KafkaAddress.requireReachable(kafka);
+      requireReachable(kafka);
       if (!clearText && !KafkaSettings.isPrivate(kafka, Map.of())) {
         throw new CommandFailure(
             ExitCode.USAGE,
@@ -139,5 +140,14 @@ public final class UpCommand implements Callable<Integer> {
         .forEach(printout::line);
     Foreground.run(cluster, spec.commandLine().getErr());
     return ExitCode.DONE.value();
+  }
+
+  private static void requireReachable(String servers) throws IOException, CommandFailure {
+    try {
+      KafkaRoute.ownAddress(servers);
+    } catch (IllegalArgumentException e) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "--kafka: must be HOST:PORT, not '%s'".formatted(servers), e);
+    }
   }
 }

@@ -10,6 +10,9 @@ import io.sealift.cli.init.HostOptions;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
+import io.sealift.copy.AgentId;
+import io.sealift.copy.RegionId;
+import io.sealift.kafka.KafkaRoute;
 import io.sealift.protocol.StrictJson;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
@@ -198,7 +201,7 @@ public final class JoinCommand implements Callable<Integer> {
     if (agent.get(SetupOptions.AGENT_ID).isEmpty()) {
       agent.set(
           SetupOptions.AGENT_ID,
-          SetupOptions.agentId(region, token.id().substring(0, ID_CHARACTERS)));
+          AgentId.of(new RegionId(region), token.id().substring(0, ID_CHARACTERS)).value());
     }
   }
 

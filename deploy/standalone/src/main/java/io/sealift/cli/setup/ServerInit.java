@@ -17,8 +17,10 @@ import io.sealift.config.ConfigKey;
 import io.sealift.coordinator.account.AccessKeyFile;
 import io.sealift.coordinator.account.CoordinatorFiles;
 import io.sealift.coordinator.certificate.AuthoritySettings;
+import io.sealift.copy.AgentId;
 import io.sealift.copy.RandomIdSource;
 import io.sealift.copy.RegionId;
+import io.sealift.kafka.KafkaRoute;
 import io.sealift.kafka.Principals;
 import io.sealift.protocol.StrictJson;
 import io.sealift.tls.TlsCertificate;
@@ -183,7 +185,7 @@ public final class ServerInit implements Callable<Integer> {
     }
     if (roles.agent().isNew()) {
       roles.agent().set(SetupOptions.REGION, region);
-      roles.agent().set(SetupOptions.AGENT_ID, SetupOptions.agentId(region, "1"));
+      roles.agent().set(SetupOptions.AGENT_ID, AgentId.of(new RegionId(region), 1).value());
       roles.agent().set(SetupOptions.HOST, host);
     }
     options.applyTo(roles.all());

@@ -58,11 +58,6 @@ final class SetupOptions {
       description = "Put all files into this directory, and start no services. Needs no root.")
   private @Nullable Path directory;
 
-  /** Shortens a long region name, so that the id stays within 40 characters. */
-  static String agentId(String region, String suffix) {
-    return "%.32s-%s".formatted(region, suffix);
-  }
-
   MachineLayout layout() throws CommandFailure {
     if (directory == null && !Owners.isRoot()) {
       throw new CommandFailure(

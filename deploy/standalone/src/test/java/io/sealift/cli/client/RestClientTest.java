@@ -1,6 +1,5 @@
 package io.sealift.cli.client;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpHandler;
@@ -8,7 +7,6 @@ import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.sealift.authority.CertificateAuthority;
-import io.sealift.protocol.StrictJson;
 import io.sealift.signature.AccessKey;
 import io.sealift.tls.Pem;
 import io.sealift.tls.TlsCertificate;
@@ -23,7 +21,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -102,24 +99,6 @@ class RestClientTest {
     assertThatThrownBy(() -> client.get("/v1/jobs/j-1", Map.of()))
         .isInstanceOf(IOException.class)
         .hasMessageStartingWith("cannot reach " + client.endpoint());
-  }
-
-  @Test
-  void aChangeIsRequestedOnceEvenIfTheConnectionBreaks() {
-    HttpCall.sendPostsOnce();
-    AtomicInteger requests = new AtomicInteger();
-    RestClient client =
-        clientOf(
-            exchange -> {
-              exchange.getRequestBody().readAllBytes();
-              requests.incrementAndGet();
-              exchange.close();
-            });
-
-    assertThatThrownBy(() -> client.post("/v1/keys", StrictJson.mapper().createObjectNode()))
-        .isInstanceOf(IOException.class)
-        .hasMessageStartingWith("cannot reach " + client.endpoint());
-    assertThat(requests).hasValue(1);
   }
 
   /** Otherwise Ctrl-C would wait for a server that hangs. */

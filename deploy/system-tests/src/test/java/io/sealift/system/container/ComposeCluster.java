@@ -21,9 +21,8 @@ import org.awaitility.Awaitility;
 
 /**
  * The cluster of {@code deploy/compose/compose.yaml}, under a name, on ports and in volumes of its
- * own, started and removed by {@code deploy/compose/cluster}; whatever else is done to it is done
- * by {@link Docker}, as an operator does it. What its containers say is left in {@code
- * target/compose.log}.
+ * own, started and removed by {@code deploy/compose/cluster}; all other changes are made by {@link
+ * Docker}, as an operator does it. What its containers say is left in {@code target/compose.log}.
  */
 final class ComposeCluster implements AutoCloseable {
   static final Duration PATIENCE = Duration.ofMinutes(4);
@@ -274,7 +273,7 @@ final class ComposeCluster implements AutoCloseable {
   }
 
   /**
-   * Runs shell commands, which must end well, in a directory that stands for the repository. Its
+   * Runs shell commands, which must end well, in a directory that replaces the repository. Its
    * {@code ./sealift compose} reaches this cluster, with the directories {@code files} and {@code
    * client}.
    */

@@ -3,12 +3,16 @@ package io.sealift.system.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -199,5 +203,35 @@ class CommandLineIT {
         new String(
             process.getInputStream().readAllBytes(), java.nio.charset.StandardCharsets.UTF_8);
     assertThat(process.waitFor()).as(said).isZero();
+  }
+
+  @Test
+  void aChangeIsRequestedOnceEvenIfTheConnectionBreaks() throws IOException {
+    List<String> methods = new CopyOnWriteArrayList<>();
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext(
+        "/",
+        exchange -> {
+          exchange.getRequestBody().readAllBytes();
+          methods.add(exchange.getRequestMethod());
+          exchange.close();
+        });
+    server.start();
+    Map<String, String> environment =
+        Map.of(
+            "SEALIFT_ENDPOINT",
+            "http://127.0.0.1:" + server.getAddress().getPort(),
+            "SEALIFT_ACCESS_KEY_ID",
+            "key",
+            "SEALIFT_ACCESS_KEY_SECRET",
+            "s".repeat(32));
+    try (SealiftProcess process =
+        SealiftProcess.start(work, environment, List.of("account", "create", "once"))) {
+      assertThat(process.awaitExit()).as(process.err()).isEqualTo(FAILED);
+      assertThat(methods).containsExactly("POST");
+    } finally {
+      server.stop(0);
+    }
   }
 }

@@ -9,6 +9,7 @@ import io.sealift.cli.command.ObjectFinder;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
+import io.sealift.copy.Counted;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.util.Map;
@@ -75,12 +76,11 @@ public final class ImageDelete extends ClientCommand {
     printout.result(deleted);
     int count = deleted.path("deletedImages").asInt();
     printout.line(
-        "deleted %s%s: %d %s"
+        "deleted %s%s: %s"
             .formatted(
                 image.name(),
                 image.region().map(region -> " in " + region).orElse(""),
-                count,
-                count == 1 ? "image" : "images"));
+                Counted.of(count, "image")));
     return ExitCode.DONE;
   }
 
