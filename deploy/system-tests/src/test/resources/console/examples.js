@@ -83,7 +83,8 @@
     rates: state === 'WAITING' ? undefined : { since: ago(220), stepSeconds: 5, bytes: rates([118, 64, 40, 142, 90][i], i) },
   })) });
 
-  const region = (name, agents, free, total, busy, rate) => ({ region: name, agents, storeFreeBytes: free * GIB, storeTotalBytes: total * GIB, storeMissing: false, storeUnknown: false, keyRing: name === OSAKA ? 'OUTDATED' : 'IN_ORDER', damagedSnapshots: 0,
+  const region = (name, agents, free, total, busy, rate) => ({ region: name, agents, storeFreeBytes: free * GIB, storeTotalBytes: total * GIB, storeMissing: false, storeUnknown: false, damagedSnapshots: 0,
+    keyRing: { [OSAKA]: 'OUTDATED', [ZURICH]: 'MISSING' }[name] ?? 'IN_ORDER', keyRingProblem: name === ZURICH ? 'set keys.outer = vault' : undefined,
     lostImages: name === DUBLIN ? 1 : 0, brokenImages: images.filter((each) => each.region === name && ['LOST', 'DAMAGED'].includes(each.status)),
     scrub: { everySeconds: agents ? 30 * 86400 : 0, bytesPerSecond: 50 * MIB, running: agents === 1, lastEndedAt: ago(9 * 86400), nextAt: agents ? ago(-20 * 86400) : undefined, uncheckedSnapshots: agents === 3 ? 2 : 0 },
     keyRingBackup: agents ? { lastAt: agents === 1 ? undefined : ago(1500), unsavedKeys: agents === 2 ? 0 : 2 } : undefined,

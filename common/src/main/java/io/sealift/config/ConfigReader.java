@@ -4,10 +4,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -32,6 +34,7 @@ public final class ConfigReader {
   private final List<ConfigKey<?>> declared;
   private final Optional<OpenKeys> openKeys;
   private final List<String> problems = new ArrayList<>();
+  private final Set<ConfigKey<?>> setKeys = new HashSet<>();
 
   private ConfigReader(List<ConfigKey<?>> declared, Optional<OpenKeys> openKeys) {
     this.declared = List.copyOf(declared);
@@ -73,7 +76,7 @@ public final class ConfigReader {
     }
     Map<String, String> open =
         openKeys.map(keys -> open(keys, entries, environment)).orElse(Map.of());
-    ConfigValues read = new ConfigValues(values, open);
+    ConfigValues read = new ConfigValues(values, setKeys, open);
     checks.forEach(check -> problems.addAll(check.problems(read)));
     if (!problems.isEmpty()) {
       throw new ConfigException(problems);
@@ -85,6 +88,9 @@ public final class ConfigReader {
       ConfigKey<?> key, Map<String, String> entries, Map<String, String> environment) {
     int before = problems.size();
     Optional<String> text = given(key, entries, environment);
+    if (text.isPresent()) {
+      setKeys.add(key);
+    }
     if (problems.size() > before) {
       return Optional.empty();
     }

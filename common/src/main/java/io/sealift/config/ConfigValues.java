@@ -2,6 +2,7 @@ package io.sealift.config;
 
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The checked values of all declared settings. All texts were parsed before, so no value can be
@@ -9,9 +10,12 @@ import java.util.Optional;
  */
 public final class ConfigValues {
   private final Map<ConfigKey<?>, Object> values;
+  private final Set<ConfigKey<?>> setKeys;
   private final Map<String, String> open;
 
-  ConfigValues(Map<ConfigKey<?>, Object> values, Map<String, String> open) {
+  ConfigValues(
+      Map<ConfigKey<?>, Object> values, Set<ConfigKey<?>> setKeys, Map<String, String> open) {
+    this.setKeys = Set.copyOf(setKeys);
     this.values = Map.copyOf(values);
     this.open = Map.copyOf(open);
   }
@@ -27,6 +31,11 @@ public final class ConfigValues {
   @SuppressWarnings("unchecked") // The reader stored the value with the key's own type.
   public <T> Optional<T> find(ConfigKey<T> key) {
     return Optional.ofNullable((T) values.get(key));
+  }
+
+  /** Whether the user has set it, even to its default or to a wrong value. */
+  public boolean isSet(ConfigKey<?> key) {
+    return setKeys.contains(key);
   }
 
   /** The entries with the open prefix, without the prefix. They may contain secrets. */

@@ -153,8 +153,7 @@ public sealed interface ReportMessage extends RegionMessage {
   }
 
   /** The complete files are in the exchange directory. */
-  record FilesWritten(
-      TaskHead head, AttemptId attempt, AgentId agentId, List<String> names, long plainBytes)
+  record FilesWritten(TaskHead head, AttemptId attempt, AgentId agentId, List<String> names)
       implements AttemptReport {
     public FilesWritten {
       names = names.stream().map(ForeignText::of).toList();

@@ -94,8 +94,7 @@ public sealed interface TaskMessage {
   }
 
   /** Write the manifests of all the target's snapshots. */
-  record CommitTarget(TaskHead head, CopyMode mode, List<SnapshotCommit> snapshots)
-      implements TaskMessage {
+  record CommitTarget(TaskHead head, List<SnapshotCommit> snapshots) implements TaskMessage {
     public CommitTarget {
       snapshots = List.copyOf(snapshots);
     }

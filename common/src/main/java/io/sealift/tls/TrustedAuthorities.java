@@ -25,17 +25,21 @@ public final class TrustedAuthorities {
 
   /** The same for authorities in memory. */
   public static SSLContext context(List<X509Certificate> authorities) throws IOException {
+    return context(managers(authorities));
+  }
+
+  /** The same for any kind of trust. */
+  public static SSLContext context(TrustManager... trust) {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, managers(authorities), null);
+      context.init(null, trust, null);
       return context;
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("this JDK has no TLS", e);
     }
   }
 
-  /** The same for a library that creates its own context. */
-  public static TrustManager[] managers(List<X509Certificate> authorities) throws IOException {
+  static TrustManager[] managers(List<X509Certificate> authorities) throws IOException {
     try {
       KeyStore trusted = KeyStore.getInstance("PKCS12");
       trusted.load(null, null);

@@ -112,13 +112,13 @@ class JsonMessageCodecTest {
   void anUnknownConstantIsAnsweredWithTheKnownOnes() {
     assertThat(
             refusal(
-                TASKS, "{'version':1,'type':'commit-target',HEAD,'mode':'FAST','snapshots':[]}"))
+                TASKS, "{'version':1,'type':'prepare-target',HEAD,'mode':'FAST','snapshots':[]}"))
         .isEqualTo("mode: must be one of VERBATIM, RESEALED, IMPORTED");
   }
 
   @Test
   void aNumberInPlaceOfAConstantIsRefused() {
-    assertThat(refusal(TASKS, "{'version':1,'type':'commit-target',HEAD,'mode':1,'snapshots':[]}"))
+    assertThat(refusal(TASKS, "{'version':1,'type':'prepare-target',HEAD,'mode':1,'snapshots':[]}"))
         .isEqualTo("mode: must be one of VERBATIM, RESEALED, IMPORTED");
   }
 

@@ -86,7 +86,6 @@ final class TestMessages {
             false),
         new TaskMessage.CommitTarget(
             HEAD,
-            CopyMode.VERBATIM,
             List.of(
                 new SnapshotCommit(
                     PLAN,
@@ -152,8 +151,7 @@ final class TestMessages {
         new ReportMessage.KeyChanged(HEAD, ATTEMPT, AGENT, DESCRIBED),
         new ReportMessage.StoreInventory(AGENT, SOUTH, List.of(SNAPSHOT)),
         new ReportMessage.FilesRead(HEAD, ATTEMPT, AGENT, List.of(new ReadDisk(SNAPSHOT, 2))),
-        new ReportMessage.FilesWritten(
-            HEAD, ATTEMPT, AGENT, List.of("web_m-1_system.raw"), 37_748_736),
+        new ReportMessage.FilesWritten(HEAD, ATTEMPT, AGENT, List.of("web_m-1_system.raw")),
         new ReportMessage.ManifestPage(
             HEAD,
             ATTEMPT,

@@ -82,11 +82,15 @@ public final class KeyConfig {
     List<String> problems = new ArrayList<>();
     Optional<Outer> outer = values.find(OUTER);
     for (ConfigKey<?> key : List.of(URL, KEY, TOKEN)) {
-      boolean isSet = values.find(key).isPresent();
-      if (outer.equals(Optional.of(isSet ? Outer.NONE : Outer.VAULT))) {
-        problems.add(
-            "%s: %s keys.outer = vault"
-                .formatted(key.name(), isSet ? "needs" : "is required with"));
+      if (outer.equals(Optional.of(Outer.VAULT)) && !values.isSet(key)) {
+        problems.add(key.name() + ": is required with keys.outer = vault");
+      }
+    }
+    for (ConfigKey<?> key : KEYS) {
+      if (outer.equals(Optional.of(Outer.NONE))
+          && key.name().startsWith("keys.vault.")
+          && values.isSet(key)) {
+        problems.add(key.name() + ": needs keys.outer = vault");
       }
     }
     if (!values.find(CLEAR_TEXT).orElse(true)

@@ -211,6 +211,7 @@ public final class RegionAgentConfig {
           new ExposedPort(
               List.of(MANAGEMENT_BIND, BIND), MANAGEMENT_CERTIFICATE, MANAGEMENT_CLEAR_TEXT),
           BucketConfig.notIn(STORE),
+          BucketConfig::problems,
           KeyConfig::problems,
           KafkaSettings.exposure(BOOTSTRAP));
 

@@ -100,7 +100,7 @@ class ComparedTransferTest {
         TestCluster.expect(cluster.north.reporter.last(), ReportMessage.SegmentSealed.class)
             .receipt();
     assertThat(answer.text()).isEqualTo(receipt.attempt().value());
-    cluster.commit(cluster.north, CopyMode.IMPORTED, PLAN, prepared, List.of(receipt));
+    cluster.commit(cluster.north, PLAN, prepared, List.of(receipt));
     cluster.north.services.store().delete(OLDER);
     assertThat(cluster.exported(cluster.north, NEWER, GEOMETRY)).isEqualTo(newer);
   }

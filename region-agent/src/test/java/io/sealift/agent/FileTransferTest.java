@@ -117,7 +117,6 @@ class FileTransferTest {
     if (result instanceof FilesRead) {
       cluster.commit(
           north,
-          CopyMode.IMPORTED,
           plan,
           prepared,
           north.reporter.published(SegmentSealed.class).stream()
@@ -147,7 +146,6 @@ class FileTransferTest {
     assertThat(read.disks()).containsExactly(new ReadDisk(SNAPSHOT, 2));
     assertThat(cluster.exported(north, SNAPSHOT, GEOMETRY)).isEqualTo(disk);
     assertThat(written.names()).containsExactly("web_m-1_system.raw");
-    assertThat(written.plainBytes()).isEqualTo(4 * (64 << 10));
     assertThat(Files.readAllBytes(north.bucket("disks").resolve("web_m-1_system.raw")))
         .isEqualTo(disk);
     assertThat(names("disks")).containsExactlyInAnyOrder("web", "web_m-1_system.raw");
@@ -210,7 +208,6 @@ class FileTransferTest {
             cluster.head(north), List.of(new ImportedDisk(plan, prepared, found))));
     cluster.commit(
         north,
-        CopyMode.IMPORTED,
         plan,
         prepared,
         north.reporter.published(SegmentSealed.class).stream()

@@ -18,6 +18,10 @@ class KeyConfigTest {
   @CsvSource({
     "keys.outer=vault,keys.vault.token.file: is required with keys.outer = vault",
     "keys.vault.key=transit/south,keys.vault.key: needs keys.outer = vault",
+    "keys.vault.ca=ca.pem,keys.vault.ca: needs keys.outer = vault",
+    "keys.vault.clear-text=true,keys.vault.clear-text: needs keys.outer = vault",
+    "s3.endpoint=https://s3.example,s3.endpoint: needs s3.url",
+    "s3.scratch-limit=4GiB,s3.scratch-limit: needs s3.url",
     "keys.vault.key=transit/../sys,keys.vault.key: must be MOUNT/NAME",
     "keys.vault.url=vault:8200,keys.vault.url: must be like",
     "keys.vault.url=http://vault:8200,keys.vault.url: would send the token unencrypted",

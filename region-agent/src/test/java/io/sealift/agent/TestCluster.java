@@ -138,7 +138,7 @@ final class TestCluster implements AutoCloseable {
         receipts.add(expect(region.reporter.last(), SegmentSealed.class).receipt());
       }
     }
-    commit(region, CopyMode.IMPORTED, plan, prepared, receipts);
+    commit(region, plan, prepared, receipts);
     return new SourceSnapshot(region.region, plan.snapshotId(), prepared.sealId());
   }
 
@@ -275,7 +275,6 @@ final class TestCluster implements AutoCloseable {
 
   void commit(
       TestRegion region,
-      CopyMode mode,
       SnapshotPlan plan,
       PreparedSnapshot prepared,
       List<SegmentReceipt> receipts)
@@ -287,7 +286,7 @@ final class TestCluster implements AutoCloseable {
     expect(
         region.run(
             new TaskMessage.CommitTarget(
-                head(region), mode, List.of(new SnapshotCommit(plan, prepared, files, CATALOG)))),
+                head(region), List.of(new SnapshotCommit(plan, prepared, files, CATALOG)))),
         ReportMessage.TargetCommitted.class);
   }
 
@@ -307,7 +306,7 @@ final class TestCluster implements AutoCloseable {
           expect(target.run(copyTask(target, mode, plan, prepared, receipt)), SegmentSealed.class)
               .receipt());
     }
-    commit(target, mode, plan, prepared, copies);
+    commit(target, plan, prepared, copies);
     return plan;
   }
 

@@ -125,7 +125,7 @@ class UserTransferTest {
   void aCompleteImageTakesNoMoreUploads() throws Exception {
     upload(ticket(), 0, blocks(0));
     SegmentReceipt receipt = cluster.north.reporter.published(SegmentSealed.class).get(0).receipt();
-    cluster.commit(cluster.north, CopyMode.IMPORTED, plan, prepared, List.of(receipt));
+    cluster.commit(cluster.north, plan, prepared, List.of(receipt));
     refused(upload(ticket(), 1, blocks(0)), 409, "the image is complete and takes no more uploads");
   }
 
@@ -240,7 +240,7 @@ class UserTransferTest {
       if (segment == 1) {
         SegmentReceipt receipt =
             cluster.north.reporter.published(SegmentSealed.class).get(0).receipt();
-        cluster.commit(cluster.north, CopyMode.IMPORTED, plan, prepared, List.of(receipt));
+        cluster.commit(cluster.north, plan, prepared, List.of(receipt));
       }
 
       slow.sendChunk(ByteBuffer.wrap(all, first, all.length - first), StopSignal.NONE);

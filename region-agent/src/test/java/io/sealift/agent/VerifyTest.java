@@ -149,7 +149,7 @@ class VerifyTest {
     SnapshotPlan plan = new SnapshotPlan(new SnapshotId("s-2"), GEOMETRY, Optional.empty());
     PreparedSnapshot prepared =
         cluster.prepare(north, CopyMode.IMPORTED, KeyReference.of(key), plan, List.of());
-    cluster.commit(north, CopyMode.IMPORTED, plan, prepared, List.of());
+    cluster.commit(north, plan, prepared, List.of());
     change(key, TaskMessage.KeyAction.DISABLE);
 
     assertThat(verified(cluster, north, plan.snapshotId()).problems())

@@ -176,7 +176,7 @@ public record TaskMessages(ClusterState state, TaskTickets tickets) {
               files,
               CatalogEntry.of(state, snapshot).text()));
     }
-    return new TaskMessage.CommitTarget(task.head(), target.mode(), commits);
+    return new TaskMessage.CommitTarget(task.head(), commits);
   }
 
   private Snapshot snapshot(SnapshotId id) {

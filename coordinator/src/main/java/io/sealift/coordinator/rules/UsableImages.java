@@ -18,7 +18,12 @@ public final class UsableImages {
     Unusable.of(state, image).ifPresent(cause -> refuse(image, cause));
     if (image.status() != Image.Status.AVAILABLE) {
       throw new RefusedException(
-          Reason.IMAGE_NOT_AVAILABLE, "imageId", image.imageId(), image.status());
+          Reason.IMAGE_NOT_AVAILABLE,
+          "imageId",
+          image.imageId(),
+          image.isBeingMade()
+              ? "%s: wait for it with sealift job watch %s".formatted(image.status(), image.jobId())
+              : image.status());
     }
   }
 

@@ -6,6 +6,7 @@ import io.sealift.coordinator.progress.TargetProgress;
 import io.sealift.coordinator.progress.TargetTrace;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Hop;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.KeyAlias;
@@ -127,14 +128,28 @@ public final class JobReader {
             : Optional.empty(),
         target.round(),
         disks(state, target),
-        // A task keeps its outage until it ends, also while it copies again.
-        new WaitingReasons(state, agents, now)
-            .of(target)
-            .filter(
-                why ->
-                    why.code() != FailureCode.SOURCE_UNREACHABLE
-                        || done.bytesPerSecond().isEmpty()),
+        waitingReason(state, target, now),
         failure(state, target));
+  }
+
+  private Optional<FailureJson> waitingReason(ClusterState state, TargetCopy target, Instant now) {
+    return new WaitingReasons(state, agents, now)
+        .of(target)
+        .filter(
+            why ->
+                !isRetrying(state, target, why.code())
+                    || progress.of(state, target, now).bytesPerSecond().isEmpty());
+  }
+
+  /**
+   * A task keeps its outage until it ends, also while it copies again. A store may refuse each
+   * segment at its end, so its outage is always shown between two attempts.
+   */
+  private static boolean isRetrying(ClusterState state, TargetCopy target, FailureCode code) {
+    return code == FailureCode.SOURCE_UNREACHABLE
+        || (code.isServiceOutage()
+            && state.work().tasksOf(target.id()).stream()
+                .anyMatch(task -> task.isBlocked() && task.phase() == CopyTask.Phase.DISPATCHED));
   }
 
   /** Returns why a target has failed or waits. */
@@ -146,7 +161,7 @@ public final class JobReader {
                 target.state() instanceof TargetState.Paused
                     ? Optional.of("paused")
                     : failure(state, target)
-                        .or(() -> new WaitingReasons(state, agents, now).of(target))
+                        .or(() -> waitingReason(state, target, now))
                         .map(FailureJson::message));
   }
 

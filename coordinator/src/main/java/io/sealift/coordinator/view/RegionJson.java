@@ -21,6 +21,7 @@ import java.util.Optional;
  *     region can be used
  * @param storeUnknown whether the store has snapshots of a lost journal, until a rebuild
  * @param keyRing whether the agents have the key ring with all keys that the cluster knows
+ * @param keyRingProblem why an agent refuses the key ring; only for administrators
  * @param keyRingBackup absent until an agent has reported it
  * @param running number of targets that are being created in the region
  * @param waiting number of targets in the region's queue
@@ -42,6 +43,7 @@ public record RegionJson(
     boolean storeMissing,
     boolean storeUnknown,
     KeyRingRecord.Condition keyRing,
+    Optional<String> keyRingProblem,
     Optional<BackupCoverage> keyRingBackup,
     long running,
     long waiting,

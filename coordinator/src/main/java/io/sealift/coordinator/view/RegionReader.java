@@ -57,6 +57,7 @@ public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
     List<AgentRegistered> alive = agents.aliveIn(region, now);
     Optional<AgentRegistered> latest = agents.latestIn(region, now);
     RegionSettings settings = RegionSettings.of(state, region);
+    KeyRingRecord ring = KeyRingRecord.of(state, region);
     return new RegionJson(
         region,
         alive.size(),
@@ -66,7 +67,12 @@ public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
         latest.map(AgentRegistered::storeTotalBytes).orElse(0L),
         RegionStore.isMissing(state, region),
         UnknownStore.isIn(state, region),
-        KeyRingRecord.of(state, region).condition(),
+        ring.condition(),
+        ring.problem()
+            .filter(
+                problem ->
+                    isAdministrator && problem.condition() == KeyRingRecord.Condition.MISSING)
+            .map(KeyRingRecord.Problem::reason),
         KeyRingBackup.of(state, region),
         states.stream().filter(TargetState::isRunning).count(),
         states.stream().filter(TargetState.Waiting.class::isInstance).count(),

@@ -130,7 +130,10 @@ final class TransferRoutesTest extends WithApi {
     api.cluster.image("one", ALICE, Image.Status.CREATING, KeyReference.STORAGE);
     Reply reply = api.post("/v1/images/m-one/download", "");
     assertThat(reply.status()).isEqualTo(409);
-    assertThat(reply.message()).isEqualTo("imageId: image m-one is not available but CREATING");
+    assertThat(reply.message())
+        .startsWith(
+            "imageId: image m-one is not available but CREATING: wait for it with sealift job watch"
+                + " j-");
   }
 
   private TransferTicket verified(String text) throws Exception {

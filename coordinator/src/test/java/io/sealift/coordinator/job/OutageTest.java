@@ -8,11 +8,18 @@ import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.progress.LiveAgents;
+import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.view.JobReader;
+import io.sealift.coordinator.view.TargetJson;
+import io.sealift.copy.AgentId;
+import io.sealift.copy.AttemptId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.FailureCode;
+import io.sealift.protocol.ReportMessage;
 import io.sealift.protocol.TaskMessage;
 import java.time.Duration;
 import java.time.Instant;
@@ -193,5 +200,31 @@ class OutageTest {
     outage(FailureCode.STALLED, Duration.ofMinutes(1));
     assertThat(cluster.target(job, NORTH).state()).isInstanceOf(TargetState.CreateFailed.class);
     assertThat(cluster.target(job, NORTH).failedAttempts()).isEqualTo(Policy.ATTEMPTS_PER_TASK);
+  }
+
+  @Test
+  void aStoresOutageIsNotShownWhileTheNextAttemptGainsBytes() {
+    TargetCopy target = creating(0);
+    ProgressAggregator progress = new ProgressAggregator();
+    cluster.fail(cluster.take(TaskMessage.CopySegment.class), FailureCode.STORE_UNAVAILABLE);
+    cluster.pass(Duration.ofSeconds(1));
+    TaskMessage second = cluster.take(TaskMessage.CopySegment.class);
+    assertThat(shownReason(target, progress)).contains(FailureCode.STORE_UNAVAILABLE);
+
+    var attempt = new ReportMessage.RunningAttempt(second.head(), new AttemptId("a-2"), 1000);
+    progress.accept(
+        new ReportMessage.AttemptsRunning(new AgentId("south-1"), SOUTH, List.of(attempt)),
+        cluster.now);
+    assertThat(shownReason(target, progress)).isEmpty();
+
+    cluster.fail(second, FailureCode.STORE_UNAVAILABLE);
+    assertThat(shownReason(target, progress)).contains(FailureCode.STORE_UNAVAILABLE);
+  }
+
+  private Optional<FailureCode> shownReason(TargetCopy target, ProgressAggregator progress) {
+    return new JobReader(progress, new LiveAgents(), Duration.ZERO)
+        .job(cluster.state, ACME, target.jobId(), cluster.now)
+        .flatMap(job -> job.targets().get(0).waitingReason())
+        .map(TargetJson.FailureJson::code);
   }
 }

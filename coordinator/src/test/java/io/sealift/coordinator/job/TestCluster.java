@@ -231,7 +231,7 @@ final class TestCluster {
     } else if (task instanceof TaskMessage.WriteFiles write) {
       report(
           new ReportMessage.FilesWritten(
-              task.head(), attempt, AGENT, List.of(write.export().fileName(0)), 1));
+              task.head(), attempt, AGENT, List.of(write.export().fileName(0))));
     } else if (task instanceof TaskMessage.VerifySnapshots) {
       report(new ReportMessage.SnapshotsVerified(task.head(), attempt, AGENT, 1, 1, List.of()));
     }

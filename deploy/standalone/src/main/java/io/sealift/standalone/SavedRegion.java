@@ -31,13 +31,13 @@ public record SavedRegion(Path directory) {
 
   private Map<String, String> texts() throws IOException {
     Map<String, String> texts = new TreeMap<>();
-    if (Files.exists(credentials())) {
-      texts.put(StoreAndKeySettings.CREDENTIALS, credentials().toString());
-    }
     if (Files.exists(file())) {
       Properties saved = new Properties();
       saved.load(new StringReader(Files.readString(file())));
       saved.forEach((name, value) -> texts.put(name.toString(), value.toString()));
+    }
+    if (texts.containsKey(StoreAndKeySettings.URL) && Files.exists(credentials())) {
+      texts.putIfAbsent(StoreAndKeySettings.CREDENTIALS, credentials().toString());
     }
     return texts;
   }

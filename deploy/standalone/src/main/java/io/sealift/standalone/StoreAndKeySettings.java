@@ -33,6 +33,10 @@ public final class StoreAndKeySettings {
   public static final String URL = BucketConfig.URL.name();
   static final String CREDENTIALS = BucketConfig.CREDENTIALS.name();
 
+  /** The names of the settings that a region loses when it leaves its bucket. */
+  public static final List<String> OF_BUCKET =
+      BucketConfig.KEYS.stream().map(ConfigKey::name).toList();
+
   /** All of these settings. */
   public static final List<ConfigKey<?>> KEYS =
       Stream.concat(BucketConfig.KEYS.stream(), KeyConfig.KEYS.stream()).toList();
@@ -49,7 +53,7 @@ public final class StoreAndKeySettings {
         ConfigReader.read(
             KEYS,
             KafkaSettings.CLIENT_KEYS,
-            List.of(KeyConfig::problems),
+            List.of(BucketConfig::problems, KeyConfig::problems),
             Optional.empty(),
             variables);
   }

@@ -47,6 +47,9 @@ public record StoreChange(
       Path credentialsFile)
       throws ConfigException {
     Map<String, String> all = new TreeMap<>(saved);
+    if ("".equals(given.get(StoreAndKeySettings.URL))) {
+      StoreAndKeySettings.OF_BUCKET.forEach(all::remove);
+    }
     all.putAll(given);
     all.values().removeIf(String::isEmpty);
     List<String> taken = new ArrayList<>();

@@ -51,6 +51,14 @@ class VersionCommandsTest {
   }
 
   @Test
+  void aPauseSaysWhatIsSentAgain() {
+    reply("GET /v1/jobs/j-1", "{'jobId':'j-1'}");
+    reply("POST /v1/jobs/j-1/pause", "{'targets':[{'region':'west','state':'PAUSED'}]}");
+
+    assertThat(run("job pause j-1").out()).contains("Unfinished segments are sent again");
+  }
+
+  @Test
   void aTimeoutNeedsAUnit() {
     assertThat(run("job watch j-1 --timeout 30").exitCode()).isEqualTo(2);
   }

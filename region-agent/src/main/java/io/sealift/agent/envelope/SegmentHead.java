@@ -91,10 +91,6 @@ public final class SegmentHead {
     return view.getInt(entry(block)) & SegmentHeadParser.LENGTH_MASK;
   }
 
-  public int crc(int block) {
-    return view.getInt(entry(block) + SegmentFormat.ENTRY_CRC_OFFSET);
-  }
-
   /** Number of bytes before the first block. */
   public int headLength() {
     return bytes.length;

@@ -39,6 +39,10 @@ public final class CommittedSnapshots implements NamedFiles {
   private final Suspicions suspicions;
   private final ManifestCache manifests;
 
+  private interface FileOpener {
+    StoredFile open(SnapshotId snapshot, SegmentReceipt receipt) throws StoreException;
+  }
+
   /** Asks the engine to check a segment of this region's store. Must not block. */
   @FunctionalInterface
   public interface Suspicions {
@@ -147,19 +151,12 @@ public final class CommittedSnapshots implements NamedFiles {
    * Opens a segment that the snapshot's manifest names. Fails with {@code SOURCE_CORRUPT} if the
    * file is damaged, or is not the one that the manifest names.
    */
-  private StoredSegment segment(OpenedSnapshot opened, SegmentReceipt receipt, boolean isPulled)
-      throws StoreException {
+  private static StoredSegment segment(
+      OpenedSnapshot opened, SegmentReceipt receipt, StoredFile file) throws StoreException {
     Manifest manifest = opened.manifest();
     SnapshotId snapshot = manifest.snapshotId();
-    ByteRange head =
-        new ByteRange(0, SegmentSealer.headLength(manifest.geometry(), receipt.segment()));
     StoredSegment segment =
-        StoredSegment.open(
-            file(snapshot, receipt, isPulled ? Optional.of(head) : Optional.empty()),
-            opened.dataKey(),
-            manifest.context(),
-            snapshot,
-            receipt.segment());
+        StoredSegment.open(file, opened.dataKey(), manifest.context(), snapshot, receipt.segment());
     try {
       segment.requireIs(receipt);
       return segment;
@@ -185,11 +182,11 @@ public final class CommittedSnapshots implements NamedFiles {
    * @param failures gets the segment and the cause of a read that has failed
    */
   public StoredDisk disk(OpenedSnapshot opened, BiConsumer<Integer, StoreException> failures) {
-    return disk(opened, failures, false);
+    return disk(opened, failures, this::file);
   }
 
   private StoredDisk disk(
-      OpenedSnapshot opened, BiConsumer<Integer, StoreException> failures, boolean isPulled) {
+      OpenedSnapshot opened, BiConsumer<Integer, StoreException> failures, FileOpener files) {
     Manifest manifest = opened.manifest();
     EncryptionContext context = EncryptionContext.of(manifest);
     return new StoredDisk(
@@ -201,7 +198,9 @@ public final class CommittedSnapshots implements NamedFiles {
             Optional<SegmentReceipt> receipt = manifest.segment(number);
             return receipt.isEmpty()
                 ? Optional.empty()
-                : Optional.of(segment(opened, receipt.get(), isPulled));
+                : Optional.of(
+                    segment(
+                        opened, receipt.get(), files.open(manifest.snapshotId(), receipt.get())));
           }
 
           @Override
@@ -223,7 +222,13 @@ public final class CommittedSnapshots implements NamedFiles {
 
   /** The disk for a part that another region pulls. If the copy fails, the segment is checked. */
   StoredDisk pulledDisk(OpenedSnapshot opened) {
-    return disk(opened, (segment, cause) -> {}, true);
+    return disk(
+        opened,
+        (segment, cause) -> {},
+        (snapshot, receipt) -> {
+          int headBytes = SegmentSealer.headLength(opened.manifest().geometry(), receipt.segment());
+          return file(snapshot, receipt, Optional.of(new ByteRange(0, headBytes)));
+        });
   }
 
   private StoreException gone(SnapshotId snapshot) {

@@ -69,8 +69,7 @@ public record WriteFiles(CommittedSnapshots snapshots, Optional<ImportExportDire
         throw cannotWrite(e);
       }
     }
-    return new FilesWritten(
-        context.head(), context.attempt(), context.agentId(), names, plainBytes);
+    return new FilesWritten(context.head(), context.attempt(), context.agentId(), names);
   }
 
   private static DiskLayout qcow2(AttemptContext context, Disk disk) throws FailureException {

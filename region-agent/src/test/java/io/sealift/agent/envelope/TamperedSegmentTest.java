@@ -13,7 +13,6 @@ import io.sealift.copy.SealId;
 import io.sealift.copy.SnapshotGeometry;
 import java.util.Arrays;
 import java.util.List;
-import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -205,14 +204,6 @@ class TamperedSegmentTest {
       assertThatThrownBy(() -> opener.open(0, file.bytes(), 4096, new byte[4096], 0))
           .isInstanceOf(IllegalArgumentException.class);
     }
-  }
-
-  @Test
-  void theHeadHasTheChecksumOfEachBlock() throws EnvelopeException {
-    CRC32C checksum = new CRC32C();
-    checksum.update(file.bytes(), 4096, 4096);
-
-    assertThat(SegmentHead.parse(file.head()).crc(1)).isEqualTo((int) checksum.getValue());
   }
 
   @ParameterizedTest

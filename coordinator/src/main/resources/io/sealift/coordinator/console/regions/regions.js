@@ -55,6 +55,7 @@ export function troubleOf(region) {
   if (region.storeMissing) return t('regions.nostore');
   if (region.store?.problem) return t('stores.problem', region.store);
   if (region.keyProtection?.problem) return t(region.keyProtection.kind === 'VAULT' ? 'stores.vault.problem' : 'stores.keys.problem', region.keyProtection);
+  if (region.keyRingProblem) return t('keyRing.problem', region);
   if (region.keyRing !== 'IN_ORDER') return t('keyRing.' + region.keyRing, region);
   if (region.agents === 0) return t('regions.noagent');
   if (region.storeUnknown) return t('regions.unknown');

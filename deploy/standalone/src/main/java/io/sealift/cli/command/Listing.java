@@ -125,8 +125,8 @@ public record Listing(String field, List<Filter> filters, List<Column> columns) 
               field("WAITING", "waiting"),
               new Column("STORAGE", StoreAndKeys::store),
               new Column("KEYS", StoreAndKeys::keys),
-              new Column("FREE", region -> StoreAndKeys.space(region.path("storeFreeBytes"))),
-              new Column("TOTAL", region -> StoreAndKeys.space(region.path("storeTotalBytes"))),
+              new Column("FREE", region -> StoreAndKeys.space(region, "storeFreeBytes")),
+              new Column("TOTAL", region -> StoreAndKeys.space(region, "storeTotalBytes")),
               new Column("VIA", region -> region.path("via").asText("-")),
               new Column("LIMIT", region -> RegionSet.limit(region.path("limitBytesPerSecond"))),
               new Column("SCRUB", region -> scrub(region.path("scrub")))));

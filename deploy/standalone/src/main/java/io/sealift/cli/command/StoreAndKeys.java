@@ -36,8 +36,12 @@ public final class StoreAndKeys {
     };
   }
 
-  /** Returns the free or total bytes of a store. */
-  public static String space(JsonNode bytes) {
+  /** Returns the free or total bytes of a store. Only a running agent knows them. */
+  public static String space(JsonNode region, String field) {
+    if (region.path("agents").asInt() == 0) {
+      return "-";
+    }
+    JsonNode bytes = region.path(field);
     return bytes.asLong() == StoreStatus.UNLIMITED_BYTES
         ? "no limit"
         : Amounts.bytes(bytes.asLong());

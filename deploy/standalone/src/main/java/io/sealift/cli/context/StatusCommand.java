@@ -91,7 +91,7 @@ public final class StatusCommand extends ClientCommand {
               region.path("running").asText(),
               StoreAndKeys.store(region),
               StoreAndKeys.keys(region),
-              StoreAndKeys.space(region.path("storeFreeBytes"))));
+              StoreAndKeys.space(region, "storeFreeBytes")));
     }
     printout.table(List.of("REGION", "AGENTS", "COPIES", "STORAGE", "KEYS", "FREE"), rows);
     LinkTable.print(result.path("links"), printout);
@@ -165,7 +165,9 @@ public final class StatusCommand extends ClientCommand {
   private void printWarnings(JsonNode region, Printout printout) {
     String name = region.path("region").asText();
     if (region.path("agents").asInt() == 0) {
-      printout.line("Warning: region %s has no running agent.".formatted(name));
+      printout.line(
+          "Warning: region %s has no running agent. See why in its agent's log, or in the output of sealift up."
+              .formatted(name));
     }
     StoreAndKeys.printWarnings(region, spec().root().name(), printout);
     keyRingWarning(region).ifPresent(printout::line);
@@ -230,19 +232,20 @@ public final class StatusCommand extends ClientCommand {
 
   private static Optional<String> keyRingWarning(JsonNode region) {
     String name = region.path("region").asText();
-    String advice =
-        "Put the newest one back, or run sealift restore. Then start agents that have stopped (or"
-            + " sealift up) again. If it is lost: sealift region accept-key-ring "
-            + name;
+    if (region.has("keyRingProblem")) {
+      return Optional.of(
+          "Warning: region %s cannot use its key ring: %s. Then start agents that have stopped (or sealift up) again."
+              .formatted(name, region.get("keyRingProblem").asText()));
+    }
     return switch (region.path("keyRing").asText()) {
       case "MISSING" ->
           Optional.of(
-              "Warning: the key ring of region %s is missing, or does not open. The agent's log says why; check its keys.* settings first. %s"
-                  .formatted(name, advice));
+              "Warning: the key ring of region %s is missing, or does not open. Administrators see the reason here."
+                  .formatted(name));
       case "OUTDATED" ->
           Optional.of(
-              "Warning: the key ring of region %s is outdated and lacks keys. %s"
-                  .formatted(name, advice));
+              "Warning: the key ring of region %s is outdated and lacks keys. Put the newest one back, or run sealift restore. Then start agents that have stopped (or sealift up) again. If it is lost: sealift region accept-key-ring %s"
+                  .formatted(name, name));
       default -> Optional.empty();
     };
   }

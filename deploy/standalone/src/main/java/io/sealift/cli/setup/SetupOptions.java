@@ -89,7 +89,7 @@ final class SetupOptions {
   /** Checks each setting, and puts it into the files of the roles that have it. Saves nothing. */
   void applyTo(List<SettingsFile> files) throws IOException, CommandFailure {
     if (store != null && !isUrl(store)) {
-      files.forEach(file -> file.remove(StoreAndKeySettings.URL));
+      files.forEach(file -> StoreAndKeySettings.OF_BUCKET.forEach(file::remove));
     }
     for (Map.Entry<String, String> setting : given().entrySet()) {
       String name = setting.getKey();

@@ -89,6 +89,8 @@ class KeyRingIT {
         .hasMessageStartingWith("there is no key ring in")
         .hasMessageEndingWith("sealift region accept-key-ring north");
     awaitStatus(image, "KEY_MISSING");
+    assertThat(ClusterClient.run(new StatusCommand(client.environment())))
+        .contains("region north cannot use its key ring: there is no key ring in");
 
     assertThat(accept("--yes")).contains("gave up its key ring; 2 images and 2 snapshots are lost");
 

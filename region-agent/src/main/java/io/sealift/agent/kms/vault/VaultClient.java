@@ -10,6 +10,7 @@ import io.sealift.protocol.ForeignText;
 import io.sealift.protocol.LimitedBody;
 import io.sealift.protocol.StrictJson;
 import io.sealift.telemetry.MetricNames;
+import io.sealift.tls.ReloadingTrust;
 import io.sealift.tls.TrustedAuthorities;
 import java.io.IOException;
 import java.io.InputStream;
@@ -132,8 +133,7 @@ final class VaultClient {
       throw new IOException(
           Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
                   .anyMatch(CertificateException.class::isInstance)
-              ? "shows no trusted certificate for its name: check keys.vault.url and keys.vault.ca,"
-                  + " and restart"
+              ? "shows no trusted certificate for its name: check keys.vault.url and keys.vault.ca"
               : "cannot be reached" + (e.getCause() instanceof SSLException ? " with TLS" : ""),
           e);
     } finally {
@@ -147,7 +147,8 @@ final class VaultClient {
           HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(PATIENCE);
       if (settings.authorities().isPresent()) {
         try {
-          builder.sslContext(TrustedAuthorities.context(settings.authorities().get()));
+          builder.sslContext(
+              TrustedAuthorities.context(new ReloadingTrust(settings.authorities().get())));
         } catch (IOException e) {
           throw new IOException("cannot be checked with keys.vault.ca: " + e.getMessage(), e);
         }

@@ -57,6 +57,14 @@ public final class BucketConfig {
 
   private BucketConfig() {}
 
+  /** The {@link ConfigCheck} of these settings. */
+  public static List<String> problems(ConfigValues values) {
+    return KEYS.stream()
+        .filter(key -> values.isSet(key) && !values.isSet(URL))
+        .map(key -> "%s: needs %s".formatted(key.name(), URL.name()))
+        .toList();
+  }
+
   /** Empty if the store is a directory. */
   public static Optional<BucketSettings> of(ConfigValues values) {
     return values

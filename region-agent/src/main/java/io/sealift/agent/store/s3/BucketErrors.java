@@ -50,7 +50,7 @@ final class BucketErrors {
       } else if (cause instanceof CertificateException) {
         return Optional.of(
             "the server's certificate is not trusted for this address; check s3.endpoint and"
-                + " s3.ca, and restart");
+                + " s3.ca");
       }
     }
     return Optional.empty();

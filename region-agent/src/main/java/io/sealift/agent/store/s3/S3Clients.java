@@ -4,8 +4,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.agent.store.StoreException;
 import io.sealift.copy.FailureCode;
 import io.sealift.telemetry.MetricNames;
-import io.sealift.tls.Pem;
-import io.sealift.tls.TrustedAuthorities;
+import io.sealift.tls.ReloadingTrust;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -92,8 +91,7 @@ public final class S3Clients {
       return http;
     }
     try {
-      TrustManager[] trust =
-          TrustedAuthorities.managers(Pem.certificates(settings.authority().get()));
+      TrustManager[] trust = {new ReloadingTrust(settings.authority().get())};
       return http.tlsTrustManagersProvider(() -> trust);
     } catch (IOException e) {
       throw StoreException.of("use s3.ca", e);

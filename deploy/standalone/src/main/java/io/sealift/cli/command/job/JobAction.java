@@ -54,6 +54,11 @@ public final class JobAction extends ClientCommand {
               .formatted(
                   target.path("region").asText(), Wording.constant(target.path("state").asText())));
     }
+    if (action.equals("pause")) {
+      printout.line(
+          "Unfinished segments are sent again after a resume. The progress includes them, so it"
+              + " stands still at first.");
+    }
     return ExitCode.DONE;
   }
 }
