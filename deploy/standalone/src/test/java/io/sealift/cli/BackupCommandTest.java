@@ -8,6 +8,7 @@ import io.sealift.agent.kms.local.KeyRingPlace;
 import io.sealift.agent.kms.local.KnownKeys;
 import io.sealift.agent.kms.local.RegionKeyRing;
 import io.sealift.authority.CertificateDirectory;
+import io.sealift.cli.backup.series.BackupSeries;
 import io.sealift.cli.setup.MachineLayout;
 import io.sealift.copy.RandomIdSource;
 import io.sealift.copy.RegionId;
@@ -22,11 +23,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Backups of a site that has only an agent. They need neither Kafka nor an access key. */
 @Tag("slow")
@@ -194,31 +198,51 @@ class BackupCommandTest {
     assertThat(keys).isNotEmptyDirectory();
   }
 
-  @Test
-  void anOlderBackupWithAReplacedAuthorityGetsAWarning() throws Exception {
-    Path server = site("server");
+  /** Backs up a machine before and after the replacement. Returns the new authority. */
+  private String replaceAuthority(Path machine, boolean isServer) throws IOException {
     CertificateDirectory tls =
-        new CertificateDirectory(server.resolve("tls"), Instant.now(), Duration.ofDays(1));
+        new CertificateDirectory(machine.resolve("tls"), Instant.now(), Duration.ofDays(1));
     for (int round = 0; round < 2; round++) {
       tls.createAuthority();
       tls.removeOldAuthorities();
-      run(PASSPHRASE, "backup", "--machine=vm", "--dir=" + server);
+      tls.issue("agent", Set.of());
+      tls.writeAuthorities(List.of("agent"));
+      if (!isServer) {
+        Directories.delete(machine.resolve("tls/ca"));
+      }
+      run(PASSPHRASE, "backup", "--machine=vm", "--dir=" + machine);
     }
+    return Files.readString(machine.resolve("tls/agent/ca.pem"));
+  }
+
+  private CliRun restoreOldest(Path machine) {
+    return run(
+        PASSPHRASE, "restore", "--machine=vm", "--dir=" + machine, "--at=2000-01-01T00:00:00Z");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aReplacedAuthorityDoesNotComeBack(boolean isServer) throws Exception {
+    Path machine = site("machine");
+    String authority = replaceAuthority(machine, isServer);
+    Directories.delete(machine.resolve("tls"));
+    run(PASSPHRASE, "backup", "--machine=vm", "--dir=" + machine);
+    Directories.delete(machine);
+
+    assertThat(restoreOldest(machine).out()).contains("the authority was replaced");
+    assertThat(machine.resolve("tls/agent/ca.pem")).hasContent(authority);
+  }
+
+  @Test
+  void aDamagedBackupDoesNotHideTheReplacementOfAnAuthority() throws Exception {
+    Path server = site("server");
+    replaceAuthority(server, true);
+    Files.writeString(
+        new BackupSeries(home.resolve("backups"), "settings-vm").list().get(0).file(), "garbage");
+    assertThat(restoreOldest(server).exitCode()).as("no certificate is missing").isZero();
     Directories.delete(server);
 
-    assertThat(
-            run(
-                    PASSPHRASE,
-                    "restore",
-                    "--machine=vm",
-                    "--dir=" + server,
-                    "--at=2000-01-01T00:00:00Z")
-                .out())
-        .contains("an authority that was replaced");
-
-    Directories.delete(server.resolve("tls"));
-    assertThat(run(PASSPHRASE, "restore", "--machine=vm", "--dir=" + server).out())
-        .contains("settings-vm: restored")
-        .doesNotContain("warning");
+    assertThat(restoreOldest(server).err()).contains("may have a newer authority");
+    assertThat(server.resolve("tls/ca")).doesNotExist();
   }
 }

@@ -41,10 +41,8 @@ record AuthorityPart(Path directory) implements Part {
   public void restore(BackupSeries series, RestoreRun run) throws IOException {
     Backup backup = run.chosenOrOldest(series);
     int restored =
-        new SavedCertificates(directory).restore(series.read(backup, run.passphrase()), run);
+        new SavedCertificates(directory)
+            .restore(series, backup, series.read(backup, run.passphrase()), run);
     run.report().restoredFiles(name(), restored, directory, backup);
-    if (restored > 0) {
-      new SavedCertificates(directory).warnIfReplaced(series, backup, run);
-    }
   }
 }

@@ -1,5 +1,6 @@
 package io.sealift.cli.backup;
 
+import io.sealift.authority.RoleCertificate;
 import io.sealift.cli.backup.series.Part;
 import io.sealift.cli.init.KafkaOptions;
 import io.sealift.cli.role.KafkaCommand;
@@ -15,6 +16,7 @@ import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.coordinator.account.CoordinatorFiles;
 import io.sealift.coordinator.certificate.AuthoritySettings;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -140,15 +142,28 @@ record RoleProcesses(
       String key =
           ShellWord.quoted(
               new CoordinatorFiles(coordinator.get().dataDirectory()).administrator().toString());
-      String address =
-          coordinator.get().certificate().isPresent()
-              ? "https://HOST:%d --ca ca.pem"
-              : "http://HOST:%d";
-      steps.add(
-          "%s login %s <%s".formatted(program, address.formatted(coordinator.get().port()), key));
+      steps.add("%s login %s <%s".formatted(program, loginArguments(coordinator.get()), key));
       steps.add(program + " confirm-restore");
       steps.add("# Until then, only the new access key in that file works.");
     }
     return steps;
+  }
+
+  /** Has placeholders only for values that the settings do not know. */
+  private static String loginArguments(CoordinatorSettings coordinator) {
+    Optional<String> authorities =
+        coordinator
+            .certificate()
+            .map(own -> own.certificate().resolveSibling(RoleCertificate.AUTHORITIES))
+            .map(file -> Files.exists(file) ? file.toString() : RoleCertificate.AUTHORITIES);
+    String url =
+        coordinator
+            .authority()
+            .flatMap(AuthoritySettings::joinUrl)
+            .map(ShellWord::quoted)
+            .orElse(
+                "%s://HOST:%d"
+                    .formatted(authorities.isPresent() ? "https" : "http", coordinator.port()));
+    return url + authorities.map(file -> " --ca " + ShellWord.quoted(file)).orElse("");
   }
 }

@@ -12,10 +12,13 @@ import io.sealift.tls.Pem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -48,9 +51,14 @@ record SavedCertificates(Path directory) {
 
   /**
    * Writes the missing files, and renews expired certificates. Returns the number of restored
-   * files.
+   * files. An authority that a newer backup has replaced does not come back: it may be stolen.
+   *
+   * @param contents of the chosen backup
+   * @throws IOException also if files are missing, and the newest backup cannot be read
    */
-  int restore(BackupContents saved, RestoreRun run) throws IOException {
+  int restore(BackupSeries series, Backup chosen, BackupContents contents, RestoreRun run)
+      throws IOException {
+    BackupContents saved = withNewestAuthorities(series, chosen, contents, run);
     CertificateDirectory present = new CertificateDirectory(directory, run.now(), UNTIL_RENEWAL);
     if (present.hasAuthority()
         && saved.files().containsKey(AUTHORITIES)
@@ -81,33 +89,53 @@ record SavedCertificates(Path directory) {
     return restored;
   }
 
-  /**
-   * Warns if the directory has an authority that a newer backup than the chosen one has replaced.
-   */
-  void warnIfReplaced(BackupSeries series, Backup chosen, RestoreRun run) throws IOException {
-    Backup newest = series.list().get(0);
-    CertificateDirectory present = new CertificateDirectory(directory, run.now(), UNTIL_RENEWAL);
-    if (newest.equals(chosen) || !present.hasAuthority()) {
-      return;
-    }
-    String later;
-    try {
-      later = series.read(newest, run.passphrase()).text(AUTHORITIES);
-    } catch (IOException e) {
+  /** Returns the chosen backup, or a newer one if the authorities have changed since. */
+  private BackupContents withNewestAuthorities(
+      BackupSeries series, Backup chosen, BackupContents saved, RestoreRun run) throws IOException {
+    for (Backup newer :
+        series.list().stream().takeWhile(backup -> backup.at().isAfter(chosen.at())).toList()) {
+      BackupContents later;
+      try {
+        later = series.read(newer, run.passphrase());
+      } catch (IOException e) {
+        if (read()
+            .keySet()
+            .containsAll(
+                saved.files().keySet().stream().filter(name -> name.startsWith(PREFIX)).toList())) {
+          return saved;
+        }
+        throw new IOException(
+            ("%s cannot be read, and may have a newer authority: move it away, and restore again."
+                    + " If you have replaced the authority since %s, replace it again afterwards")
+                .formatted(newer.file(), chosen.at()),
+            e);
+      }
+      Set<X509Certificate> trusted = trustedIn(later);
+      if (trusted.isEmpty()) {
+        // The machine had lost its certificates.
+        continue;
+      }
+      if (trusted.equals(trustedIn(saved))) {
+        return saved;
+      }
       run.report()
           .unchanged(
               series.part(),
-              "warning: the newest backup cannot be read; if you have replaced the authority since %s, replace it again"
-                  .formatted(chosen.at()));
-      return;
+              "the authority was replaced, so missing certificates come from the backup of "
+                  + newer.at());
+      return later;
     }
-    if (!later.isEmpty()
-        && !Pem.certificates("the backup", later).containsAll(present.authorities())) {
-      run.report()
-          .unchanged(
-              series.part(),
-              "warning: %s has an authority that was replaced after this backup. For the newest one, move this directory away, and restore again without --at"
-                  .formatted(directory));
+    return saved;
+  }
+
+  /** Looks at all roles, because a site has no directory of the authority. */
+  private static Set<X509Certificate> trustedIn(BackupContents saved) throws IOException {
+    Set<X509Certificate> trusted = new HashSet<>();
+    for (String name : saved.files().keySet()) {
+      if (name.endsWith("/" + RoleCertificate.AUTHORITIES) && !saved.text(name).isBlank()) {
+        trusted.addAll(Pem.certificates(name + " in the backup", saved.text(name)));
+      }
     }
+    return trusted;
   }
 }

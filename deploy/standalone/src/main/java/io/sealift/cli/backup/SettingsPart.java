@@ -67,7 +67,7 @@ record SettingsPart(MachineLayout layout, String machine) implements Part {
     requireOwn(saved);
     Collection<Path> configured = present();
     layout.createDirectories(List.of());
-    int restored = new SavedCertificates(layout.certificates()).restore(saved, run);
+    int restored = new SavedCertificates(layout.certificates()).restore(series, backup, saved, run);
     layout.giveCertificatesToServices();
     for (Path file :
         Stream.concat(Stream.of(layout.s3Credentials()), Role.filesIn(directory()).stream())
@@ -80,9 +80,6 @@ record SettingsPart(MachineLayout layout, String machine) implements Part {
     }
     new SystemServices(layout).allowDirectories();
     run.report().restoredFiles(name(), restored, directory(), backup);
-    if (restored > 0) {
-      new SavedCertificates(layout.certificates()).warnIfReplaced(series, backup, run);
-    }
   }
 
   /**
