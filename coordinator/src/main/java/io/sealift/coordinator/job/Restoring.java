@@ -83,13 +83,17 @@ record Restoring(
             () -> lifecycle.restart(target));
   }
 
-  /** Gives back all suspended rights, except the named ones. Returns the time of the restore. */
+  /**
+   * Gives back all suspended rights, except the named ones. Returns the time of the restore. A
+   * repetition changes nothing, and returns the present time.
+   */
   String confirm(AccountId caller, Command.ConfirmRestore command) {
     new AccountResources(state(), caller).requireAdministrator();
-    Instant since =
-        HeldFamily.waitingSince(state())
-            .orElseThrow(
-                () -> RefusedException.conflict("restore", "no restore waits for a confirmation"));
+    Optional<Instant> since = HeldFamily.waitingSince(state());
+    if (since.isEmpty()) {
+      command.except().forEach(new WithdrawnRights(state())::require);
+      return now.toString();
+    }
     List<Suspended> rights = Suspended.all(state());
     Set<String> unknown = new TreeSet<>(command.except());
     rights.forEach(right -> unknown.remove(right.name()));
@@ -128,7 +132,7 @@ record Restoring(
               restore.compared().forEach(this::postponeDeletions);
             });
     changes.tell(new JobEvents(ids).confirmed(caller, now));
-    return since.toString();
+    return since.get().toString();
   }
 
   private void giveBack(Suspended right) {

@@ -12,6 +12,7 @@ import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.coordinator.state.Unusable;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
@@ -96,7 +97,17 @@ public record RuleCopies(
       return new Blocked(
           unusable.get().reason(), stage != Stage.DAMAGED && stage != Stage.UNREACHABLE);
     }
-    return there.isPresent() ? new Present() : nextTry(Version.of(state(), version), region);
+    if (there.isPresent()) {
+      return new Present();
+    }
+    if (UnknownStore.isIn(state(), region)) {
+      return new Blocked(
+          "the region's storage may have it already; an administrator must run: sealift rebuild"
+              + " --region "
+              + region,
+          true);
+    }
+    return nextTry(Version.of(state(), version), region);
   }
 
   private Step nextTry(Version version, RegionId region) {

@@ -187,8 +187,10 @@ class FamilySharesTest {
     assertThat(RestoreJson.of(cluster.state).shares()).hasSize(3);
 
     cluster.done(ACME, unshare("web:1"));
-    cluster.done(
-        Account.FIRST_ADMINISTRATOR, new Command.ConfirmRestore(List.of("acme/web:2:bold")));
+    for (int repetition = 0; repetition < 2; repetition++) {
+      cluster.done(
+          Account.FIRST_ADMINISTRATOR, new Command.ConfirmRestore(List.of("acme/web:2:bold")));
+    }
     assertThat(seenIn(NORTH)).containsExactly(3);
   }
 }

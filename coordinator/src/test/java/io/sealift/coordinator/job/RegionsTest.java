@@ -13,15 +13,19 @@ import io.sealift.coordinator.command.RegionCommand;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.RegionRemoval;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TestRegions;
 import io.sealift.coordinator.view.RestoreJson;
+import io.sealift.copy.KeyRingId;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.AgentMessage;
 import io.sealift.protocol.Endpoint;
+import io.sealift.protocol.KeyRingFindings;
 import io.sealift.protocol.LinkProbe;
+import io.sealift.protocol.ReportMessage;
 import io.sealift.protocol.TaskMessage.KeyAction;
 import java.time.Duration;
 import java.util.List;
@@ -127,6 +131,9 @@ class RegionsTest {
 
     assertThat(cluster.state.regions()).doesNotContain(EAST);
     assertThat(Restore.of(cluster.state)).isEmpty();
+    assertThat(web.administer(new Command.ConfirmRestore(List.of("region:east")))).isEmpty();
+    assertThat(web.administer(new Command.ConfirmRestore(List.of("region:south-1"))))
+        .contains("is not withdrawn");
   }
 
   @Test
@@ -169,5 +176,47 @@ class RegionsTest {
     cluster.work();
 
     assertThat(remove(NORTH, false)).contains("only copy of snapshot");
+  }
+
+  private void startAgent(RegionId region, boolean hasSnapshots) {
+    cluster.report(
+        new ReportMessage.KeyRingChecked(
+            TestStores.AGENT,
+            region,
+            Optional.empty(),
+            Optional.of(
+                new KeyRingFindings(new KeyRingId("kr-1"), List.of(), List.of(), List.of())),
+            Optional.empty(),
+            false,
+            Optional.empty(),
+            hasSnapshots));
+    web.recover(region);
+  }
+
+  @Test
+  void aRuleWaitsForTheRebuildOfARegionThatReturnsWithItsStore() {
+    web.set(TestRule.to().all());
+    web.stop(SOUTH);
+    remove(SOUTH, false);
+    web.imported();
+    web.administer(new RegionCommand.AddRegion(SOUTH, 1));
+    startAgent(SOUTH, true);
+    assertThat(web.availableIn(SOUTH)).isEmpty();
+    assertThat(web.waitingReason(2, SOUTH)).endsWith("sealift rebuild --region south-1");
+
+    web.administer(new Command.RebuildRegion(SOUTH.value(), Operation.Effect.ADD));
+    web.pass(Replicator.PAUSE);
+
+    assertThat(web.availableIn(SOUTH)).containsExactly(1, 2);
+  }
+
+  @Test
+  void anUnknownSnapshotInAKnownStoreStopsNoRule() {
+    startAgent(SOUTH, false);
+    startAgent(SOUTH, true);
+
+    web.set(TestRule.to(SOUTH));
+
+    assertThat(web.availableIn(SOUTH)).containsExactly(1);
   }
 }

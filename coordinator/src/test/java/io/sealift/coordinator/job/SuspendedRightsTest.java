@@ -118,7 +118,14 @@ class SuspendedRightsTest {
     stores.backUp();
     stores.restore();
 
-    cluster.done(ADMIN, new Command.ConfirmRestore(List.of("ak-bold", image.imageId() + ":bold")));
+    for (int repetition = 0; repetition < 2; repetition++) {
+      cluster.done(
+          ADMIN, new Command.ConfirmRestore(List.of("ak-bold", image.imageId() + ":bold")));
+    }
+    for (String other : List.of("ak-acme", "ak-typo", "m-typo:bold", "acme/:bold", ":")) {
+      assertThat(cluster.refusal(ADMIN, new Command.ConfirmRestore(List.of(other))))
+          .contains("is not withdrawn");
+    }
 
     assertThat(enabledKeys()).containsExactly("ak-acme", "ak-new");
     assertThat(cluster.state.images().relation(BOLD, image)).isEmpty();

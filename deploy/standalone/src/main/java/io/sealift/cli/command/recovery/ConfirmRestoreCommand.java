@@ -62,7 +62,13 @@ public final class ConfirmRestoreCommand extends ClientCommand {
       printout.line("The report of the last restore; sealift status shows the present state:");
     }
     restore.path("regions").forEach(region -> print(region, printout));
-    if (restore.path("confirmed").asBoolean() && except.isEmpty()) {
+    ObjectNode body = StrictJson.mapper().createObjectNode();
+    except.forEach(body.putArray("except")::add);
+    if (restore.path("confirmed").asBoolean() && (yes || except.isEmpty())) {
+      if (!except.isEmpty()) {
+        // Refused if one of them works.
+        client.post("/v1/restore/confirm", body);
+      }
       printout.line("No restore waits for a confirmation.");
       printout.result(restore);
       return ExitCode.DONE;
@@ -81,8 +87,7 @@ public final class ConfirmRestoreCommand extends ClientCommand {
           "nothing was confirmed: check the list, then add --yes, and --except NAME for each right"
               + " that was withdrawn after the backup");
     }
-    ObjectNode body = StrictJson.mapper().createObjectNode();
-    except.forEach(body.putArray("except")::add);
+
     client.post("/v1/restore/confirm", body);
     int withdrawn = Set.copyOf(except).size();
     printout.line(

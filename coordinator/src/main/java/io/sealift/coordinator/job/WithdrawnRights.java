@@ -1,0 +1,62 @@
+package io.sealift.coordinator.job;
+
+import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.FamilyId;
+import io.sealift.coordinator.state.FamilyShare;
+import io.sealift.coordinator.state.ImageProfile;
+import io.sealift.coordinator.state.Region;
+import io.sealift.coordinator.state.Suspended;
+import io.sealift.copy.AccountId;
+import io.sealift.protocol.ForeignText;
+
+/** Checks the exceptions of a repeated confirmation. A right that works must not seem withdrawn. */
+record WithdrawnRights(ClusterState state) {
+  /**
+   * Refuses a right that works, and one of an unknown object. The name is a {@link Suspended#name}.
+   */
+  void require(String name) {
+    if (!isWithdrawn(name.split(":", -1))) {
+      throw RefusedException.conflict(
+          "except",
+          "no restore waits for a confirmation, and \"%s\" is not withdrawn; check the name, or withdraw it with its own command"
+              .formatted(ForeignText.of(name)));
+    }
+  }
+
+  private boolean isWithdrawn(String[] parts) {
+    String last = parts[parts.length - 1];
+    if (parts.length == 1) {
+      return state.accessKeys().ownerOf(last).flatMap(state::account).stream()
+          .flatMap(account -> account.accessKeys().stream())
+          .anyMatch(key -> key.id().equals(last) && !key.enabled());
+    }
+    if (parts[0].equals("region")) {
+      return state.find(Region.class, Region.KIND + last).filter(Region::isRemoved).isPresent();
+    }
+    return state
+        .find(Account.class, Account.KIND + last)
+        .filter(account -> isUnshared(parts[0], account.accountId(), String.join(":", parts)))
+        .isPresent();
+  }
+
+  private boolean isUnshared(String object, AccountId account, String name) {
+    String[] path = object.split("/", -1);
+    if (path.length != 2 || path[1].isEmpty()) {
+      return state
+          .image(object)
+          .filter(image -> !ImageProfile.of(state, image.imageId()).isSharedWith(account))
+          .isPresent();
+    }
+    return state
+        .find(Account.class, Account.KIND + path[0])
+        .map(owner -> new FamilyId(owner.accountId(), path[1]))
+        .filter(family -> state.families().numbers(family).findAny().isPresent())
+        .filter(
+            family ->
+                FamilyShare.of(state, family).stream()
+                    .noneMatch(share -> new Suspended.OfFamily(share).name().equals(name)))
+        .isPresent();
+  }
+}
