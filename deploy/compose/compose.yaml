@@ -177,7 +177,7 @@ x-agent: &agent
   depends_on: *after-kafka
   healthcheck:
     # By the name in its certificate, at any of its addresses.
-    test: ["CMD-SHELL", "curl -fsS -o /dev/null --cacert /var/lib/sealift/tls/ca.pem --resolve localhost:9101:$$(hostname -I | xargs | tr ' ' ,) https://localhost:9101/health/ready"]
+    test: ["CMD-SHELL", "curl -fsS -o /dev/null --cacert /var/lib/sealift/tls/ca.pem --noproxy '*' --resolve agent.sealift.invalid:9101:$$(hostname -I | xargs | tr ' ' ,) https://agent.sealift.invalid:9101/health/ready"]
     interval: 10s
     timeout: 5s
     retries: 6

@@ -20,7 +20,7 @@ scrape_configs:
   - job_name: sealift-region-agent
     scheme: https
     # Prometheus finds them by address. Each certificate also contains this name.
-    tls_config: { ca_file: tls/ca.pem, server_name: localhost }
+    tls_config: { ca_file: tls/ca.pem, server_name: agent.sealift.invalid }
     dns_sd_configs:
       - names: [agent-north, agent-south, agent-west]
         type: A

@@ -119,11 +119,6 @@ public final class CertificateDirectory {
     }
   }
 
-  /** A name, and {@code localhost}. */
-  public static Set<String> defaultHosts(String name) {
-    return new TreeSet<>(List.of(name, "localhost"));
-  }
-
   /** Reads the authority that signs, with its key. */
   public CertificateAuthority authority() throws IOException {
     return new CertificateAuthority(

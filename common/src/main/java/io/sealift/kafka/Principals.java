@@ -2,8 +2,11 @@ package io.sealift.kafka;
 
 import io.sealift.copy.RegionId;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** The names of the roles in Kafka. A role's name is the common name of its client certificate. */
 public final class Principals {
@@ -22,6 +25,11 @@ public final class Principals {
 
   /** How the names of all agents start. */
   static final String AGENTS = "agent-";
+
+  private static final String BROKERS = "broker-";
+
+  /** Lets monitoring check all agents by one name. No machine can have it. */
+  private static final String ANY_AGENT_HOST = "agent.sealift.invalid";
 
   private Principals() {}
 
@@ -48,6 +56,20 @@ public final class Principals {
 
   /** One broker. All brokers are in {@code super.users}. */
   public static String broker(int number) {
-    return "broker-" + number;
+    return BROKERS + number;
+  }
+
+  /**
+   * The names in a role's certificate. Only servers get {@code localhost}: another role could pose
+   * as the API with it.
+   */
+  public static Set<String> hosts(String principal, String ownHost) {
+    Set<String> hosts = new TreeSet<>(List.of(ownHost));
+    if (principal.startsWith(AGENTS)) {
+      hosts.add(ANY_AGENT_HOST);
+    } else if (principal.equals(COORDINATOR) || principal.startsWith(BROKERS)) {
+      hosts.add("localhost");
+    }
+    return hosts;
   }
 }

@@ -177,8 +177,8 @@ class InitCertificatesTest {
         .containsExactly(
             "sealift: coordinator: its certificate is for coordinator, localhost, not for"
                 + " api.example; --rotate coordinator replaces it",
-            "sealift: agent-a: its certificate is for agent-a, localhost, not for agent.example;"
-                + " --rotate agent-a replaces it");
+            "sealift: agent-a: its certificate is for agent-a, agent.sealift.invalid, not for"
+                + " agent.example; --rotate agent-a replaces it");
     assertThat(files()).isEqualTo(before);
     initDone("--host", "coordinator=api.example", "--rotate", "coordinator");
   }

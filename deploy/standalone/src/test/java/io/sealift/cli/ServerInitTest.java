@@ -3,6 +3,7 @@ package io.sealift.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.authority.CertificateDirectory;
+import io.sealift.authority.RoleCertificate;
 import io.sealift.cli.client.SavedContexts;
 import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.file.Directories;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -197,5 +199,17 @@ class ServerInitTest {
 
     assertThat(repeat().out()).contains("Your saved login was kept");
     assertThat(file).hasContent(rotated);
+  }
+
+  @Test
+  void onlyServersHaveCertificatesForLocalhost() throws IOException {
+    init("--host 127.0.0.1 --region north");
+
+    for (String role :
+        List.of("broker-1", "coordinator", "agent", "producer", "monitor", "admin")) {
+      assertThat(new RoleCertificate(server().resolve("tls/" + role)).hosts().contains("localhost"))
+          .as(role)
+          .isEqualTo(Set.of("broker-1", "coordinator").contains(role));
+    }
   }
 }

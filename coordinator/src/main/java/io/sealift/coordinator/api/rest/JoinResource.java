@@ -1,7 +1,6 @@
 package io.sealift.coordinator.api.rest;
 
 import io.sealift.authority.CertificateAuthority;
-import io.sealift.authority.CertificateDirectory;
 import io.sealift.authority.JoinToken;
 import io.sealift.coordinator.account.RefusalLimit;
 import io.sealift.coordinator.api.http.Call;
@@ -133,7 +132,7 @@ public record JoinResource(
                   .authority()
                   .sign(
                       tokens.principal(),
-                      CertificateDirectory.defaultHosts(Principals.agent(tokens.region())),
+                      Principals.hosts(tokens.principal(), Principals.agent(tokens.region())),
                       key,
                       now,
                       own.lifetime())));

@@ -59,8 +59,8 @@ public final class InitCertificates implements Callable<Integer> {
       names = "--host",
       paramLabel = "NAME=HOST,HOST",
       description =
-          "Host names and addresses of a role; by default its present ones, or its name and"
-              + " localhost. Can be repeated.")
+          "Host names and addresses of a role; by default its present ones, or its name."
+              + " Brokers and coordinators then get localhost, too. Can be repeated.")
   private List<String> hosts = List.of();
 
   @Option(
@@ -143,7 +143,7 @@ public final class InitCertificates implements Callable<Integer> {
       return given.get(name);
     }
     RoleCertificate role = certificates.role(name);
-    return role.isPresent() ? role.hosts() : CertificateDirectory.defaultHosts(name);
+    return role.isPresent() ? role.hosts() : Principals.hosts(name, name);
   }
 
   /** Checks all existing certificates before any is changed, and reports all problems at once. */

@@ -243,7 +243,7 @@ public final class ServerInit implements Callable<Integer> {
     for (String name : names) {
       String holder = name.equals(MachineLayout.AGENT) ? agent : name;
       certificates.ensure(
-          name, holder, CertificateDirectory.defaultHosts(servers.contains(name) ? host : holder));
+          name, holder, Principals.hosts(holder, servers.contains(name) ? host : holder));
     }
     certificates.writeAuthorities(names);
     certificates.renewAll();
