@@ -27,6 +27,12 @@ record KeyRing(KeyRingId ringId, RegionId region, List<Entry> keys, List<KeyId> 
   static final int MAX_CHARACTERS = 2 << 20;
 
   /**
+   * Destroyed keys count, because their ids stay. They take at most 40 MB, all living keys 60 MB,
+   * and descriptions 13 MB. So the file stays below the 128 MiB that agents read.
+   */
+  static final int MAX_KEYS_EVER = 1_000_000;
+
+  /**
    * A key and the bytes of its versions, oldest first. A version that was given up has no bytes. Do
    * not change the arrays, because many rings share them.
    */
@@ -129,8 +135,16 @@ record KeyRing(KeyRingId ringId, RegionId region, List<Entry> keys, List<KeyId> 
     return new KmsException(FailureCode.KEY_NOT_FOUND, "no key %s in this region".formatted(keyId));
   }
 
-  /** Refuses a change that makes the descriptions too long. Other changes always fit. */
+  /**
+   * Refuses a change that adds too many keys or too long descriptions. Other changes always fit.
+   */
   void requireRoomFor(KeyRing changed) throws KmsException {
+    if (changed.keys.size() > keys.size()
+        && changed.keys.size() + destroyed.size() > MAX_KEYS_EVER) {
+      throw new KmsException(
+          FailureCode.QUOTA_EXCEEDED,
+          "the key ring of region %s has no room for more keys".formatted(region));
+    }
     if (changed.characters() > Math.max(MAX_CHARACTERS, characters())) {
       throw new KmsException(
           FailureCode.QUOTA_EXCEEDED,

@@ -33,6 +33,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -319,5 +320,23 @@ class RegionKeyRingTest {
 
     new StoredRing(ring.place(), new SecureRandom()).change(old -> old.with(large));
     assertThat(change(KeyAction.DISABLE, KEY).state()).isEqualTo(KeyState.DISABLED);
+  }
+
+  @Test
+  void aRingThatIsFullOfDestroyedKeysRefusesOnlyNewKeys() throws KmsException {
+    KeyRing full =
+        new KeyRing(
+            ringId,
+            REGION,
+            ring.current().keys(),
+            Collections.nCopies(KeyRing.MAX_KEYS_EVER, new KeyId("key-gone")));
+    KeyRing.Entry more =
+        new KeyRing.Entry(
+            LocalKey.ofCustomer(LATER, OWNER, "", clock.instant()), List.of(ring.newMaterial()));
+    KeyRing.Entry old = full.require(KEY);
+
+    assertThatThrownBy(() -> full.requireRoomFor(full.with(more))).hasMessageContaining("no room");
+    full.requireRoomFor(full.with(new KeyRing.Entry(old.key().disabled(), old.material())));
+    full.requireRoomFor(full.destroying(KEY));
   }
 }
