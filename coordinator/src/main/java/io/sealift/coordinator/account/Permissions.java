@@ -143,7 +143,7 @@ public final class Permissions {
    */
   public static void requireNoLater(Identity caller, Optional<Instant> expiresAt) {
     if (expiresAt.orElse(Instant.MAX).isAfter(caller.expiresAt().orElse(Instant.MAX))) {
-      throw RefusedException.forbidden(
+      throw RefusedException.notPermitted(
           FIELD,
           "this access key expires on %s, and cannot create one that works longer"
               .formatted(caller.expiresAt().orElseThrow()));

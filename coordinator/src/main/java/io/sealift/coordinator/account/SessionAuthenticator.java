@@ -71,7 +71,7 @@ public final class SessionAuthenticator {
   public SignInLink link(Identity caller, String linkId, Instant now) {
     Credential credential = credentials.read(view, caller.accessKeyId());
     if (!caller.hasSigned() || credential.identity().isEmpty()) {
-      throw RefusedException.forbidden(
+      throw RefusedException.notPermitted(
           "authorization", "links can be created only with an access key");
     }
     return SignInLink.of(

@@ -5,7 +5,8 @@ import io.sealift.audit.AuditEntry;
 import io.sealift.audit.AuditEntry.Outcome;
 import io.sealift.audit.AuditEntry.What;
 import io.sealift.audit.AuditEntry.Who;
-import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.refusal.Reason;
+import io.sealift.coordinator.refusal.Refusal;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.TraceParent;
 import io.sealift.protocol.StrictJson;
@@ -116,19 +117,12 @@ public final class RequestAudit {
     }
   }
 
-  /** Marks the caller as not authenticated or not permitted. */
+  /**
+   * Marks a denial whose answer has another reason, such as "not found". Other denials need no
+   * mark.
+   */
   public void deny() {
     denied = true;
-  }
-
-  /** Runs a check of the caller's rights. If it refuses, the request counts as denied. */
-  public void denyIfRefused(Runnable check) {
-    try {
-      check.run();
-    } catch (RefusedException e) {
-      deny();
-      throw e;
-    }
   }
 
   /** Records that the request was accepted. Its job may still be running. */
@@ -138,7 +132,13 @@ public final class RequestAudit {
     }
   }
 
-  public void refused(String code) {
+  public void refused(Refusal refusal) {
+    refused(refusal.reason(), refusal.code().name());
+  }
+
+  /** Records a refusal, with the code that its interface has answered. */
+  public void refused(Reason reason, String code) {
+    denied |= reason.isDenial();
     if (denied || changes || oversees) {
       audit.write(entry(denied ? Outcome.DENIED : Outcome.FAILED, Optional.of(code)));
     }

@@ -74,7 +74,7 @@ final class CopyRequests {
       }
       Refusal refusal = Refusal.of(Reason.INVALID, "", String.valueOf(e.getMessage()));
       refuse(record, changes, account, refusal, now);
-      audited.add(() -> audit.refused(refusal.code().name()));
+      audited.add(() -> audit.refused(refusal));
       throw e;
     }
   }
@@ -84,7 +84,7 @@ final class CopyRequests {
     RequestAudit audit = audit(record, changes);
     Refusal refusal = Refusal.of(Reason.INTERNAL, "", reason);
     refuse(record, changes, Optional.empty(), refusal, now);
-    audited.add(() -> audit.refused(refusal.code().name()));
+    audited.add(() -> audit.refused(refusal));
   }
 
   private void refuse(
@@ -116,7 +116,7 @@ final class CopyRequests {
 
   private void record(RequestAudit audit, RequestVerdict verdict) {
     if (verdict instanceof RequestVerdict.Refused refused) {
-      audited.add(() -> audit.refused(refused.refusal().code().name()));
+      audited.add(() -> audit.refused(refused.refusal()));
     } else {
       audit.answers(((RequestVerdict.Accepted) verdict).job());
       audited.add(audit::accepted);

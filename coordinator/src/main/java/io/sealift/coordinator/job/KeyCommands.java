@@ -116,7 +116,7 @@ record KeyCommands(ClusterState state, IdSource ids) {
             .filter(found -> found.isShownTo(account))
             .orElseThrow(() -> RefusedException.notFound("keyId", "no such key"));
     if (key.isOfRegion()) {
-      throw RefusedException.forbidden(
+      throw RefusedException.notPermitted(
           "keyId", "key %s belongs to the region and cannot be changed".formatted(keyId));
     }
     if (key.description().state() == KeyState.PENDING_DELETION && !WHILE_PENDING.contains(action)) {

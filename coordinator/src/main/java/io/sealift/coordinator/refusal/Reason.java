@@ -38,6 +38,7 @@ public enum Reason {
   WRONG_SIGNATURE(Code.UNAUTHENTICATED, Reason.WRONG_KEY),
   OUT_OF_TIME(Code.UNAUTHENTICATED, "more than 15 minutes from this server's clock"),
   NONCE_USED(Code.UNAUTHENTICATED, "used before"),
+  NOT_PERMITTED(Code.FORBIDDEN, "%s"),
   READ_ONLY_ACCOUNT(Code.FORBIDDEN, "is read-only, ask an administrator"),
   OUT_OF_SCOPE(Code.FORBIDDEN, "this access key may only %s; use another key"),
   NOT_ADMINISTRATOR(Code.FORBIDDEN, "only an administrator may do this"),
@@ -168,5 +169,13 @@ public enum Reason {
 
   String text() {
     return text;
+  }
+
+  /** Whether the caller is not authenticated, or lacks a right. A limit is no denial. */
+  public boolean isDenial() {
+    return switch (this) {
+      case NOT_PERMITTED, READ_ONLY_ACCOUNT, OUT_OF_SCOPE, NOT_ADMINISTRATOR -> true;
+      default -> code == Code.UNAUTHENTICATED || code == Code.SUSPENDED;
+    };
   }
 }

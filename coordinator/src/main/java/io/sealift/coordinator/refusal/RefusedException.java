@@ -32,6 +32,12 @@ public class RefusedException extends RuntimeException {
     return new RefusedException(Reason.CONFLICT, field, text);
   }
 
+  /** The caller lacks a right. */
+  public static RefusedException notPermitted(String field, String text) {
+    return new RefusedException(Reason.NOT_PERMITTED, field, text);
+  }
+
+  /** A limit or a rule forbids the request, whatever rights the caller has. */
   public static RefusedException forbidden(String field, String text) {
     return new RefusedException(Reason.FORBIDDEN, field, text);
   }

@@ -70,7 +70,8 @@ public record ImageReference(
   public static ImageReference requireOwn(ClusterState state, AccountId caller, String text) {
     ImageReference found = require(state, caller, text);
     if (!found.family.id().account().equals(caller)) {
-      throw RefusedException.forbidden(FIELD, "only the owner of %s can change it".formatted(text));
+      throw RefusedException.notPermitted(
+          FIELD, "only the owner of %s can change it".formatted(text));
     }
     return found;
   }

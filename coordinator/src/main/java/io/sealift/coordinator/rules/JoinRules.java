@@ -91,7 +91,7 @@ public final class JoinRules {
   }
 
   private static RefusedException refused(String problem, String region) {
-    return RefusedException.forbidden(
+    return RefusedException.notPermitted(
         "authorization",
         "the join token %s; for a new one, run at the server: sealift region add %s"
             .formatted(problem, region));

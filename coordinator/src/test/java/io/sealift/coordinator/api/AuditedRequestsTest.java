@@ -120,18 +120,23 @@ final class AuditedRequestsTest {
     assertThat(written.toString()).doesNotContain("a name of alice's");
   }
 
-  @Test
-  void aRefusalOfTheEngineIsRecordedWithItsCode() throws Exception {
-    api.engine.decides(
-        (account, command) -> FakeEngine.refused(Reason.CONFLICT, "jobId", "has ended"));
+  @ParameterizedTest
+  @CsvSource({
+    "CONFLICT, FAILED",
+    "FORBIDDEN, FAILED",
+    "NOT_ADMINISTRATOR, DENIED",
+    "NOT_PERMITTED, DENIED"
+  })
+  void aRefusalOfTheEngineIsRecordedWithItsCode(Reason reason, String outcome) throws Exception {
+    api.engine.decides((account, command) -> FakeEngine.refused(reason, "jobId", "has ended"));
 
     api.post("/v1/jobs/j-made/cancel", "");
 
     JsonNode written = onlyRecord();
     assertThat(written.at("/what/action").asText()).isEqualTo("POST /v1/jobs/:jobId/cancel");
     assertThat(written.at("/what/jobId").asText()).isEqualTo("j-made");
-    assertThat(written.path("outcome").asText()).isEqualTo("FAILED");
-    assertThat(written.path("code").asText()).isEqualTo("CONFLICT");
+    assertThat(written.path("outcome").asText()).isEqualTo(outcome);
+    assertThat(written.path("code").asText()).isEqualTo(reason.code().name());
   }
 
   @Test

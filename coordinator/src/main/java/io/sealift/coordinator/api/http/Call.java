@@ -67,7 +67,6 @@ public record Call(
 
   public void requireAdministrator() {
     if (!isAdministrator()) {
-      audit.deny();
       throw new RefusedException(Reason.NOT_ADMINISTRATOR, "account");
     }
   }

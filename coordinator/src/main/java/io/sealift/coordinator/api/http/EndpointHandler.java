@@ -129,8 +129,8 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
   private CompletionStage<Admitted> admitted(Request request, Caller sender, Buffer body) {
     byte[] bytes = body.getBytes();
     RequestAudit audit = request.audit();
-    authenticator.requireSignedBody(request.head(), sender, bytes, audit);
-    authenticator.requireStillAccepted(sender, audit);
+    authenticator.requireSignedBody(request.head(), sender, bytes);
+    authenticator.requireStillAccepted(sender);
     JsonNode fields = request.head().isLook() ? MissingNode.getInstance() : fields(bytes);
     if (request.rules().access() == Access.SIGN_IN) {
       return authenticator

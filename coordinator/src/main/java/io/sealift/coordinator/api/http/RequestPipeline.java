@@ -168,7 +168,11 @@ public final class RequestPipeline {
         .exceptionally(
             failure -> {
               ErrorResponse error = errors.of(rootOf(failure));
-              audit.refused(error.code());
+              audit.refused(
+                  rootOf(failure) instanceof RefusedException refused
+                      ? refused.refusal().reason()
+                      : Reason.INTERNAL,
+                  error.code());
               return error.response();
             })
         .thenAccept(response -> write(exchange, response));
@@ -192,8 +196,7 @@ public final class RequestPipeline {
     authenticator.requireCurrent();
     Instant now = clock.instant();
     Authentication authentication = authentic(exchange, audit, check, now);
-    audit.denyIfRefused(
-        () -> authenticator.authorize(authentication.identity(), audit.action(), now));
+    authenticator.authorize(authentication.identity(), audit.action(), now);
     return authentication;
   }
 

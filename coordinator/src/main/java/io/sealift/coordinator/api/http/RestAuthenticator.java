@@ -77,13 +77,12 @@ record RestAuthenticator(
       return Caller.UNKNOWN;
     }
     if (access == Access.SIGN_IN) {
-      requireSamePage(head, audit);
+      SamePage.require(head.signed());
       return Caller.UNKNOWN;
     }
     boolean bySession = authorization(head).isEmpty() && cookie.isIn(cookies(head));
     Caller caller = bySession ? ofSession(exchange, head, audit) : ofHeader(exchange, head, audit);
     if (access == Access.SIGNED && !head.isLook() && !caller.identity().mayChange()) {
-      audit.deny();
       throw new RefusedException(Reason.READ_ONLY_ACCOUNT, "account");
     }
     return caller;
@@ -129,18 +128,19 @@ record RestAuthenticator(
         pipeline.authenticate(
             exchange, audit, now -> authenticator.sessions().authenticate(token, pageSecret, now));
     if (!head.isLook()) {
-      requireSamePage(head, audit);
+      SamePage.require(head.signed());
     }
     return new Caller(Optional.of(authentication), Optional.of(token), "");
   }
 
-  private static void requireSamePage(RequestHead head, RequestAudit audit) {
-    audit.denyIfRefused(() -> SamePage.require(head.signed()));
-  }
-
   /** Refuses a path that names an object outside the caller's scope. */
   void requireInScope(Caller caller, Map<String, String> path, RequestAudit audit) {
-    audit.denyIfRefused(() -> authenticator.authorize(caller.identity(), path));
+    try {
+      authenticator.authorize(caller.identity(), path);
+    } catch (RefusedException e) {
+      audit.deny();
+      throw e;
+    }
   }
 
   CompletionStage<Caller> signIn(HttpExchange exchange, byte[] body, RequestAudit audit) {
@@ -189,10 +189,9 @@ record RestAuthenticator(
   }
 
   /** Refuses a body that differs from the signed one. Tokens and sessions do not sign bodies. */
-  void requireSignedBody(RequestHead head, Caller caller, byte[] body, RequestAudit audit) {
+  void requireSignedBody(RequestHead head, Caller caller, byte[] body) {
     boolean isSigned = caller.authentication().flatMap(Authentication::signed).isPresent();
     if (isSigned && !authenticator.bodyMatches(head.signed(), body)) {
-      audit.deny();
       throw new RefusedException(
           Reason.UNAUTHENTICATED, "x-acs-content-sha256", "is not the body's SHA-256");
     }
@@ -202,9 +201,8 @@ record RestAuthenticator(
    * Refuses a caller if its access key, token or session ended while the body arrived. Otherwise, a
    * thief could hold requests back and finish them after the stolen key was disabled.
    */
-  void requireStillAccepted(Caller caller, RequestAudit audit) {
+  void requireStillAccepted(Caller caller) {
     if (!isStillAccepted(caller)) {
-      audit.deny();
       throw new RefusedException(
           Reason.UNAUTHENTICATED, "authorization", "ended before the whole request arrived");
     }

@@ -22,18 +22,18 @@ final class SamePage {
   static void require(SignedRequest head) {
     Map<String, String> headers = head.headers();
     if (!headers.containsKey(HEADER)) {
-      throw RefusedException.forbidden(HEADER, "must be present in requests of browsers");
+      throw RefusedException.notPermitted(HEADER, "must be present in requests of browsers");
     }
     String site = headers.get("sec-fetch-site");
     String origin = headers.get("origin");
     if (site == null && origin == null) {
-      throw RefusedException.forbidden("origin", "must be present, or sec-fetch-site");
+      throw RefusedException.notPermitted("origin", "must be present, or sec-fetch-site");
     }
     if (site != null && !site.equals("same-origin")) {
-      throw RefusedException.forbidden("sec-fetch-site", "must be same-origin");
+      throw RefusedException.notPermitted("sec-fetch-site", "must be same-origin");
     }
     if (origin != null && !SCHEME.matcher(origin).replaceFirst("").equals(headers.get("host"))) {
-      throw RefusedException.forbidden("origin", "must be this server's");
+      throw RefusedException.notPermitted("origin", "must be this server's");
     }
   }
 }

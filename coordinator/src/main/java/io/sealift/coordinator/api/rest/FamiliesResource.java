@@ -336,9 +336,7 @@ public record FamiliesResource(
     Optional<RegionId> region =
         query.region().map(named -> FieldRules.region("region", named, view.regions()));
     Identity caller = call.identity();
-    region.ifPresent(
-        named ->
-            call.audit().denyIfRefused(() -> Permissions.requireRegion(caller, named.value())));
+    region.ifPresent(named -> Permissions.requireRegion(caller, named.value()));
     ImageFound found = view.read(state -> found(reference(state, caller, text), caller, region));
     return Response.ok(found);
   }

@@ -112,9 +112,7 @@ public record ImportsResource(
 
   private CompletionStage<Response> createImport(Call call) {
     ImportRequest request = call.body(ImportRequest.class);
-    call.audit()
-        .denyIfRefused(
-            () -> view.visit(state -> Permissions.requireImport(state, call.identity(), request)));
+    view.visit(state -> Permissions.requireImport(state, call.identity(), request));
     return commands.send(
         call,
         new SubmitImport(request),

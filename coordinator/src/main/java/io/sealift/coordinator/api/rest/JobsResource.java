@@ -235,7 +235,7 @@ public record JobsResource(
   private void requireOwn(Call call, CopyJobId id) {
     AccountId owner = owner(call, id);
     if (!owner.equals(call.account())) {
-      throw RefusedException.forbidden(
+      throw RefusedException.notPermitted(
           ID,
           "job %s belongs to account %s; an administrator can only cancel it".formatted(id, owner));
     }

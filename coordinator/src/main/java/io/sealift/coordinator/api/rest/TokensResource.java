@@ -56,7 +56,7 @@ public record TokensResource(TokenAuthenticator tokens, InstantSource clock) {
             .orElseThrow(
                 () ->
                     new RefusedException(
-                        Reason.FORBIDDEN,
+                        Reason.NOT_PERMITTED,
                         "authorization",
                         "tokens can be created only with an access key"));
     return completedFuture(Response.ok(new TokenJson(token.text(), expires)));

@@ -98,11 +98,8 @@ public record VmDisksResource(ClusterView view, Commands commands, AgentKeyUses 
       throw RefusedException.invalid("family", "must be the name of an image");
     }
     KeyUse.VmDisk disk = new KeyUse.VmDisk(diskId(body.diskId()), body.owner(), body.family());
-    call.audit()
-        .denyIfRefused(
-            () ->
-                Permissions.requireName(
-                    call.identity(), new FamilyId(disk.owner(), disk.family()), region));
+
+    Permissions.requireName(call.identity(), new FamilyId(disk.owner(), disk.family()), region);
     WrappedKey wrapped = CiphertextBlob.parseKey(body.ciphertextBlob());
     KeyUse use =
         view.read(
