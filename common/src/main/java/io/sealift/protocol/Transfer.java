@@ -1,5 +1,6 @@
 package io.sealift.protocol;
 
+import java.util.Locale;
 import java.util.Optional;
 
 /** How the blocks of a copy reach the target region. The copy is the same. */
@@ -23,5 +24,10 @@ public enum Transfer {
         : Optional.of(
             "the setting copy.transfer allows only %s here"
                 .formatted(setting == FULL ? "full" : "plain or full"));
+  }
+
+  /** Returns the mode as users write it. */
+  public String word() {
+    return name().toLowerCase(Locale.ROOT);
   }
 }

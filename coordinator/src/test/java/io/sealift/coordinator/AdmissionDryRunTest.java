@@ -264,6 +264,7 @@ class AdmissionDryRunTest {
             Optional.empty(),
             NOW.minusSeconds(10),
             Optional.of(NOW),
+            Optional.empty(),
             Optional.empty()));
   }
 

@@ -20,7 +20,8 @@ public sealed interface FamilyCommand extends Command {
       Optional<Integer> keep,
       Optional<Boolean> keepAll,
       Optional<Long> graceSeconds,
-      Optional<Boolean> manual)
+      Optional<Boolean> manual,
+      Optional<String> transfer)
       implements FamilyCommand {
 
     /**

@@ -1,7 +1,5 @@
 package io.sealift.coordinator.job;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.SerializationFeature;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.refusal.Reason;
 import io.sealift.coordinator.refusal.RefusedException;
@@ -32,9 +30,7 @@ import io.sealift.copy.RequestToken;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.CopyMode;
-import io.sealift.protocol.StrictJson;
 import io.sealift.protocol.Transfer;
-import io.sealift.signature.Hashes;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,7 +76,8 @@ final class JobFactory {
             plan.maxBytesPerSecond(),
             now,
             Optional.empty(),
-            changes.cause());
+            changes.cause(),
+            plan.targets().stream().flatMap(target -> target.version().stream()).findFirst());
     accept(job, request);
     for (CopyPlan.Target target : plan.targets()) {
       if (target.isPresent()) {
@@ -145,7 +142,12 @@ final class JobFactory {
             Optional.empty(),
             now,
             Optional.empty(),
-            changes.cause());
+            changes.cause(),
+            state().images().madeOf(broken.snapshotId()).stream()
+                .flatMap(image -> state().image(image).stream())
+                .filter(image -> !image.attributes().name().isEmpty())
+                .map(Image::version)
+                .findFirst());
     changes.put(job);
     changes.tell(events.accepted(job, now));
     var unnamed = new Image.Attributes("", Optional.empty(), Optional.empty(), Map.of());
@@ -329,7 +331,8 @@ final class JobFactory {
             Optional.empty(),
             now,
             Optional.empty(),
-            changes.cause());
+            changes.cause(),
+            plan.version());
     accept(job, request);
     List<SnapshotId> snapshots = new ArrayList<>();
     for (SnapshotGeometry geometry : plan.geometries()) {
@@ -361,7 +364,7 @@ final class JobFactory {
   Optional<CopyJobId> accepted(AccountId account, String token, Object request) {
     Optional<AcceptedRequest> before =
         state().find(AcceptedRequest.class, AcceptedRequest.key(account, FieldRules.token(token)));
-    if (before.isPresent() && !before.get().fingerprint().equals(fingerprint(request))) {
+    if (before.isPresent() && !before.get().fingerprint().equals(RequestFingerprint.of(request))) {
       throw new RefusedException(Reason.TOKEN_REUSED, "requestToken", before.get().jobId());
     }
     return before.map(AcceptedRequest::jobId);
@@ -374,22 +377,7 @@ final class JobFactory {
   }
 
   void remember(AccountId account, RequestToken token, CopyJobId jobId, Object request) {
-    changes.put(new AcceptedRequest(account, token, jobId, fingerprint(request), changes.time()));
-  }
-
-  /** Returns the SHA-256 of the request as JSON with sorted maps, and without hints. */
-  private static String fingerprint(Object request) {
-    try {
-      byte[] json =
-          StrictJson.mapper()
-              .writer()
-              .with(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
-              // Any view without the hints.
-              .withView(Object.class)
-              .writeValueAsBytes(request);
-      return Hashes.sha256Hex(json);
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException("cannot take the fingerprint of a request", e);
-    }
+    changes.put(
+        new AcceptedRequest(account, token, jobId, RequestFingerprint.of(request), changes.time()));
   }
 }

@@ -57,7 +57,7 @@ record VersionDecider(
   }
 
   private String replicate(FamilyCommand.Replicate request) {
-    Family wanted = new ReplicationRules(state(), account).check(request);
+    Family wanted = new ReplicationRules(state(), policy, account).check(request);
     FamilyVersions family = new FamilyVersions(state(), wanted.id());
     if (!wanted.rule().equals(family.rule())) {
       changes.put(wanted);

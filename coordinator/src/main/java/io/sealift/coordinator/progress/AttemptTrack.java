@@ -3,20 +3,24 @@ package io.sealift.coordinator.progress;
 import io.sealift.copy.TaskId;
 import java.time.Instant;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The progress of one attempt: for each second, the highest number of bytes that it reported. The
- * result does not depend on the order of the reports, nor on duplicates. Not thread-safe.
+ * The progress of one attempt: the seconds in which its reported bytes grew. The result does not
+ * depend on the order of the reports, nor on duplicates. Not thread-safe.
  */
 final class AttemptTrack {
+  /** How long an attempt counts as running after a report. */
+  private static final int ALIVE_SECONDS = 3;
+
   private final TaskId taskId;
   private final TreeMap<Long, Long> bytesBySecond = new TreeMap<>();
   private long mostBytes;
   private long lastSecond = Long.MIN_VALUE;
   private boolean hasForgotten;
   private boolean hasToldTimes;
+  private boolean hasEnded;
 
   AttemptTrack(TaskId taskId) {
     this.taskId = taskId;
@@ -31,17 +35,26 @@ final class AttemptTrack {
     long second = at.getEpochSecond();
     mostBytes = Math.max(mostBytes, bytesDone);
     lastSecond = Math.max(lastSecond, second);
-    bytesBySecond.merge(second, bytesDone, Math::max);
-    NavigableMap<Long, Long> old =
-        bytesBySecond.headMap(lastSecond - EtaEstimator.WINDOW_SECONDS, false);
-    hasForgotten |= !old.isEmpty();
-    old.clear();
+    Map.@Nullable Entry<Long, Long> before = bytesBySecond.floorEntry(second);
+    if (before == null || before.getValue() < bytesDone) {
+      bytesBySecond.put(second, bytesDone);
+      bytesBySecond.tailMap(second, false).values().removeIf(later -> later <= bytesDone);
+    }
+    // The last step stays, also if it is older than the window.
+    while (bytesBySecond.headMap(lastSecond - EtaEstimator.WINDOW_SECONDS).size() > 2) {
+      bytesBySecond.pollFirstEntry();
+      hasForgotten = true;
+    }
     return more;
   }
 
-  /** Returns the second of the last report before this time. */
-  long lastSecond(Instant at) {
-    return lastSecond == Long.MIN_VALUE ? at.getEpochSecond() - 1 : lastSecond;
+  /** Returns the second in which the bytes last grew; at first, the one before this time. */
+  long lastGain(Instant at) {
+    return bytesBySecond.isEmpty() ? at.getEpochSecond() - 1 : bytesBySecond.lastKey();
+  }
+
+  void end() {
+    hasEnded = true;
   }
 
   /**
@@ -79,6 +92,15 @@ final class AttemptTrack {
         base = entry.getValue();
       }
       since = entry.getKey();
+    }
+    // Only whole blocks are reported. So a slow attempt keeps its rate until the next one is due.
+    Map.@Nullable Entry<Long, Long> before = bytesBySecond.lowerEntry(since);
+    if (before != null && !hasEnded) {
+      long step = since - before.getKey();
+      estimator.expected(
+          (double) (base - before.getValue()) / step,
+          since,
+          Math.min(since + step, lastSecond + ALIVE_SECONDS));
     }
   }
 }

@@ -32,6 +32,12 @@ public final class EtaEstimator {
     }
   }
 
+  /** Like {@link #gained}, for bytes that are not reported yet. Ignores the future. */
+  void expected(double bytesPerSecond, long from, long to) {
+    long end = Math.min(to, now);
+    gained(Math.round(bytesPerSecond * (end - from)), from, end);
+  }
+
   /** Returns the current rate; empty if there was no progress recently. */
   public Optional<Long> bytesPerSecond() {
     double sum = 0;

@@ -58,11 +58,11 @@ public final class ProgressAggregator {
     } else if (message instanceof SegmentSealed sealed) {
       RunningAttempt ended =
           new RunningAttempt(sealed.head(), sealed.attempt(), sealed.receipt().plainBytes());
-      note(ended, sealed.times(), at);
+      note(ended, Optional.of(sealed), at);
     }
   }
 
-  private void note(RunningAttempt report, Optional<StageTimes> times, Instant at) {
+  private void note(RunningAttempt report, Optional<SegmentSealed> end, Instant at) {
     TargetId id = new TargetId(report.head().jobId(), report.head().region());
     // Whether the target exists is checked only in the next sweep.
     if (entries.size() >= MAX_TARGETS && !entries.containsKey(id)) {
@@ -81,8 +81,12 @@ public final class ProgressAggregator {
       track = new AttemptTrack(report.head().taskId());
       tracks.put(report.attempt(), track);
     }
-    long before = track.lastSecond(at);
+    long before = track.lastGain(at);
     entry.rates.add(before, at.getEpochSecond(), track.said(report.bytesDone(), at));
+    if (end.isPresent()) {
+      track.end();
+    }
+    Optional<StageTimes> times = end.flatMap(SegmentSealed::times);
     if (times.isPresent() && track.tellsTimes()) {
       entry.times = entry.times.plus(times.get());
     }

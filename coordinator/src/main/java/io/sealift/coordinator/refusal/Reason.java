@@ -61,6 +61,7 @@ public enum Reason {
   NO_SUCH_RESOURCE(Code.NOT_FOUND, "there is no %s"),
 
   NO_SUCH_IMAGE(Code.NOT_FOUND, "there is no image %s"),
+  NOT_IN_REGION(Code.NOT_FOUND, "%s"),
   IMAGE_BEING_COPIED(
       Code.CONFLICT, "image %s is still being copied; wait for job %s, or cancel it"),
   IMAGE_BEING_IMPORTED(
@@ -81,7 +82,9 @@ public enum Reason {
   COPY_RUNNING(
       Code.CONFLICT, "job %s is copying the image to %s already; wait until it ends, or cancel it"),
   VERSION_HAS_OTHER_KEY(
-      Code.CONFLICT, "region %s has %s under key %s; a copy under another key needs another name"),
+      Code.CONFLICT,
+      "region %s has %s under key %s; a copy under another key needs another name: give one with"
+          + " --name"),
   NOT_A_COPY(Code.CONFLICT, "image %s is not a copy"),
   COPY_COMPLETED(Code.CONFLICT, "the copy has completed"),
   COPY_FAILED(Code.CONFLICT, "the copy has failed"),
@@ -165,6 +168,14 @@ public enum Reason {
 
   public Code code() {
     return code;
+  }
+
+  /**
+   * Whether REST errors name this reason. Others may tell more than their text, such as which
+   * access keys exist.
+   */
+  public boolean isPublished() {
+    return this == NO_SUCH_IMAGE || this == NOT_IN_REGION || this == COPY_RUNNING;
   }
 
   String text() {

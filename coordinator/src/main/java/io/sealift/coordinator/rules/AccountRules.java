@@ -209,6 +209,9 @@ public final class AccountRules {
   private static Account account(ClusterState state, String id) {
     return state
         .account(id)
-        .orElseThrow(() -> RefusedException.notFound("accountId", "there is no such account"));
+        .orElseThrow(
+            () ->
+                RefusedException.notFound(
+                    "accountId", "there is no such account; 'sealift account list' shows all"));
   }
 }

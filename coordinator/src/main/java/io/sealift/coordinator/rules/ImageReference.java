@@ -1,5 +1,6 @@
 package io.sealift.coordinator.rules;
 
+import io.sealift.coordinator.refusal.Reason;
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
@@ -102,7 +103,10 @@ public record ImageReference(
   /** Returns the named version, or the latest. */
   public Version version() {
     if (number.isEmpty()) {
-      return family.latest().or(() -> unfinished(any -> true)).orElseThrow(() -> unreleased(""));
+      return family
+          .latest()
+          .or(() -> unfinished(any -> true))
+          .orElseThrow(() -> unreleased(Reason.NOT_FOUND, ""));
     }
     return number
         .filter(given -> given > 0)
@@ -132,7 +136,7 @@ public record ImageReference(
               () ->
                   unfinished(version -> family.in(version.id(), region).isPresent())
                       .flatMap(version -> family.in(version.id(), region)))
-          .orElseThrow(() -> unreleased(" in region " + region));
+          .orElseThrow(() -> unreleased(Reason.NOT_IN_REGION, " in region " + region));
     }
     return exactlyIn(region);
   }
@@ -144,7 +148,8 @@ public record ImageReference(
         .in(version, region)
         .orElseThrow(
             () ->
-                RefusedException.notFound(
+                new RefusedException(
+                    Reason.NOT_IN_REGION,
                     FIELD,
                     "region %s does not have %s; it is in: %s"
                         .formatted(
@@ -224,8 +229,9 @@ public record ImageReference(
         .findFirst();
   }
 
-  private RefusedException unreleased(String where) {
-    return RefusedException.notFound(
+  private RefusedException unreleased(Reason reason, String where) {
+    return new RefusedException(
+        reason,
         FIELD,
         "%s has no released version%s; its versions are: %s".formatted(name(), where, numbers()));
   }

@@ -5,6 +5,7 @@ import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Family;
 import io.sealift.coordinator.state.FamilyVersions;
+import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.ReplicationRule;
@@ -12,6 +13,7 @@ import io.sealift.coordinator.state.ReplicationRule.Target;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
+import io.sealift.protocol.Transfer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,7 +24,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** Checks a request that sets or changes a replication rule. Checking changes nothing. */
-public record ReplicationRules(ClusterState state, AccountId account) {
+public record ReplicationRules(ClusterState state, CatalogPolicy policy, AccountId account) {
 
   private static final int MAX_KEEP = 10_000;
   private static final Duration MAX_GRACE = Duration.ofDays(366);
@@ -77,15 +79,37 @@ public record ReplicationRules(ClusterState state, AccountId account) {
     }
     targets.forEach(target -> requireHub(reference.family(), target.region(), isCovered));
     targets.sort(Comparator.comparing(Target::region));
-    return family.with(
-        Optional.of(
-            new ReplicationRule(
-                all,
-                targets,
-                optional,
-                keep(request, old),
-                grace(request, old),
-                request.manual().orElse(old.manual()))));
+    ReplicationRule rule =
+        new ReplicationRule(
+            all,
+            targets,
+            optional,
+            keep(request, old),
+            grace(request, old),
+            request.manual().orElse(old.manual()),
+            request
+                .transfer()
+                .map(FieldRules::transfer)
+                .or(old::transfer)
+                .filter(mode -> mode != Transfer.AUTO));
+    requireTransfer(reference.family(), rule);
+    return family.with(Optional.of(rule));
+  }
+
+  /** Refuses a mode that the settings forbid on a link that the rule may use. */
+  private void requireTransfer(FamilyVersions family, ReplicationRule rule) {
+    List<RegionId> sources =
+        family
+            .newestFirst()
+            .limit(1)
+            .flatMap(version -> family.images(version.id()))
+            .map(Image::region)
+            .toList();
+    for (RegionId to : rule.regions(state.regions())) {
+      sources.stream()
+          .filter(from -> !from.equals(to) && Hubs.isDirect(state, from, to))
+          .forEach(from -> policy.transfer(account, from, to, rule.transfer()));
+    }
   }
 
   /** A hub gets each version by the rule, or because the versions are imported there. */

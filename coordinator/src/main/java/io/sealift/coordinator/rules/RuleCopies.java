@@ -19,6 +19,7 @@ import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.CopyRequest;
 import io.sealift.protocol.CopyTargetRequest;
+import io.sealift.protocol.Transfer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -207,7 +208,7 @@ public record RuleCopies(
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            Optional.empty());
+            rule.transfer().map(Transfer::word));
     try {
       return new Start(
           new CopyRules(state(), policy, 1, family.id().account())

@@ -21,6 +21,7 @@ import java.util.Optional;
  * @param maxBytesPerSecond limit for each target
  * @param trace the trace of the request that created the job; empty if the engine has started it by
  *     itself
+ * @param imageVersion the version at the start, which names the job after its images are deleted
  */
 @JsonTypeName("job")
 public record CopyJob(
@@ -37,7 +38,8 @@ public record CopyJob(
     Optional<Long> maxBytesPerSecond,
     Instant createdAt,
     Optional<Instant> finishedAt,
-    Optional<TraceParent> trace)
+    Optional<TraceParent> trace,
+    Optional<VersionId> imageVersion)
     implements Entity {
   public static final String KIND = "job/";
 
@@ -79,7 +81,8 @@ public record CopyJob(
         maxBytesPerSecond,
         createdAt,
         finishedAt,
-        trace);
+        trace,
+        imageVersion);
   }
 
   private CopyJob with(State changed, Optional<Instant> ended, int rank, Optional<Long> rate) {
@@ -97,7 +100,8 @@ public record CopyJob(
         rate,
         createdAt,
         ended,
-        trace);
+        trace,
+        imageVersion);
   }
 
   /** What the job creates: a copy of an image, an imported image, or a copy of a snapshot. */

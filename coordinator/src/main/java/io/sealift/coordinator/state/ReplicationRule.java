@@ -3,6 +3,7 @@ package io.sealift.coordinator.state;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
+import io.sealift.protocol.Transfer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +18,7 @@ import java.util.Set;
  * @param keep how many released versions stay, 1 or more. Without it, nothing is deleted
  * @param graceSeconds the time from the expiry of a version to its deletion
  * @param manual whether a complete version waits until a user releases it
+ * @param transfer how its copies send blocks; empty if the cluster's settings decide
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record ReplicationRule(
@@ -25,12 +27,19 @@ public record ReplicationRule(
     List<RegionId> optional,
     Optional<Integer> keep,
     long graceSeconds,
-    boolean manual) {
+    boolean manual,
+    Optional<Transfer> transfer) {
 
   /** The values of a new rule that its request leaves out. */
   public static final ReplicationRule DEFAULTS =
       new ReplicationRule(
-          false, List.of(), List.of(), Optional.empty(), Duration.ofDays(1).toSeconds(), false);
+          false,
+          List.of(),
+          List.of(),
+          Optional.empty(),
+          Duration.ofDays(1).toSeconds(),
+          false,
+          Optional.empty());
 
   public ReplicationRule {
     targets = List.copyOf(targets);
@@ -72,6 +81,7 @@ public record ReplicationRule(
         optional.stream().filter(each -> !each.equals(region)).toList(),
         keep,
         graceSeconds,
-        manual);
+        manual,
+        transfer);
   }
 }

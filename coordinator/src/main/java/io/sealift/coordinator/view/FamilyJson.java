@@ -30,6 +30,8 @@ public record FamilyJson(
    * @param keep how many released versions stay; absent if nothing is deleted
    * @param graceSeconds the time from the expiry of a version to its deletion
    * @param manual whether a complete version waits for its release
+   * @param transfer {@code plain}, {@code compact} or {@code full}; absent if the cluster's
+   *     settings decide
    * @param held whether releases and retention wait for the confirmation of a restore
    */
   @JsonInclude(JsonInclude.Include.NON_ABSENT)
@@ -39,6 +41,7 @@ public record FamilyJson(
       Optional<Integer> keep,
       long graceSeconds,
       boolean manual,
+      Optional<String> transfer,
       boolean held) {}
 
   /**

@@ -23,6 +23,7 @@ import io.sealift.copy.AccountId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.CommittedSnapshot;
+import io.sealift.protocol.Transfer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -143,6 +144,7 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
         rule.keep(),
         rule.graceSeconds(),
         rule.manual(),
+        rule.transfer().map(Transfer::word),
         HeldFamily.isHeld(state, family.id()));
   }
 

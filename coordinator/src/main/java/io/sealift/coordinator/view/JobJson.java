@@ -13,7 +13,7 @@ import java.util.Optional;
 /**
  * A job as users see it. The targets are in the order of the request.
  *
- * @param name the image's name; absent when the image was deleted, and for copies of snapshots
+ * @param name the image's name; absent for images without one, and for copies of snapshots
  * @param priority 0 to 9; higher runs first
  * @param archived true if the job ended long ago, so that it cannot be retried
  */

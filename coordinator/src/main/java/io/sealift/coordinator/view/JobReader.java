@@ -104,7 +104,8 @@ public final class JobReader {
         .filter(image -> image.account().equals(job.account()))
         .filter(image -> !image.attributes().name().isEmpty())
         .map(Image::version)
-        .findFirst();
+        .findFirst()
+        .or(job::imageVersion);
   }
 
   private TargetJson json(ClusterState state, TargetCopy target, Instant now) {

@@ -153,6 +153,7 @@ final class FamilyRoutesTest extends WithApi {
         "families/replicate|{'name':'web','targets':[{'region':'moon'}]}|404|moon",
         "families/replicate|{'name':'web','targets':[{'region':'west','keyId':'none'}]}|404|keyId:"
             + " ",
+        "families/replicate|{'name':'web','allRegions':true,'transfer':'x'}|400|transfer: ",
         "families/stop|{'name':''}|404|imageId: ",
         "versions/rollback|{'image':'db'}|409|earlier",
         "versions/withdraw|{'image':'web'}|400|name the version",
@@ -386,5 +387,12 @@ final class FamilyRoutesTest extends WithApi {
     ok(post("jobs/" + job + "/pause", "{}"));
 
     assertThat(web().at("/versions/0/regions/1/paused").asBoolean()).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"none, NO_SUCH_IMAGE", "web:3, NOT_IN_REGION", "db, NOT_IN_REGION", "web:9, ''"})
+  void programsCanTellWhatIsMissing(String image, String reason) throws Exception {
+    assertThat(api.get("/v1/lookup?region=west&image=" + image).json().path("reason").asText())
+        .isEqualTo(reason);
   }
 }

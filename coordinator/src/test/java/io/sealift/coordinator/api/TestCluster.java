@@ -153,6 +153,7 @@ final class TestCluster {
             Optional.empty(),
             NOW,
             Optional.empty(),
+            Optional.empty(),
             Optional.empty()));
     target(id, owner, kind, target);
   }

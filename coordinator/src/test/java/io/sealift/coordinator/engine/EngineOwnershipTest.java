@@ -223,6 +223,7 @@ class EngineOwnershipTest {
         Optional.empty(),
         Instant.EPOCH,
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -268,6 +268,7 @@ final class TestEntities {
         Optional.of(1L << 20),
         AT,
         Optional.of(AT),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -287,7 +288,8 @@ final class TestEntities {
         plain.maxBytesPerSecond(),
         plain.createdAt(),
         Optional.empty(),
-        Optional.of(TRACE));
+        Optional.of(TRACE),
+        Optional.empty());
   }
 
   private static CopyJob importJob() {
@@ -304,6 +306,7 @@ final class TestEntities {
         5,
         Optional.empty(),
         AT,
+        Optional.empty(),
         Optional.empty(),
         Optional.empty());
   }

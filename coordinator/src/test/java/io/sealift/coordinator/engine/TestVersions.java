@@ -14,6 +14,7 @@ import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyReference;
+import io.sealift.protocol.Transfer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,7 +36,8 @@ final class TestVersions {
             List.of(TestEntities.SOUTH),
             Optional.of(3),
             86_400,
-            true);
+            true,
+            Optional.of(Transfer.COMPACT));
     FamilyShare share =
         new FamilyShare("a1", WEB, Optional.of(7), new AccountId("bold"), TestEntities.AT);
     return Map.of(

@@ -181,7 +181,8 @@ class DecisionCostTest {
               job.maxBytesPerSecond(),
               job.createdAt(),
               job.finishedAt(),
-              job.trace());
+              job.trace(),
+              Optional.empty());
       cluster.state.apply(other.key(), other);
       TargetCopy waits =
           new TargetCopy(

@@ -53,7 +53,8 @@ class FamilySharesTest {
             Optional.of(keep),
             empty(),
             Optional.of(0L),
-            empty()));
+            empty(),
+            Optional.empty()));
   }
 
   private List<Integer> seenIn(RegionId region) {

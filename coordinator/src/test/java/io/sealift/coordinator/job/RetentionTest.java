@@ -9,16 +9,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.FamilyCommand.VersionAction;
+import io.sealift.coordinator.progress.LiveAgents;
+import io.sealift.coordinator.progress.ProgressAggregator;
+import io.sealift.coordinator.rules.ImageReference;
 import io.sealift.coordinator.rules.KeptVersions;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.view.JobJson;
+import io.sealift.coordinator.view.JobReader;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.TaskMessage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -173,5 +179,24 @@ class RetentionTest {
 
     assertThat(web.stores.manifests).hasSize(4);
     assertThat(web.events()).endsWith("deleted 1");
+  }
+
+  @Test
+  void jobsStillNameADeletedVersion() {
+    List<Image> images =
+        Stream.of(NORTH, SOUTH)
+            .map(ImageReference.require(cluster.state, TestCluster.ACME, "web:1")::in)
+            .toList();
+    JobReader jobs = new JobReader(new ProgressAggregator(), new LiveAgents(), Duration.ZERO);
+
+    web.set(TestRule.to().keep(2).noGrace());
+
+    for (Image image : images) {
+      JobJson job =
+          jobs.job(cluster.state, image.account(), image.jobId(), cluster.now).orElseThrow();
+      assertThat(cluster.state.image(image.imageId())).isEmpty();
+      assertThat(job.name()).contains("web");
+      assertThat(job.version()).contains(1);
+    }
   }
 }

@@ -18,6 +18,7 @@ final class TestRule {
   private Optional<Integer> keep = empty();
   private Optional<Long> graceSeconds = empty();
   private Optional<Boolean> manual = empty();
+  private Optional<String> transfer = empty();
 
   TestRule(String name) {
     this.name = name;
@@ -61,6 +62,11 @@ final class TestRule {
     return this;
   }
 
+  TestRule transfer(String mode) {
+    transfer = Optional.of(mode);
+    return this;
+  }
+
   Replicate command() {
     return new Replicate(
         name,
@@ -70,6 +76,7 @@ final class TestRule {
         keep,
         empty(),
         graceSeconds,
-        manual);
+        manual,
+        transfer);
   }
 }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.coordinator.rules.ImageReference;
 import io.sealift.coordinator.rules.TransferRule;
 import io.sealift.coordinator.state.Image;
 import io.sealift.copy.AccountId;
@@ -68,5 +69,31 @@ class TransferRuleTest {
 
     assertThat(ofImport(cluster, ACME)).isEqualTo(Transfer.PLAIN);
     assertThat(ofCopy(cluster, ACME)).isEqualTo(Transfer.COMPACT);
+  }
+
+  @Test
+  void aReplicationRuleCannotChooseAModeThatTheSettingForbids() {
+    TestCluster cluster = cluster("plain");
+    Image image = cluster.image(ACME, "t-1", Optional.empty(), 0);
+    TestRule rule = new TestRule(image.imageId().value()).all().transfer("compact");
+
+    assertThat(cluster.refusal(ACME, rule.command())).contains("only plain or full");
+  }
+
+  @Test
+  void copiesTakeTheTransferOfTheRuleUntilItIsAutoAgain() {
+    TestFamily web = new TestFamily();
+    TestCluster cluster = web.cluster;
+    web.imported();
+    web.set(TestRule.to(SOUTH).transfer("compact"));
+    web.set(TestRule.to().keep(5));
+    web.imported();
+    web.set(TestRule.to().transfer("auto"));
+    web.imported();
+
+    assertThat(Stream.of("web:1", "web:2", "web:3"))
+        .map(name -> ImageReference.require(cluster.state, ACME, name).in(SOUTH))
+        .map(image -> cluster.target(image.jobId(), SOUTH).transfer())
+        .containsExactly(Transfer.COMPACT, Transfer.COMPACT, Transfer.AUTO);
   }
 }

@@ -101,7 +101,8 @@ class VersionRestoreTest {
             Optional.of(1),
             empty(),
             Optional.of(3_600L),
-            empty()));
+            empty(),
+            Optional.empty()));
     web.stores.backUp();
     restore();
     web.pass(Duration.ofDays(2));
@@ -184,7 +185,15 @@ class VersionRestoreTest {
     web.imported(ACME, web.request("db", empty(), empty(), empty()));
     web.run(
         new Replicate(
-            "db", Optional.of(true), empty(), empty(), empty(), empty(), empty(), empty()));
+            "db",
+            Optional.of(true),
+            empty(),
+            empty(),
+            empty(),
+            empty(),
+            empty(),
+            empty(),
+            Optional.empty()));
     Image other = web.imported(ACME, web.request("db", empty(), empty(), empty()));
 
     assertThat(Version.of(cluster.state, other.version()).standing())

@@ -6,6 +6,7 @@ import io.sealift.coordinator.progress.OneTarget.Said;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.SealedSegment;
 import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.AttemptId;
 import io.sealift.copy.CopyJobId;
@@ -268,5 +269,24 @@ final class ProgressAggregatorTest extends OneTarget {
     }
     assertThat(progress(other, now)).as("seed " + seed).isEqualTo(once);
     assertThat(once.bytesPerSecond()).isPresent();
+  }
+
+  @Test
+  void aSlowCopyHasASteadyRateBetweenItsBlocksAndNoneWhenItStalls() {
+    dispatch(0);
+    long rate = 64 << 10;
+    for (int second = 0; second <= 120; second++) {
+      Instant now = NOW.plusSeconds(second);
+      if (second % 2 == 0) {
+        say(running(0, "a-1", Math.min(10, second / 8) * 8L * rate, now));
+      }
+      if (second >= 8 && second <= 80) {
+        assertThat(progress(now).bytesPerSecond()).as("second " + second).contains(rate);
+      }
+    }
+
+    assertThat(progress(NOW.plusSeconds(120)).bytesPerSecond()).isEmpty();
+    TargetId id = target(new TargetState.Creating(NOW), CopyMode.VERBATIM).id();
+    assertThat(aggregator.trace(id).rates().bytes().subList(1, 81)).containsOnly(rate);
   }
 }

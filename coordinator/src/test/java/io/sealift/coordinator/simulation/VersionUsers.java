@@ -145,7 +145,8 @@ final class VersionUsers {
             keep,
             keep.isPresent() ? Optional.empty() : maybe(50, true),
             Optional.of(scheduler.pick(List.of(0L, 0L, 15L))),
-            maybe(70, scheduler.chance(25))));
+            maybe(70, scheduler.chance(25)),
+            Optional.empty()));
   }
 
   private Optional<String> key(AccountId account, RegionId region) {
@@ -285,6 +286,7 @@ final class VersionUsers {
               Optional.empty(),
               Optional.empty(),
               Optional.of(rule.graceSeconds() == 1 ? 2L : 1L),
+              Optional.empty(),
               Optional.empty()));
     }
   }

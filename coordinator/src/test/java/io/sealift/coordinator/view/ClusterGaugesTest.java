@@ -188,6 +188,7 @@ class ClusterGaugesTest {
             Optional.of(4096L),
             NOW,
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     TargetCopy target = target("j-3", CopyMode.VERBATIM, new TargetState.Creating(NOW));
     view.apply(job.key(), job);

@@ -77,7 +77,8 @@ class PageCostTest {
             empty(),
             at,
             runs ? empty() : Optional.of(at),
-            empty()));
+            empty(),
+            Optional.empty()));
     put(
         new Snapshot(
             disk,

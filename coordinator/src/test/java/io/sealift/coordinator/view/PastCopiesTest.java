@@ -176,6 +176,7 @@ class PastCopiesTest {
             Optional.empty(),
             target.createdAt(),
             Optional.of(target.state().since()),
+            Optional.empty(),
             Optional.empty());
     state.apply(job.key(), job);
     state.apply(target.key(), target);

@@ -86,6 +86,7 @@ final class QueuePlacesTest {
             Optional.empty(),
             NOW,
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     // Replay may show a target before its job.
     if (number % 2 == 0) {

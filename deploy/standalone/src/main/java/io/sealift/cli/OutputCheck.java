@@ -2,6 +2,7 @@ package io.sealift.cli;
 
 import io.sealift.cli.command.CommandFailures;
 import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.ProgramName;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -14,8 +15,9 @@ import picocli.CommandLine;
 final class OutputCheck implements CommandLine.IExecutionStrategy {
   @Override
   public int execute(CommandLine.ParseResult parsed) {
-    int exitCode = new CommandLine.RunLast().execute(parsed);
     CommandLine root = parsed.commandSpec().commandLine();
+    root.setErr(new ProgramName(root.getCommandName()).in(root.getErr()));
+    int exitCode = new CommandLine.RunLast().execute(parsed);
     boolean lost = root.getOut().checkError() || System.out.checkError();
     if (!lost || exitCode != ExitCode.DONE.value()) {
       return exitCode;

@@ -160,4 +160,29 @@ class HelpTest {
   private static CommandLine all() {
     return new CommandTree(Map.of(), InputStream.nullInputStream()).build();
   }
+
+  @Test
+  void hintsOnBothStreamsCallTheProgramAsItsUserDoes() {
+    Map<String, String> clone =
+        Map.of("SEALIFT_COMMAND", "./sealift", "XDG_CONFIG_HOME", directory.toString());
+
+    assertThat(CliRun.of(clone, "context", "list").out()).contains("'./sealift login URL'");
+    assertThat(CliRun.of(clone, "context", "use", "x").err())
+        .startsWith("sealift: ")
+        .contains("'./sealift login URL'");
+  }
+
+  @Test
+  void aSynopsisNamesOnlyArgumentsAndRequiredOptions() {
+    assertThat(CliRun.of(Map.of(), "help", "image", "replicate").out())
+        .startsWith("Usage: sealift image replicate NAME [OPTIONS]\n");
+    requireShortSynopsis(all());
+  }
+
+  private static void requireShortSynopsis(CommandLine command) {
+    assertThat("Usage: " + command.getHelp().synopsis(0).strip())
+        .endsWith(" [OPTIONS]")
+        .hasSizeLessThanOrEqualTo(COLUMNS);
+    command.getSubcommands().values().forEach(HelpTest::requireShortSynopsis);
+  }
 }

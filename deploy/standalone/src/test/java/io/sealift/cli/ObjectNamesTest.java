@@ -41,7 +41,7 @@ class ObjectNamesTest {
         "GET /v1/lookup",
         new FakeCoordinator.Reply(
             404,
-            "{\"code\":\"NOT_FOUND\",\"message\":\"imageId: there is no image %s\"}"
+            "{\"code\":\"NOT_FOUND\",\"reason\":\"NO_SUCH_IMAGE\",\"message\":\"imageId: there is no image %s\"}"
                 .formatted(name)));
   }
 

@@ -193,4 +193,12 @@ class VersionCommandsTest {
     assertThat(run("image copy m-1 --to all --dry-run").exitCode()).isZero();
     assertThat(lastBody()).contains("'targets':[{'region':'b'},{'region':'c'}]");
   }
+
+  @Test
+  void aRuleTakesAndShowsItsTransfer() {
+    reply("POST /v1/families/replicate", "{'family':{'rule':{'transfer':'compact'}}}");
+
+    assertThat(run("image replicate web --transfer compact").out()).contains("; compact transfer");
+    assertThat(lastBody()).contains("'transfer':'compact'");
+  }
 }

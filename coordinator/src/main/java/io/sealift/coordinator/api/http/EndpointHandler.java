@@ -9,6 +9,7 @@ import io.sealift.coordinator.api.http.RequestPipeline.ErrorResponse;
 import io.sealift.coordinator.api.http.RestAuthenticator.Access;
 import io.sealift.coordinator.api.http.RestAuthenticator.Caller;
 import io.sealift.coordinator.audit.RequestAudit;
+import io.sealift.coordinator.refusal.Reason;
 import io.sealift.coordinator.refusal.Refusal;
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.copy.IdSource;
@@ -47,12 +48,17 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
   /**
    * The JSON body of an error.
    *
+   * @param reason narrows some codes: NO_SUCH_IMAGE, NOT_IN_REGION or COPY_RUNNING
+   * @param jobId the job that makes the copy, with COPY_RUNNING
    * @param field the field that causes the error, if it is one field
    * @param message one line: the field and the reason
    * @param requestId also in the coordinator's log and in the header {@code sealift-request-id}
    */
+  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   private record ErrorJson(
       Refusal.Code code,
+      Optional<String> reason,
+      Optional<String> jobId,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) String field,
       String message,
       String requestId) {}
@@ -197,7 +203,15 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
     int status = status(refusal.code());
     return new Response.Json(
         status,
-        new ErrorJson(refusal.code(), refusal.field(), refusal.message(), exchange.requestId()),
+        new ErrorJson(
+            refusal.code(),
+            Optional.of(refusal.reason()).filter(Reason::isPublished).map(Reason::name),
+            refusal.reason() == Reason.COPY_RUNNING
+                ? refusal.details().stream().findFirst()
+                : Optional.empty(),
+            refusal.field(),
+            refusal.message(),
+            exchange.requestId()),
         status == 401 ? Map.of("www-authenticate", "ACS3-HMAC-SHA256, Bearer") : Map.of());
   }
 

@@ -81,6 +81,8 @@ public record FamiliesResource(
    * @param graceSeconds 0 to 31622400 seconds from the expiry of a version to its deletion; at
    *     first one day
    * @param manual true if a complete version waits for its release
+   * @param transfer {@code auto}, {@code plain}, {@code compact} or {@code full}; how its copies
+   *     send blocks. With auto, as at first, the cluster's settings decide
    * @param dryRun true to change nothing
    */
   private record RuleChange(
@@ -92,6 +94,7 @@ public record FamiliesResource(
       Optional<Boolean> keepAll,
       Optional<Long> graceSeconds,
       Optional<Boolean> manual,
+      Optional<String> transfer,
       Optional<Boolean> dryRun) {}
 
   private record PlannedCopy(int version, RegionId region) {}
@@ -168,7 +171,8 @@ public record FamiliesResource(
             body.keep(),
             body.keepAll(),
             body.graceSeconds(),
-            body.manual());
+            body.manual(),
+            body.transfer());
     audit(view, call, request.name(), FamiliesResource::newest);
     if (body.dryRun().orElse(false)) {
       ReplicationPlan planned =
@@ -176,7 +180,7 @@ public record FamiliesResource(
               state ->
                   plan(
                       state,
-                      new ReplicationRules(state, call.account()).check(request),
+                      new ReplicationRules(state, families.policy(), call.account()).check(request),
                       List.of()));
       return CompletableFuture.completedFuture(Response.ok(planned));
     }

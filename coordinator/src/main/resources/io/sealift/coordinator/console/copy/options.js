@@ -9,6 +9,12 @@ import { FULL } from './request.js';
 
 const TRANSFERS = ['', 'compact', 'plain', FULL];
 
+/** How blocks are sent. With an empty `wish.transfer`, the cluster's settings decide. */
+export const TransferField = ({ id, wish, onWish }) => html`<${Field} id=${id} label=${t('copy.transfer')} hint=${t('copy.transfer.hint')}>
+  <select id=${id} value=${wish.transfer} aria-describedby=${id + '-hint'} onChange=${(e) => onWish({ transfer: e.target.value })}>
+    ${TRANSFERS.map((each) => html`<option key=${each} value=${each}>${t('transfer.' + (each || 'auto'))}</option>`)}
+  </select><//>`;
+
 export function Options({ sources, wish, groups, onWish }) {
   const isSnapshot = !sources[0].imageId;
   // A browser cannot show the problem of a field that is folded away.
@@ -29,10 +35,7 @@ export function Options({ sources, wish, groups, onWish }) {
       </select><//>`}
     ${isSnapshot && html`<${Field} id="copy-days" label=${t('snapshots.days')} hint=${t('snapshots.days.hint')}>
       <input id="copy-days" type="number" min="1" max="65536" value=${wish.days} aria-describedby="copy-days-hint" onInput=${(e) => onWish({ days: e.target.value })} /><//>`}
-    <${Field} id="copy-transfer" label=${t('copy.transfer')} hint=${t('copy.transfer.hint')}>
-      <select id="copy-transfer" value=${wish.transfer} aria-describedby="copy-transfer-hint" onChange=${(e) => onWish({ transfer: e.target.value })}>
-        ${TRANSFERS.map((each) => html`<option key=${each} value=${each}>${t('transfer.' + (each || 'auto'))}</option>`)}
-      </select><//>
+    <${TransferField} id="copy-transfer" wish=${wish} onWish=${onWish} />
     ${sources.length === 1 && wish.transfer !== FULL && wish.regions.filter((region) => region !== sources[0].region).map((region) => html`<${OlderVersion}
       key=${region} region=${region} kind=${isSnapshot ? 'snapshot' : 'image'} chosen=${wish.base[region] || ''} onChoose=${(id) => onWish({ base: { ...wish.base, [region]: id } })} />`)}
     <${TagFields} label=${t('copy.tags')} hint=${t('copy.tags.hint')} rows=${wish.tags} onRows=${(tags) => onWish({ tags })} />

@@ -7,7 +7,7 @@ import { Alert, Empty, failureText, Heading, Id, Loading, When } from '../parts/
 import { Choice, RegionChoice } from '../parts/filters.js';
 import { usePolled } from '../parts/polled.js';
 import { Pages, Table } from '../parts/table.js';
-import { Doing, reasonText, titleOf, totalOf, transferText } from './summary.js';
+import { Doing, reasonText, titleOf, titleParts, totalOf, transferText } from './summary.js';
 
 const SIZE = 50;
 const EVERYBODY = '*';
@@ -15,7 +15,11 @@ const EVERYBODY = '*';
 const AUDITED_PAUSE = 15000;
 const STATES = ['RUNNING', 'SUCCEEDED', 'PARTIALLY_SUCCEEDED', 'FAILED', 'CANCELLED', 'ARCHIVED'];
 
-export const JobName = ({ job }) => html`<a class="name cut" title=${titleOf(job)} href=${address('jobs', job.jobId)}>${titleOf(job)}</a>`;
+export function JobName({ job }) {
+  const title = titleOf(job);
+  const parts = titleParts(job).map((part) => html`<span class="cut" title=${title}>${part}</span>`);
+  return html`<a class="name cut-first" aria-label=${title} href=${address('jobs', job.jobId)}>${parts}</a>`;
+}
 
 /** The reason of the first target that failed. */
 export function failureOf(job) {

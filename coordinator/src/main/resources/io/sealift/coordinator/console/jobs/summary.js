@@ -4,13 +4,14 @@ import { bytes, duration, rate, sentText } from '../format.js';
 import { knows, t } from '../i18n.js';
 import { Progress, State } from '../parts/basics.js';
 
-/** "web:7 → 5 regions". A copy of a snapshot has no name. */
-export function titleOf(job) {
+/** "web" and ":7 → 5 regions". A copy of a snapshot has no name. */
+export function titleParts(job) {
   const to = job.targets.length === 1 ? job.targets[0].region : t('regions.count', { n: job.targets.length });
-  const image = job.name && job.version ? `${job.name}:${job.version}` : job.name;
-  const name = image && job.kind === 'REPAIR' ? `${t('kind.REPAIR')}: ${image}` : image;
-  return `${name || t('kind.' + job.kind)} → ${to}`;
+  const name = job.name && job.kind === 'REPAIR' ? `${t('kind.REPAIR')}: ${job.name}` : job.name;
+  return [name || t('kind.' + job.kind), `${name && job.version ? ':' + job.version : ''} → ${to}`];
 }
+
+export const titleOf = (job) => titleParts(job).join('');
 
 const GIVEN_UP = ['CREATE_FAILED', 'CANCELLED'];
 

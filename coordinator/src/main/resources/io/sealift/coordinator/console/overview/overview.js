@@ -58,15 +58,15 @@ export function Overview({ mayChange, session }) {
 }
 
 function Content({ running, failures, ruled, images, regions, mayChange, accountId, isAdministrator }) {
-  const limited = regions.filter((region) => region.storeTotalBytes > 0 && !isUnlimited(region));
-  const sum = (field, of = regions) => of.reduce((total, region) => total + region[field], 0);
+  const [fullest] = regions.filter((region) => region.storeTotalBytes > 0 && !isUnlimited(region)).sort((one, other) => one.storeFreeBytes - other.storeFreeBytes);
+  const sum = (field) => regions.reduce((total, region) => total + region[field], 0);
   return html`${images === 0 && html`<div class="section"><${Empty} title=${t('images.none')}>
       <p>${t(mayChange ? 'images.none.next' : 'none.viewer')}</p>${mayChange && html`<${ImportCommand} />`}<//></div>`}
     ${images > 0 && html`<dl class="numbers">
       <div><dt>${t('state.RUNNING')}</dt><dd>${running.total}</dd></div>
       <div><dt>${t('regions.rate')}</dt><dd>${rate(sum('bytesPerSecond'))}</dd></div>
       <div><dt>${t('nav.images')}</dt><dd>${images}</dd></div>
-      <div><dt>${t('overview.free')}</dt><dd>${limited.length === 0 && regions.some(isUnlimited) ? t('links.unlimited') : bytes(sum('storeFreeBytes', limited))}</dd></div></dl>`}
+      <div><dt>${t('overview.free')}${fullest && ` (${fullest.region})`}</dt><dd>${!fullest && regions.some(isUnlimited) ? t('links.unlimited') : bytes(fullest?.storeFreeBytes ?? 0)}</dd></div></dl>`}
     <${Attention} running=${running.jobs} accountId=${accountId} failures=${failures} ruled=${ruled} regions=${regions} unsaved=${isAdministrator && images > 0 ? regions.filter(hasUnsavedKeys) : []} />
     ${running.jobs.length > 0 && html`<section class="section running"><h2>${t('overview.running')}</h2>
       <${Table} caption=${t('overview.running')} columns=${RUNNING()} rows=${running.jobs.slice(0, MOST)} rowKey=${(job) => job.jobId} />

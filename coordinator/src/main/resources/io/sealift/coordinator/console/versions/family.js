@@ -86,7 +86,7 @@ function Rule({ family, act }) {
     ${rule ? html`<${RuleFacts} ...${rule} />` : html`<p class="soft">${t('rule.none')}</p>`}</section>`;
 }
 
-function RuleFacts({ allRegions, regions, keep, graceSeconds, manual }) {
+function RuleFacts({ allRegions, regions, keep, graceSeconds, manual, transfer }) {
   const notes = ({ keyName, optional }) => [keyName !== 'default' && `${t('key')}: ${keyText(keyName)}`, optional && t('rule.optional')].filter(Boolean).join(', ');
   const named = regions.filter((each) => !allRegions || notes(each));
   return html`<dl class="facts">
@@ -94,6 +94,7 @@ function RuleFacts({ allRegions, regions, keep, graceSeconds, manual }) {
       ${named.map((each) => html`<li key=${each.region}>${each.region} ${notes(each) && html`<span class="soft">(${notes(each)})</span>`}</li>`)}</ul></dd></div>
     <div><dt>${t('rule.keep')}</dt><dd>${keep ?? t('rule.keep.all')}</dd></div>
     ${keep && html`<div><dt>${t('rule.others')}</dt><dd>${graceSeconds > 0 ? t('rule.others.after', { time: duration(graceSeconds) }) : t('rule.others.now')}</dd></div>`}
+    ${transfer && html`<div><dt>${t('copy.transfer')}</dt><dd>${t('transfer.' + transfer)}</dd></div>`}
     <div><dt>${t('rule.release')}</dt><dd>${t(manual ? 'rule.manual' : 'rule.automatic')}</dd></div></dl>`;
 }
 

@@ -1,6 +1,7 @@
 // Sets or changes the replication rule of a name. A dry run shows what the rule would copy and delete.
 import { html, useEffect, useState } from '../html.js';
 import { api } from '../api.js';
+import { TransferField } from '../copy/options.js';
 import { ago } from '../format.js';
 import { t } from '../i18n.js';
 import { KeyOptions, ownKeys, SERVICE_KEY } from '../keys/names.js';
@@ -26,6 +27,7 @@ function wishOf({ rule, versions }, keys) {
     // Four decimals keep the exact second.
     hours: Number(((rule?.graceSeconds ?? 24 * HOUR) / HOUR).toFixed(4)),
     manual: Boolean(rule?.manual),
+    transfer: rule?.transfer ?? '',
   };
 }
 
@@ -51,6 +53,7 @@ function requestFor(family, wish, regions, keys) {
     optional: chosen.filter((region) => wish.optional.includes(region)),
     ...(wish.keep === '' ? { keepAll: true } : { keep: Number(wish.keep), graceSeconds: Math.round(wish.hours * HOUR) }),
     manual: wish.manual,
+    ...((wish.transfer || family.rule?.transfer) && { transfer: wish.transfer || 'auto' }),
   };
 }
 
@@ -106,7 +109,8 @@ function RuleForm({ title, family, regions, keys, onClose, onDone }) {
         <input id="rule-grace" type="number" min="0" step="any" required disabled=${wish.keep === ''} value=${wish.hours} aria-describedby="rule-grace-hint" onInput=${(e) => change({ hours: e.target.value })} /><//>
       <${Field} id="rule-manual" label=${t('rule.release')} hint=${t('rule.release.hint')}>
         <select id="rule-manual" value=${wish.manual ? 'manual' : 'automatic'} aria-describedby="rule-manual-hint" onChange=${(e) => change({ manual: e.target.value === 'manual' })}>
-          <option value="automatic">${t('rule.automatic')}</option><option value="manual">${t('rule.manual')}</option></select><//></div><//>`;
+          <option value="automatic">${t('rule.automatic')}</option><option value="manual">${t('rule.manual')}</option></select><//>
+      <${TransferField} id="rule-transfer" wish=${wish} onWish=${change} /></div><//>`;
 }
 
 const toggled = (all, one) => (all.includes(one) ? all.filter((each) => each !== one) : [...all, one]);

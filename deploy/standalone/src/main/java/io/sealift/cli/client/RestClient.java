@@ -270,18 +270,21 @@ public final class RestClient {
     try {
       JsonNode error = StrictJson.mapper().readTree(answer);
       if (error.isObject() && error.hasNonNull("code")) {
-        throw new RestFailure(
-            status, error.get("code").asText(), error.path("message").asText("no reason given"));
+        throw new RestFailure(status, error);
       }
     } catch (com.fasterxml.jackson.core.JsonProcessingException e) {
       // Not one of our answers: the status alone has to do.
     }
     throw new RestFailure(
         status,
-        "Http" + status,
-        status == PROXY_UNAUTHORIZED
-            ? Proxies.REFUSED
-            : "the server answered with status " + status);
+        StrictJson.mapper()
+            .createObjectNode()
+            .put("code", "Http" + status)
+            .put(
+                "message",
+                status == PROXY_UNAUTHORIZED
+                    ? Proxies.REFUSED
+                    : "the server answered with status " + status));
   }
 
   private static String queryText(List<Map.Entry<String, String>> parameters) {

@@ -1,5 +1,7 @@
 package io.sealift.cli.client;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.coordinator.refusal.Reason;
 import java.io.IOException;
 import java.util.Set;
 
@@ -10,12 +12,22 @@ public final class RestFailure extends IOException {
   private static final Set<Integer> RIGHTS_OR_RATE = Set.of(401, 403, TOO_MANY);
 
   private final int status;
-  private final String code;
+  private final transient JsonNode error;
 
-  RestFailure(int status, String code, String message) {
-    super(message);
+  RestFailure(int status, JsonNode error) {
+    super(error.path("message").asText("no reason given"));
     this.status = status;
-    this.code = code;
+    this.error = error;
+  }
+
+  /** Whether the coordinator has named this reason. It names only the published ones. */
+  public boolean is(Reason reason) {
+    return error.path("reason").asText().equals(reason.name());
+  }
+
+  /** The job that makes the refused copy already. Empty for other reasons. */
+  public String jobId() {
+    return error.path("jobId").asText();
   }
 
   /** The HTTP status. */
@@ -35,12 +47,12 @@ public final class RestFailure extends IOException {
 
   /** The field or header that caused the refusal. Empty if it names none. */
   public String field() {
-    return String.valueOf(getMessage()).replaceFirst("(?s)^(?:([\\w-]+): )?.*", "$1");
+    return error.path("field").asText();
   }
 
   /** The machine-readable reason. */
   public String code() {
-    return code;
+    return error.path("code").asText();
   }
 
   /**
@@ -50,7 +62,7 @@ public final class RestFailure extends IOException {
   public boolean isDecision() {
     return refused()
         && status != TOO_MANY
-        && !Set.of("Http" + status, "SUSPENDED").contains(code)
+        && !Set.of("Http" + status, "SUSPENDED").contains(code())
         && !field().startsWith("x-acs-");
   }
 

@@ -24,8 +24,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
@@ -38,7 +36,6 @@ public abstract class ClientCommand implements Callable<Integer> {
 
   private static final String PROGRESS = "SEALIFT_PROGRESS";
   private static final String TERMINAL = "SEALIFT_TERMINAL";
-  private static final Pattern PROGRAM_IN_HINT = Pattern.compile("(?<=: |'|run )sealift(?= [a-z])");
 
   private final Map<String, String> environment;
   private final Waits waits = new Waits(this::note);
@@ -75,7 +72,7 @@ public abstract class ClientCommand implements Callable<Integer> {
             stop.isRequested()
                 ? new InterruptedException()
                 : limit.isOver() ? waits.timedOut(timeout().orElseThrow()) : e;
-        int exitCode = CommandFailures.report(problem, spec.commandLine(), this::asCalled);
+        int exitCode = CommandFailures.report(problem, spec.commandLine());
         if (!advice.isEmpty()) {
           CommandFailures.print(err(), advice);
         }
@@ -154,7 +151,7 @@ public abstract class ClientCommand implements Callable<Integer> {
     if (!printout.asJson() || line.startsWith("warning: ")) {
       display.note(
           () -> {
-            err().println(ForeignText.printable(asCalled(line)));
+            err().println(ForeignText.printable(line));
             err().flush();
           });
     }
@@ -186,13 +183,6 @@ public abstract class ClientCommand implements Callable<Integer> {
     } catch (IOException e) {
       return false;
     }
-  }
-
-  /** Names the program in hints as a person has called it, so that they can be pasted. */
-  private String asCalled(String line) {
-    return isInteractive()
-        ? PROGRAM_IN_HINT.matcher(line).replaceAll(Matcher.quoteReplacement(spec.root().name()))
-        : line;
   }
 
   /** Whether standard error is a terminal. The launcher checks it, because Java cannot. */

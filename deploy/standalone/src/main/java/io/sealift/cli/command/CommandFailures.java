@@ -16,7 +16,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 import picocli.CommandLine;
 
 /** Turns a failure into one line for people and an exit code. */
@@ -30,16 +29,16 @@ public final class CommandFailures
     if (problem instanceof InterruptedException) {
       Thread.currentThread().interrupt();
     }
-    return report(problem, command, UnaryOperator.identity());
+    return report(problem, command);
   }
 
   /** Prints the failure, and returns the exit code. */
-  static int report(Exception problem, CommandLine command, UnaryOperator<String> wording) {
+  static int report(Exception problem, CommandLine command) {
     String message =
         problem instanceof RestFailure refusal
             ? FieldNames.of(command.getParseResult()).translate(message(refusal))
             : message(problem);
-    message.lines().map(wording).forEach(line -> print(command.getErr(), line));
+    message.lines().forEach(line -> print(command.getErr(), line));
     return exitCode(problem).value();
   }
 

@@ -7,6 +7,7 @@ import io.sealift.cli.client.RestFailure;
 import io.sealift.cli.terminal.Amounts;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
+import io.sealift.coordinator.refusal.Reason;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -164,8 +165,7 @@ public record ObjectFinder(RestClient client) {
       return List.of(found.has("notice") ? image.set("notice", found.get("notice")) : image);
     } catch (RestFailure e) {
       // It may be the beginning of an id. Other refusals name the versions or regions that exist.
-      if (e.status() == NOT_FOUND
-          && String.valueOf(e.getMessage()).endsWith("there is no image " + name)) {
+      if (e.is(Reason.NO_SUCH_IMAGE)) {
         return List.of();
       }
       throw e;

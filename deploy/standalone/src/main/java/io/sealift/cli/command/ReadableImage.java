@@ -7,6 +7,7 @@ import io.sealift.cli.remote.RemoteImages;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.ShellWord;
+import io.sealift.coordinator.refusal.Reason;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -21,13 +22,11 @@ public final class ReadableImage {
     try {
       image = new ObjectFinder(client).find(ObjectFinder.Kind.IMAGE, name, region);
     } catch (RestFailure e) {
-      String reason = e.reason();
-      if (e.code().equals("NOT_FOUND")
-          && region.filter(id -> reason.contains("region " + id)).isPresent()) {
+      if (e.is(Reason.NOT_IN_REGION) && region.isPresent()) {
         throw new CommandFailure(
             ExitCode.NOT_FOUND,
             "%s. You can read a version as soon as its copy is requested: sealift image copy %s --to %s"
-                .formatted(reason, ShellWord.quoted(name), region.get()),
+                .formatted(e.reason(), ShellWord.quoted(name), region.get()),
             e);
       }
       throw e;

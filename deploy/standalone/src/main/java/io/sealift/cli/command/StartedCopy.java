@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.client.RestFailure;
+import io.sealift.coordinator.refusal.Reason;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -22,8 +23,7 @@ import java.util.regex.Pattern;
  */
 public record StartedCopy(ObjectNode accepted, Map<String, Set<String>> jobs) {
 
-  private static final Pattern RUNNING =
-      Pattern.compile("targets\\[([0-9]+)]\\.region: job (j-[a-z0-9]+) is copying .*");
+  private static final Pattern TARGET = Pattern.compile("targets\\[([0-9]+)]\\.region");
 
   /** Sends a request that must stay as it is. */
   static StartedCopy exactly(RestClient client, ObjectNode request)
@@ -46,15 +46,15 @@ public record StartedCopy(ObjectNode accepted, Map<String, Set<String>> jobs) {
     try {
       return exactly(client, request);
     } catch (RestFailure e) {
-      Matcher running = RUNNING.matcher(String.valueOf(e.getMessage()));
-      if (!running.matches()) {
+      Matcher target = TARGET.matcher(e.field());
+      if (!e.is(Reason.COPY_RUNNING) || !target.matches()) {
         throw e;
       }
-      String jobId = running.group(2);
+      String jobId = e.jobId();
       ObjectNode rest = request.deepCopy();
       String region =
           rest.withArrayProperty("targets")
-              .remove(Integer.parseInt(running.group(1)))
+              .remove(Integer.parseInt(target.group(1)))
               .path("region")
               .asText();
       JsonNode job = client.get("/v1/jobs/" + jobId, Map.of());

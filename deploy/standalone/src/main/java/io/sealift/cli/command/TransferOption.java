@@ -6,7 +6,6 @@ import io.sealift.cli.disk.TransferOffer;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.protocol.Transfer;
-import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -27,7 +26,7 @@ public final class TransferOption {
   /** Adds the user's choice, if there is one. */
   public void addTo(ObjectNode request) {
     if (transfer != null) {
-      request.put(FIELD, transfer.name().toLowerCase(Locale.ROOT));
+      request.put(FIELD, transfer.word());
     }
   }
 

@@ -12,6 +12,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.IHelpSectionRenderer;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.Spec;
 
@@ -61,8 +63,7 @@ public final class CommandHelp {
                 UsageMessageSpec.SECTION_KEY_SYNOPSIS,
                 UsageMessageSpec.SECTION_KEY_DESCRIPTION,
                 SHORT_LIST))
-        .commandListHeading("")
-        .customSynopsis(root.getCommandName() + " COMMAND [OPTIONS]");
+        .commandListHeading("");
   }
 
   private static void completeOne(CommandLine line) {
@@ -77,7 +78,25 @@ public final class CommandHelp {
         .exitCodeList(legend)
         .sortOptions(false)
         .footer(footer(spec));
+    if (spec.usageMessage().customSynopsis().length == 0) {
+      spec.usageMessage().customSynopsis(synopsis(spec).replace("%", "%%"));
+    }
     line.getSubcommands().values().stream().distinct().forEach(CommandHelp::completeOne);
+  }
+
+  /** Names only the arguments and the required options. */
+  private static String synopsis(CommandSpec spec) {
+    StringBuilder text = new StringBuilder(spec.qualifiedName());
+    for (PositionalParamSpec argument : spec.positionalParameters()) {
+      String label = argument.paramLabel() + (argument.isMultiValue() ? "..." : "");
+      text.append(' ').append(argument.arity().min() == 0 ? "[" + label + "]" : label);
+    }
+    for (OptionSpec option : spec.options()) {
+      if (option.required()) {
+        text.append(' ').append(option.longestName()).append('=').append(option.paramLabel());
+      }
+    }
+    return text + (spec.subcommands().isEmpty() ? "" : " COMMAND") + " [OPTIONS]";
   }
 
   private static String[] footer(CommandSpec spec) {

@@ -40,7 +40,7 @@ public final class Printout {
   /** Prints a line, except with {@code --json}. */
   public void line(String text) {
     if (!asJson) {
-      print(ForeignText.printable(text));
+      print(ForeignText.printable(new ProgramName(command.root().name()).in(text)));
     }
   }
 

@@ -283,11 +283,13 @@ class CopyConsoleIT {
     user.tick(SOUTH);
     user.choose("rule-key-south", keyId);
     user.choose("rule-manual", "manual");
+    user.choose("rule-transfer", "full");
     assertThat(dialog).containsText("Copies app:1 to south.");
     user.confirm();
     Locator south = user.page().locator("[data-copy=south]");
     assertThat(south).containsText("sent", user.inTime());
     assertThat(south).containsText(keyId);
+    assertThat(user.page().locator("main")).containsText("Full copy");
     client.importImage(NORTH, "app", new TestDisk(2, 1, 2).write(work.resolve("app-2.raw")));
     assertThat(user.row("app:2")).containsText("Ready to release", user.inTime());
     user.button("Release").click();
@@ -362,5 +364,20 @@ class CopyConsoleIT {
     user.tabTo(".said a");
     keyboard.press("Enter");
     assertThat(user.row(SOUTH)).containsText("Available", user.inTime());
+  }
+
+  @Test
+  void onlyTheLongNameOfAJobIsCutAndFreeSpaceIsThatOfOneRegion() throws Exception {
+    String name = "long-".repeat(20) + "name";
+    client.importImage(NORTH, name, new TestDisk(3, 1, 2).write(work.resolve("long.raw")));
+    ConsoleUser user = user().open("").signedIn(cluster.administratorKey()).open("#/jobs");
+    Locator parts = user.page().locator("a.name span[title^=long-]");
+
+    assertThat(parts.last()).hasText(":1 → north");
+    assertThat(parts.evaluateAll("(all) => all.map((it) => it.scrollWidth > it.clientWidth)"))
+        .isEqualTo(List.of(true, false));
+    user.examine("jobs-long");
+    assertThat(user.open("#/overview").page().locator(".numbers")).containsText("free space (");
+    user.examine("overview-long");
   }
 }

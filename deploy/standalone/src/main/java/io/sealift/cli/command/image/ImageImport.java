@@ -35,7 +35,6 @@ import picocli.CommandLine.Parameters;
 /** {@code image import}: creates an image in a region from disk image files. */
 @Command(
     name = "import",
-    customSynopsis = "${COMMAND-FULL-NAME} FILE [OPTIONS]",
     description = {
       "Import a disk image file, a block device or standard input as the next version of its name.",
       "If the newest version has the same content, nothing changes. If the import stops, run the"
@@ -221,7 +220,7 @@ public final class ImageImport extends FollowingCommand {
       accepted =
           start(client, request, state, Optional.of(((NewestVersion.IsNew) verdict).after()));
     } catch (RestFailure e) {
-      if (!String.valueOf(e.getMessage()).startsWith("afterVersion: ")) {
+      if (!e.field().equals("afterVersion")) {
         throw e;
       }
       // Another client was faster, perhaps with the same file.
@@ -257,13 +256,15 @@ public final class ImageImport extends FollowingCommand {
                   client, name, result.path("version").asInt(), display, this::note, waits())
               .await();
     }
-    explainSmallSaving(
-        result.path("version").asInt(),
-        version
-            .path("regions")
-            .valueStream()
-            .filter(copy -> !copy.path("region").equals(result.path("region"))),
-        "a limit (region set REGION --max-rate 12M) or the setting copy.transfer=compact");
+    if (!version.path("rule").has("transfer")) {
+      explainSmallSaving(
+          result.path("version").asInt(),
+          version
+              .path("regions")
+              .valueStream()
+              .filter(copy -> !copy.path("region").equals(result.path("region"))),
+          "'sealift image replicate %s --transfer compact'".formatted(name));
+    }
     result.setAll(version.<ObjectNode>deepCopy().retain("state", "regions"));
   }
 

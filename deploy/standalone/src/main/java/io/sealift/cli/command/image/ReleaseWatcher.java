@@ -1,6 +1,7 @@
 package io.sealift.cli.command.image;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.client.JobWatcher;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.command.version.Families;
@@ -36,7 +37,8 @@ record ReleaseWatcher(
   private static final int VERSIONS = 100;
 
   /**
-   * Returns the version when it is released, or ready under a manual rule.
+   * Returns the version when it is released, or ready under a manual rule. Its field {@code rule}
+   * has the rule.
    *
    * @throws CommandFailure if it will not get there by itself
    */
@@ -56,7 +58,7 @@ record ReleaseWatcher(
         // Otherwise the last line would be above the remaining bars.
         display.close();
         notes.accept(end(family, version));
-        return version;
+        return version.<ObjectNode>deepCopy().set("rule", family.get("rule"));
       }
       if (version.path("state").asText().equals("WAITING")) {
         showTurn(family);

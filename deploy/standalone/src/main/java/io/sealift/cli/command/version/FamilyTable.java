@@ -186,7 +186,7 @@ final class FamilyTable {
                 + (isOptional ? " (optional)" : ""));
       }
     }
-    return "%s goes to %s; %s%s%s"
+    return "%s goes to %s; %s%s%s%s"
         .formatted(
             family.path("name").asText(),
             regions.isEmpty() ? "no region" : String.join(", ", regions),
@@ -197,6 +197,7 @@ final class FamilyTable {
                         Amounts.duration(rule.path("graceSeconds").asLong()))
                 : "keeps all versions",
             rule.path("manual").asBoolean() ? "; manual release" : "",
+            rule.has("transfer") ? "; %s transfer".formatted(rule.get("transfer").asText()) : "",
             rule.path("held").asBoolean()
                 ? "; releases and deletions wait for confirm-restore"
                 : "");

@@ -13,6 +13,7 @@ import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.protocol.StrictJson;
+import io.sealift.protocol.Transfer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -82,6 +83,15 @@ public final class ImageReplicate extends ClientCommand {
       negatable = true,
       description = "A complete version waits for 'image release', so that you can test it.")
   private @Nullable Boolean manual;
+
+  @Option(
+      names = "--transfer",
+      paramLabel = "MODE",
+      description =
+          "How its copies send blocks. compact: finds moved data and compresses, also on fast"
+              + " links; plain or full: see 'image copy'; auto, as at first: the cluster's settings"
+              + " decide.")
+  private @Nullable Transfer transfer;
 
   @Option(
       names = "--dry-run",
@@ -178,6 +188,7 @@ public final class ImageReplicate extends ClientCommand {
     }
     Optional.ofNullable(graceSeconds).ifPresent(seconds -> body.put("graceSeconds", seconds));
     Optional.ofNullable(manual).ifPresent(value -> body.put("manual", value));
+    Optional.ofNullable(transfer).ifPresent(mode -> body.put("transfer", mode.word()));
     return body;
   }
 
