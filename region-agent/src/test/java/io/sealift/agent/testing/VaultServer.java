@@ -61,6 +61,11 @@ public final class VaultServer implements AutoCloseable {
     }
   }
 
+  /** Returns the variables with which Vault's command line acts as the administrator. */
+  public Map<String, String> environment() {
+    return Map.of("VAULT_ADDR", url.toString(), "VAULT_TOKEN", ROOT_TOKEN);
+  }
+
   private String unsealKey() throws IOException {
     Matcher key =
         Pattern.compile("Unseal Key: ([A-Za-z0-9+/]+=)")

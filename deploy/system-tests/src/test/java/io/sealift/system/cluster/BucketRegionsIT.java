@@ -10,7 +10,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.testing.InstalledProgram;
 import io.sealift.agent.testing.S3Server;
+import io.sealift.file.Directories;
+import io.sealift.system.installation.PageCommands;
 import io.sealift.system.process.Terminal;
+import io.sealift.system.process.Workplace;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
@@ -20,7 +23,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -202,6 +204,7 @@ class BucketRegionsIT {
         .hasMessageContaining("s3://images/west is not region west's store, but an empty one");
     move(directory, "s3:images/west");
     cluster.startAgent(WEST, 1);
+    Directories.delete(cluster.store(WEST).resolve("snapshots"));
     until(() -> client.get("/v1/images/" + first).path("status").asText().equals("AVAILABLE"));
     terminal.assertExportIsSame(first, WEST, disk);
     String second = client.importImage(WEST, "from-bucket", disk);
@@ -214,27 +217,16 @@ class BucketRegionsIT {
     terminal.assertExportIsSame(second, WEST, disk);
   }
 
-  private void move(String from, String to) throws IOException, InterruptedException {
-    ProcessBuilder rclone =
-        new ProcessBuilder("rclone", "move", "--delete-empty-src-dirs", from, to)
-            .redirectErrorStream(true);
-    rclone.environment().keySet().retainAll(Set.of("PATH"));
-    rclone.environment().putAll(seaweed.environment());
-    rclone
-        .environment()
-        .putAll(
-            Map.of(
-                "RCLONE_CONFIG_S3_TYPE",
-                "s3",
-                "RCLONE_S3_PROVIDER",
-                "SeaweedFS",
-                "RCLONE_S3_ENV_AUTH",
-                "true",
-                "RCLONE_S3_ENDPOINT",
-                seaweed.endpoint().toString()));
-    Process process = rclone.start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor()).as(output).isZero();
+  private void move(String from, String to) throws IOException {
+    new Workplace(work, seaweed.environment())
+        .with("AWS_CA_BUNDLE", "")
+        .with("RCLONE_CONFIG_S3_TYPE", "s3")
+        .with("RCLONE_S3_PROVIDER", "SeaweedFS")
+        .with("RCLONE_S3_ENV_AUTH", "true")
+        .with("RCLONE_S3_ENDPOINT", seaweed.endpoint().toString())
+        .run(
+            PageCommands.find(
+                "s3.md", "rclone copy", "/var/lib/sealift/store", from, "s3:images/south", to));
   }
 
   @Test

@@ -12,6 +12,8 @@ import io.sealift.cli.command.RequestSign;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.Topics;
 import io.sealift.protocol.StrictJson;
+import io.sealift.system.installation.PageCommands;
+import io.sealift.system.process.KafkaTools;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -32,7 +34,6 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.RecordTooLargeException;
-import org.apache.kafka.tools.ConsoleProducer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -93,30 +94,14 @@ class KafkaRequestsIT {
   }
 
   /** Pipes the lines into the console producer, a process of its own. */
-  private void produce(String... lines) throws IOException, InterruptedException {
-    Path input = Files.createTempFile(work, "lines", ".txt");
-    Files.writeString(input, String.join("", lines));
-    Process producer =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx128m",
-                "-cp",
-                System.getProperty("java.class.path"),
-                ConsoleProducer.class.getName(),
-                "--bootstrap-server",
-                cluster.kafkaServers(),
-                "--topic",
-                Topics.COPY_REQUESTS,
-                "--reader-property",
-                "parse.headers=true",
-                "--reader-property",
-                "parse.key=true")
-            .redirectInput(input.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(work.resolve("producer.log").toFile())
-            .start();
-    assertThat(producer.waitFor(2, TimeUnit.MINUTES)).isTrue();
-    assertThat(producer.exitValue()).as(Files.readString(work.resolve("producer.log"))).isZero();
+  private void produce(String... lines) throws IOException {
+    Files.writeString(work.resolve("lines"), String.join("", lines));
+    Files.writeString(work.resolve("kafka.properties"), "");
+    String sign = "sealift request sign --with-key request.json";
+    KafkaTools.install(work, Map.of())
+        .run(
+            PageCommands.find(
+                "kafka.md", sign, sign, "cat lines", "HOST:PORT", cluster.kafkaServers()));
   }
 
   private List<JsonNode> events() {

@@ -7,10 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.cli.command.recovery.RebuildCommand;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.Topics;
 import io.sealift.protocol.StrictJson;
+import io.sealift.system.installation.PageCommands;
+import io.sealift.system.process.Terminal;
+import io.sealift.system.process.Workplace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,6 +51,8 @@ class RebuildIT {
       for (String region : ALL) {
         diskKeys.add(client.diskKey(client.images(region).get(0)));
       }
+      user(client, "sealift account create team")
+          .here("image", "import", disk.toString(), "--region", WEST, "--name", "mail");
       // What a copy leaves that does not end.
       Path file =
           Files.createDirectories(cluster.store(NORTH).resolve("snapshots").resolve(LEFTOVER))
@@ -57,6 +61,20 @@ class RebuildIT {
       Files.setLastModifiedTime(file, FileTime.from(Instant.now().minus(Duration.ofHours(1))));
       return key;
     }
+  }
+
+  /** Returns a terminal with the access key that the command prints. */
+  private Terminal user(ClusterClient client, String command) throws IOException {
+    Workplace administrator = new Workplace(work, client.environment());
+    administrator.run(command + " >user.env");
+    return new Terminal(work, administrator.withFile(work.resolve("user.env")).environment());
+  }
+
+  /** The manual's commands, from the step at which the cluster runs again. */
+  private static List<String> steps() throws IOException {
+    return PageCommands.inSentences("operations/run.md", "Rebuilding the catalogue").stream()
+        .dropWhile(command -> !command.startsWith("sealift rebuild"))
+        .toList();
   }
 
   private static void delete(Path directory) throws IOException {
@@ -81,11 +99,8 @@ class RebuildIT {
   }
 
   /** What became of each region, by its name. */
-  private static JsonNode rebuild(ClusterClient client, String... more) throws IOException {
-    List<String> arguments = Stream.concat(Stream.of("--json"), Stream.of(more)).toList();
-    String out =
-        ClusterClient.run(
-            new RebuildCommand(client.environment()), arguments.toArray(String[]::new));
+  private static JsonNode rebuild(Workplace administrator, String command) throws IOException {
+    String out = administrator.run(command + " --json");
     ObjectNode regions = ClusterClient.object();
     StrictJson.mapper()
         .readTree(out)
@@ -131,7 +146,9 @@ class RebuildIT {
       assertThat(ALL).allSatisfy(region -> assertThat(client.images(region)).isEmpty());
       assertThat(files(cluster)).isEqualTo(before);
 
-      JsonNode told = rebuild(client, "--dry-run");
+      Workplace administrator = new Workplace(work, client.environment());
+      List<String> steps = steps();
+      JsonNode told = rebuild(administrator, steps.get(0));
       assertThat(told.path(SOUTH).path("lines").toString())
           .contains(key)
           .contains("of account administrator");
@@ -140,7 +157,7 @@ class RebuildIT {
       assertThat(ALL).allSatisfy(region -> assertThat(client.images(region)).isEmpty());
       assertThat(files(cluster)).isEqualTo(before);
 
-      JsonNode added = rebuild(client);
+      JsonNode added = rebuild(administrator, steps.get(1));
       assertThat(added.path(SOUTH).path("result").asText())
           .isEqualTo("snapshots: 1 added, 0 known, 0 lost, 0 skipped; keys: 1 added");
       assertThat(client.get("/v1/keys/" + key).path("state").asText()).isEqualTo("ENABLED");
@@ -155,9 +172,11 @@ class RebuildIT {
       assertThat(client.rest().get("/v1/lookup", Map.of("image", "web:1")).path("copies"))
           .hasSize(ALL.size());
       assertThat(client.get("/v1/restore").path("confirmed").asBoolean()).isFalse();
-      client.post("/v1/restore/confirm");
+      user(client, steps.get(2).replace("ACCOUNT", "team")).assertExportIsSame("mail", WEST, disk);
+      administrator.run(steps.get(3));
+      assertThat(client.get("/v1/restore").path("confirmed").asBoolean()).isTrue();
 
-      JsonNode again = rebuild(client);
+      JsonNode again = rebuild(administrator, steps.get(1));
       assertThat(again.path(SOUTH).path("result").asText())
           .startsWith("snapshots: 0 added, 1 known, 0 lost");
       assertThat(ALL).allSatisfy(region -> assertThat(client.images(region)).hasSize(1));

@@ -1,16 +1,20 @@
 package io.sealift.system.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.sealift.agent.testing.InstalledProgram;
+import io.sealift.kafka.Principals;
+import io.sealift.kafka.Topics;
 import io.sealift.system.installation.PageCommands;
 import io.sealift.system.process.DiskImages;
 import io.sealift.system.process.SealiftProcess;
 import io.sealift.system.process.Terminal;
 import io.sealift.system.process.Workplace;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,35 +25,36 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Runs the recipes of docs/from-ci.md, and those of docs/start-a-vm.md for URLs. The cluster uses
- * TLS.
- */
+/** Runs the recipes for CI, URLs, Kafka and alerts. The cluster uses TLS and access rules. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RecipesIT {
   private static final Path FROM_CI = Path.of("../../docs/from-ci.md");
   private static final Path START_A_VM = Path.of("../../docs/start-a-vm.md");
+  private static final String ALERTS = "operations/alerts.md";
   private static final Pattern EXPRESSION =
       Pattern.compile("\\$\\{\\{ (?:vars|secrets)\\.(\\w+) }}");
 
   /** Machine code that switches QEMU's PC off. */
   private static final String POWER_OFF = "ba0406b80020efebfe";
 
+  private final SecuredKafka kafka;
   private final TestCluster cluster;
   private final Terminal owner;
   private final Map<String, String> pushKey;
   private final Map<String, String> pullKey;
 
   RecipesIT(@TempDir Path work) throws Exception {
-    cluster =
-        TestCluster.startOn(
-            new SecuredKafka(work.resolve("secured"), "north,south,west"), work.resolve("cluster"));
+    kafka = new SecuredKafka(work.resolve("secured"), "north,south,west");
+    cluster = TestCluster.startOn(kafka, work.resolve("cluster"));
     Workplace administrator = new Workplace(work, cluster.client().environment());
     administrator.run(
         List.of(
@@ -187,6 +192,79 @@ class RecipesIT {
               List.of(
                   "curl -fO --noproxy '*' --cacert site.pem --connect-to ::127.0.0.1: $URL",
                   "qemu-img check web.qcow2"));
+    }
+  }
+
+  @Test
+  void aUserSubmitsAndFollowsACopyWithKafkasTools(@TempDir Path directory) throws Exception {
+    ClusterClient client = cluster.client();
+    Workplace user = kafka.tools(directory, client.environment());
+    Path disk = DiskImages.write(directory.resolve("nightly.raw"), 2, 9);
+    String image = client.importImage("north", "nightly", disk);
+    Files.writeString(
+        directory.resolve("request.json"),
+        PageCommands.find(
+            "kafka.md",
+            "\"requestToken\": \"nightly",
+            "\"m-1",
+            "\"" + image,
+            "key-9",
+            client.createKey("west")));
+
+    user.run(atBroker("kafka.md", "request sign --with-key"));
+
+    follow(
+        user,
+        atBroker("kafka.md", "--topic sealift.job-events"),
+        "io.sealift.job.succeeded.*nightly-");
+    new Terminal(directory, client.environment()).assertExportIsSame("web", "west", disk);
+  }
+
+  @Test
+  void kafkasToolsShowTheCausesOfAlerts(@TempDir Path directory) throws Exception {
+    Workplace operator = kafka.tools(directory, Map.of());
+    try (var producer =
+        new KafkaProducer<String, byte[]>(kafka.clientOf(Principals.PRODUCER).producer())) {
+      producer.send(new ProducerRecord<>(Topics.COPY_REQUESTS, "unsigned", new byte[] {'x'})).get();
+    }
+
+    follow(
+        operator,
+        atBroker(ALERTS, "--topic sealift.dead-letters"),
+        "sealift-topic:sealift.copy-requests");
+    assertThat(operator.run(atBroker(ALERTS, "kafka-topics.sh"))).doesNotContain("Partition:");
+    assertThat(operator.run(atBroker(ALERTS, "kafka-share-groups.sh").replace("REGION", "south")))
+        .contains("LAG", "sealift.copy-tasks.south");
+  }
+
+  @Test
+  void curlAndOpensslShowTheCausesOfAlerts(@TempDir Path directory) throws IOException {
+    assumeInstalled("curl");
+    assumeInstalled("openssl");
+    Workplace operator = new Workplace(directory, Map.of());
+    Files.copy(kafka.authorities().orElseThrow(), directory.resolve("ca.pem"));
+
+    for (URI role : List.of(cluster.endpoint(), cluster.management("north", 1))) {
+      assertThat(operator.run(PageCommands.find(ALERTS, "curl ", "HOST:PORT", role.getAuthority())))
+          .contains("ready");
+    }
+    // The broker shows its certificate, and then refuses a client that has none.
+    assertThat(operator.run("set +o pipefail; " + atBroker(ALERTS, "s_client")))
+        .contains("broker-1", "notAfter=");
+  }
+
+  private String atBroker(String page, String part) throws IOException {
+    return PageCommands.find(page, part, "HOST:PORT", kafka.bootstrapServers());
+  }
+
+  /** Runs a consumer until its output contains the pattern. */
+  private static void follow(Workplace place, String command, String pattern) throws IOException {
+    try (SealiftProcess consumer = place.start(command)) {
+      Awaitility.await()
+          .atMost(ClusterClient.PATIENCE)
+          .until(
+              () -> !consumer.isAlive() || Pattern.compile(pattern).matcher(consumer.out()).find());
+      assertThat(consumer.out()).as(consumer.err()).containsPattern(pattern);
     }
   }
 }

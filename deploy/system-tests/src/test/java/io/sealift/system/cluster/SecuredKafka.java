@@ -7,6 +7,8 @@ import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.Principals;
 import io.sealift.standalone.CertificateSecurity;
 import io.sealift.standalone.EmbeddedKafka;
+import io.sealift.system.process.KafkaTools;
+import io.sealift.system.process.Workplace;
 import io.sealift.tls.CertificateFiles;
 import io.sealift.tls.Pem;
 import io.sealift.tls.TlsCertificate;
@@ -88,6 +90,14 @@ final class SecuredKafka implements TestKafka {
             .execute(arguments.toArray(String[]::new));
     assertThat(exitCode).as("%s: %s", arguments, err).isZero();
     return out.toString();
+  }
+
+  /** Returns a place with Kafka's tools, and with the settings files that the docs name. */
+  Workplace tools(Path directory, Map<String, String> environment) throws IOException {
+    KafkaTools.writeSettings(directory.resolve("admin.properties"), certificates(Principals.ADMIN));
+    KafkaTools.writeSettings(
+        directory.resolve("kafka.properties"), certificates(Principals.PRODUCER));
+    return KafkaTools.install(directory, environment);
   }
 
   /** The directory of one role's certificate. */

@@ -27,14 +27,9 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.common.config.ConfigResource;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -194,7 +189,7 @@ class TransportSecurityIT {
     Path disk = DISK.write(work.resolve("disk.raw"));
     String image = client.importImage(NORTH, "rotated", disk);
     String job =
-        client.submit(ClusterClient.copy(image, NORTH, SOUTH).put("maxBytesPerSecond", 2L << 20));
+        client.submit(ClusterClient.copy(image, NORTH, SOUTH).put("maxBytesPerSecond", 64L << 10));
     client.awaitState(job, SOUTH, "CREATING");
 
     kafka.initCertificates("--rotate", "broker-1," + SOUTH_AGENT);
@@ -211,21 +206,18 @@ class TransportSecurityIT {
     assertThat(Files.mismatch(disk, exported)).isEqualTo(-1);
   }
 
-  /** What {@code kafka-configs.sh --alter} does: the same path again has the file read again. */
   private void reloadBroker() throws Exception {
-    String store = kafka.certificates(Principals.broker(1)).resolve("kafka.pem").toString();
-    try (Admin admin = Admin.create(kafka.clientOf(Principals.ADMIN).admin())) {
-      admin
-          .incrementalAlterConfigs(
-              Map.of(
-                  new ConfigResource(ConfigResource.Type.BROKER, "1"),
-                  List.of(
-                      new AlterConfigOp(
-                          new ConfigEntry("listener.name.ssl.ssl.keystore.location", store),
-                          AlterConfigOp.OpType.SET))))
-          .all()
-          .get(30, TimeUnit.SECONDS);
-    }
+    Path store = kafka.certificates(Principals.broker(1)).resolve("kafka.pem");
+    kafka
+        .tools(work, Map.of())
+        .run(
+            PageCommands.find(
+                "operations/run.md",
+                "kafka-configs.sh",
+                "HOST:PORT",
+                kafka.bootstrapServers(),
+                "PATH",
+                store));
     URI broker = URI.create("ssl://" + kafka.bootstrapServers());
     X509Certificate wanted = onDisk(Principals.broker(1));
     awaitShown(broker, wanted);

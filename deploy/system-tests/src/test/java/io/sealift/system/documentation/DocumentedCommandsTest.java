@@ -3,6 +3,7 @@ package io.sealift.system.documentation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.cli.Sealift;
+import io.sealift.system.installation.PageCommands;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -19,9 +20,6 @@ import picocli.CommandLine;
 
 /** The program's own parser reads every command of every page. */
 class DocumentedCommandsTest {
-  /** The lines of a code block, or a piece of code in a sentence. */
-  private static final Pattern CODE = Pattern.compile("(?ms)^ *```\\w*$(.*?)^ *```$|`([^`]+)`");
-
   private static final Pattern WORD = Pattern.compile("'[^'\n]*'|\"[^\"\n]*\"|[^\\s'\"#|<>&;)]+");
 
   /**
@@ -41,7 +39,8 @@ class DocumentedCommandsTest {
     int commands = 0;
     for (Path page : LinksTest.pages()) {
       Matcher code =
-          CODE.matcher(IN_CONTAINER.matcher(Files.readString(page)).replaceAll("sealift "));
+          PageCommands.CODE.matcher(
+              IN_CONTAINER.matcher(Files.readString(page)).replaceAll("sealift "));
       while (code.find()) {
         boolean isBlock = code.group(1) != null;
         Matcher command =

@@ -7,9 +7,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The commands that a Markdown page tells its readers to run. */
 public final class PageCommands {
+  /** The lines of a code block (group 1), or a piece of code in a sentence (group 2). */
+  public static final Pattern CODE = Pattern.compile("(?ms)^ *```\\w*$(.*?)^ *```$|`([^`]+)`");
+
+  private static final Path DOCS = Path.of("../../docs");
   private static final String FENCE = "```";
   private static final String HEADING = "## ";
 
@@ -57,5 +63,44 @@ public final class PageCommands {
             .toList();
     assertThat(commands).as("commands of section '%s' in %s", section, page).isNotEmpty();
     return commands;
+  }
+
+  /** The commands of the program in the sentences of one section, in their order. */
+  public static List<String> inSentences(String page, String section) throws IOException {
+    String text = Files.readString(DOCS.resolve(page));
+    String heading = "\n" + HEADING + section + "\n";
+    assertThat(text).contains(heading);
+    return code(text.substring(text.indexOf(heading) + 1).split("\n" + HEADING, 2)[0])
+        .filter(code -> code.startsWith("sealift "))
+        .toList();
+  }
+
+  /**
+   * Returns the one block, or piece of code in a sentence, that contains a text.
+   *
+   * @param page a path below {@code docs}
+   * @param values pairs of a placeholder, which must occur, and its value
+   */
+  public static String find(String page, String part, Object... values) throws IOException {
+    List<String> found =
+        code(Files.readString(DOCS.resolve(page)))
+            .filter(code -> code.contains(part))
+            .distinct()
+            .toList();
+    assertThat(found).as("code with '%s' in %s", part, page).hasSize(1);
+    String code = found.get(0);
+    for (int i = 0; i < values.length; i += 2) {
+      assertThat(code).contains(values[i].toString());
+      code = code.replace(values[i].toString(), values[i + 1].toString());
+    }
+    return code;
+  }
+
+  private static Stream<String> code(String text) {
+    return CODE.matcher(text)
+        .results()
+        .map(
+            code ->
+                code.group(1) != null ? code.group(1).strip() : code.group(2).replace('\n', ' '));
   }
 }

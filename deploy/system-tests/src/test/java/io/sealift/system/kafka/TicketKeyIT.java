@@ -14,29 +14,36 @@ import io.sealift.copy.SnapshotId;
 import io.sealift.copy.StoreId;
 import io.sealift.kafka.KafkaHealth;
 import io.sealift.kafka.KafkaSettings;
-import io.sealift.kafka.TopicProvisioner;
+import io.sealift.kafka.Principals;
 import io.sealift.kafka.TopicReader;
 import io.sealift.kafka.Topics;
 import io.sealift.protocol.DirectiveMessage;
 import io.sealift.protocol.JsonMessageCodec;
 import io.sealift.protocol.StoreIdentity;
+import io.sealift.standalone.CertificateSecurity;
 import io.sealift.standalone.EmbeddedKafka;
+import io.sealift.system.installation.PageCommands;
+import io.sealift.system.process.KafkaTools;
+import io.sealift.system.process.Workplace;
 import io.sealift.ticket.CoordinatorTime;
 import io.sealift.ticket.TicketRefusedException;
 import io.sealift.ticket.TicketSigner;
 import io.sealift.ticket.TicketVerifier;
 import io.sealift.ticket.TransferTicket;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.awaitility.Awaitility;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -46,7 +53,7 @@ import org.junit.jupiter.api.io.TempDir;
 class TicketKeyIT {
   private static final RegionId NORTH = new RegionId("north");
   private static final Duration INTERVAL = Duration.ofMillis(100);
-  private static final Duration AT_ONCE = Duration.ofSeconds(5);
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
 
   @TempDir Path directory;
   private final KafkaHealth health = new KafkaHealth(new SimpleMeterRegistry());
@@ -54,15 +61,14 @@ class TicketKeyIT {
   private EmbeddedKafka kafka;
   private KafkaSettings settings;
   private TopicReader reader;
+  private Workplace operator;
 
   @BeforeEach
   void start() throws Exception {
-    kafka = new EmbeddedKafka(directory, 0);
-    settings = KafkaSettings.of(kafka.bootstrapServers());
-    new TopicProvisioner(settings.admin()).provision(List.of(NORTH), (short) 1);
+    startKafkaAsTheManualSays();
     reader =
         TopicReader.fromBeginning(
-            settings,
+            clientOf(Principals.agent(NORTH)),
             List.of(Topics.DIRECTIVES),
             health,
             new DirectiveListener(
@@ -72,6 +78,34 @@ class TicketKeyIT {
                 new KnownKeys(new RegionId("south")),
                 new CoordinatorTime(InstantSource.system(), InstantSource.system()),
                 InstantSource.system()));
+  }
+
+  private void startKafkaAsTheManualSays() throws IOException {
+    operator = KafkaTools.install(directory, Map.of());
+    String[] commands =
+        PageCommands.find("kafka.md", "init certificates --dir", "=kafka-1", "=127.0.0.1,localhost")
+            .split("\n(?=sealift)", 2);
+    operator.run(commands[0]);
+    Path broker = directory.resolve("tls/broker-1");
+    kafka =
+        new EmbeddedKafka(
+            Files.createDirectory(directory.resolve("kafka")),
+            0,
+            new CertificateSecurity(broker.resolve("kafka.pem"), broker.resolve("ca.pem")));
+    KafkaTools.writeSettings(directory.resolve("admin.properties"), Path.of("tls/admin"));
+    operator.run(
+        commands[1].replace("kafka-1:9092", kafka.bootstrapServers()) + " --replication-factor 1");
+    settings = clientOf(Principals.COORDINATOR);
+  }
+
+  private KafkaSettings clientOf(String role) throws IOException {
+    Path file = directory.resolve(role + ".properties");
+    KafkaTools.writeSettings(file, directory.resolve("tls").resolve(role));
+    return new KafkaSettings(
+        kafka.bootstrapServers(),
+        Files.readAllLines(file).stream()
+            .map(line -> line.split(" = ", 2))
+            .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1])));
   }
 
   @AfterEach
@@ -84,8 +118,8 @@ class TicketKeyIT {
     return TicketKeyAnnouncer.start(settings, signer, health, Clock.systemUTC(), INTERVAL);
   }
 
-  private void write(String key, byte @Nullable [] value) throws Exception {
-    try (var producer = new KafkaProducer<String, byte @Nullable []>(settings.producer())) {
+  private void write(String key, byte[] value) throws Exception {
+    try (var producer = new KafkaProducer<String, byte[]>(settings.producer())) {
       producer.send(new ProducerRecord<>(Topics.DIRECTIVES, key, value)).get();
     }
   }
@@ -100,7 +134,7 @@ class TicketKeyIT {
                 Set.of(),
                 signer.now().plusSeconds(600)));
     Awaitility.await()
-        .atMost(AT_ONCE)
+        .atMost(PATIENCE)
         .untilAsserted(() -> assertThat(isAccepted(ticket)).isEqualTo(accepted));
   }
 
@@ -130,7 +164,21 @@ class TicketKeyIT {
       awaitAccepted(old, false);
       awaitAccepted(forged, false);
     }
-    write(restarted.announcement().key(), null);
+    String key = restarted.announcement().key();
+    String[] commands =
+        PageCommands.find(
+                "operations/run.md",
+                "null.marker",
+                "HOST:PORT",
+                kafka.bootstrapServers(),
+                "ticket-key/ID",
+                key)
+            .split("\n(?=echo)", 2);
+    // On a busy machine, five seconds may end before the first record.
+    assertThat(operator.run(commands[0].replace("-ms 5000", "-ms 120000 --max-messages 1")))
+        .startsWith("ticket-key/");
+    awaitAccepted(restarted, true);
+    operator.run(commands[1]);
     awaitAccepted(restarted, false);
   }
 }

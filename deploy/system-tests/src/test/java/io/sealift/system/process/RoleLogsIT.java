@@ -1,9 +1,12 @@
 package io.sealift.system.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sealift.agent.testing.InstalledProgram;
+import io.sealift.system.installation.PageCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,6 +38,7 @@ class RoleLogsIT {
       assertThat(messages(agent.out())).contains("region agent ready", "region agent stopped");
       assertThat(coordinator.err()).isEmpty();
       assertThat(agent.err()).isEmpty();
+      assertTheManualsFilterReads(agent.out());
     }
   }
 
@@ -49,6 +53,19 @@ class RoleLogsIT {
           .anyMatch(line -> line.contains(" INFO ") && line.contains("coordinator started"))
           .noneMatch(line -> line.startsWith("{"));
     }
+  }
+
+  private void assertTheManualsFilterReads(String log) throws IOException {
+    assumeTrue(InstalledProgram.find("jq").isPresent(), "jq is not installed");
+    Files.writeString(work.resolve("agent.log"), log);
+    String agent = "sealift region-agent --json --config agent.properties";
+    assertThat(
+            new Workplace(work, Map.of())
+                .run(
+                    PageCommands.find(
+                        "operations/audit-and-traces.md", agent, agent, "cat agent.log")))
+        .hasLineCount(messages(log).size())
+        .containsPattern("\"at\":\"20.*region agent ready.*\"agentId\":\"a-1\"");
   }
 
   private static List<String> messages(String out) throws IOException {

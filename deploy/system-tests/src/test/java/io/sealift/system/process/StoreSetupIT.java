@@ -6,12 +6,15 @@ import io.sealift.agent.testing.S3Server;
 import io.sealift.agent.testing.VaultServer;
 import io.sealift.file.Directories;
 import io.sealift.standalone.FreePort;
+import io.sealift.system.installation.PageCommands;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -32,6 +35,13 @@ class StoreSetupIT {
   static void start() throws Exception {
     s3 = S3Server.seaweed(servers.resolve("s3"));
     vault = VaultServer.start(servers.resolve("vault"));
+    new Workplace(servers, vault.environment())
+        .run(
+            List.of(
+                "vault secrets disable transit",
+                PageCommands.find("vault.md", "vault policy write", "south", "north"),
+                "(umask 077; vault token create -policy sealift-north -field token >token)",
+                PageCommands.find("operations/alerts.md", "vault status")));
   }
 
   @AfterAll
@@ -98,7 +108,7 @@ class StoreSetupIT {
   void aFurtherAgentJoinsABucketOnlyWithVault() throws Exception {
     Terminal aws = withSecret(S3Server.SECRET_KEY);
     String store = " --store s3://images/north";
-    String keys = vaultOptions("north", "");
+    String keys = vaultOptionsOfTheManual();
     try (JoinedSites sites = new JoinedSites(work, "localhost", "365d")) {
       String init = "server init --host localhost --region north";
       assertThat(aws.runHere(sites.on("north", init + store)).out())
@@ -123,18 +133,50 @@ class StoreSetupIT {
       assertRefused(
           withSecret("wrong").runHere(sites.on("second", join + store + keys)), "credentials");
       assertThat(sites.directory("second")).doesNotExist();
-      aws.here(sites.on("second", join + store + keys));
+      joinAsTheManualSays(String.join(" ", sites.on("second", join + keys)));
       sites.start("second", "region-agent");
       sites.stop("north", "region-agent");
 
-      String copy =
-          user.here(words("image copy %s --to north=service --name safe --wait".formatted(old)))
-              .at("/targets/0/imageId")
-              .asText();
-      user.here("image", "delete", old);
-      user.assertExportIsSame(copy, "north", disk);
+      new Workplace(work, Map.of())
+          .run(PageCommands.find("vault.md", "web-protected", "web:7", "web:1", "south", "north"));
+      user.assertExportIsSame("web-protected", "north", disk);
       assertThat(user.runHere("status").out()).doesNotContain("protect");
     }
+  }
+
+  private static String vaultOptionsOfTheManual() throws IOException {
+    return PageCommands.find(
+            "vault.md",
+            "keys.vault.url =",
+            "south",
+            "north",
+            "https://vault.example:8200",
+            Objects.requireNonNull(vault.environment().get("VAULT_ADDR")),
+            "/run/vault",
+            servers)
+        .lines()
+        .map(line -> " --set " + line.replace(" = ", "="))
+        .collect(Collectors.joining());
+  }
+
+  private void joinAsTheManualSays(String join) throws IOException {
+    new Workplace(work, Map.of())
+        .run(
+            PageCommands.find(
+                "s3.md",
+                "sealift join",
+                "sudo -E ",
+                "",
+                "https://s3.south.example",
+                s3.endpoint(),
+                "south",
+                "north",
+                "ID=…",
+                "ID=" + s3.environment().get("AWS_ACCESS_KEY_ID"),
+                "KEY=…",
+                "KEY=" + S3Server.SECRET_KEY,
+                "join https://north.example:8080 --token …",
+                join));
   }
 
   private static void awaitStatus(Terminal user, String... parts) {

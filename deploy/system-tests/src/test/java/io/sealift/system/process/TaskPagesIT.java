@@ -3,6 +3,7 @@ package io.sealift.system.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.agent.testing.InstalledProgram;
 import io.sealift.file.Directories;
 import io.sealift.system.installation.PageCommands;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -151,6 +153,121 @@ class TaskPagesIT {
   @Test
   void console() throws IOException {
     administrator.with("BROWSER", "true").run(commands("console.md", ""));
+  }
+
+  @Test
+  void auditAndTraces(@TempDir Path directory) throws IOException {
+    assumeTrue(InstalledProgram.find("jq").isPresent(), "jq is not installed");
+    Terminal user = ownerOfAnImage("traces", directory);
+    String key = user.here("key", "create", "--region", "west").path("keyId").asText();
+    String job =
+        user.here("image", "copy", "web", "--to", "west=" + key, "--wait").path("jobId").asText();
+    String page = "operations/audit-and-traces.md";
+    String audit = ".sealift/logs/audit-*.jsonl";
+
+    String uses =
+        administrator.run(PageCommands.find(page, "key-abc", "key-abc", key, "audit.jsonl", audit));
+    String trace =
+        administrator.run(
+            PageCommands.find(
+                page,
+                "trace=",
+                "j-abc",
+                job,
+                "AUDIT_FILES",
+                audit,
+                "LOG_FILES",
+                ".sealift/logs/sealift.log"));
+
+    assertThat(uses)
+        .containsPattern("\"account\":\"traces\",\"action\":\"key:\\w+\",\"job\":\"" + job);
+    assertThat(trace)
+        .contains("POST /v1/jobs", "key:unwrap", "io.sealift.job.accepted", "attempt ended")
+        .doesNotContainPattern("\\b(?!%s)j-\\w{8}".formatted(job));
+  }
+
+  @Test
+  void alertsAboutJobs(@TempDir Path directory) throws IOException {
+    String job =
+        ownerOfAnImage("alerts", directory)
+            .here("image", "copy", "web", "--to", "west", "--max-rate", "64K")
+            .path("jobId")
+            .asText();
+
+    administrator.run(
+        PageCommands.find("operations/alerts.md", "key-create OWNER", "OWNER", "alerts")
+            + " >hour.env");
+    Workplace owner = user("hour.env", directory);
+
+    advise(owner, "job pause JOB", job);
+    cluster.awaitJob(job, "the pause", now -> now.at("/targets/0/state").asText().equals("PAUSED"));
+    assertThat(advise(owner, "JOB --priority", job).path("priority").asInt()).isEqualTo(9);
+    assertThat(advise(owner, "JOB --max-rate", job).path("maxBytesPerSecond").asInt())
+        .isEqualTo(50 << 20);
+    advise(owner, "job resume JOB", job);
+    cluster.awaitSuccess(job);
+  }
+
+  /** Runs a command of the page on alerts, and returns the job after it. */
+  private JsonNode advise(Workplace owner, String part, String job) throws IOException {
+    owner.run(PageCommands.find("operations/alerts.md", part, "JOB", job));
+    return cluster.job(job);
+  }
+
+  @Test
+  void keyRingPassword(@TempDir Path directory) throws IOException {
+    assumeTrue(InstalledProgram.find("openssl").isPresent(), "openssl is not installed");
+    String enter = "cd .sealift/regions/north/keyring";
+
+    administrator.run(List.of(enter, PageCommands.find("operations/run.md", "password.new")));
+
+    Terminal user = ownerOfAnImage("password", directory);
+    Awaitility.await()
+        .atMost(SealiftProcess.PATIENCE)
+        .until(
+            () ->
+                Files.readString(cluster.directory().resolve("logs/sealift.log"))
+                    .contains("key ring sealed under its new password"));
+    administrator.run(List.of(enter, "sed -i 2d password"));
+    user.assertExportIsSame("web", "north", directory.resolve("own.raw"));
+  }
+
+  @Test
+  void javaOptionsForLargeClusters() throws IOException {
+    // Not every machine has 8 GiB.
+    String options = PageCommands.find("operations/run.md", "SEALIFT_JAVA_OPTS=", "8g", "512m");
+
+    assertThat(
+            administrator
+                .with("JDK_JAVA_OPTIONS", "-XX:+PrintCommandLineFlags")
+                .run(options + " sealift coordinator --help"))
+        .contains("MaxHeapSize=" + (512 << 20), "MaxTenuringThreshold=0");
+  }
+
+  @Test
+  void shellClient(@TempDir Path directory) throws IOException {
+    for (String program : List.of("curl", "jq", "openssl")) {
+      assumeTrue(InstalledProgram.find(program).isPresent(), program + " is not installed");
+    }
+    Terminal user = ownerOfAnImage("shell", directory);
+
+    String targets =
+        administrator.run(
+            PageCommands.find("clients.md", "openssl dgst", ".sealift/client.env", "shell.env")
+                + "\necho $job >job");
+
+    assertThat(targets).matches("south \\w+ \\d+ %\nwest \\w+ \\d+ %\n");
+    cluster.awaitSuccess(Files.readString(administrator.directory().resolve("job")).strip());
+    user.assertExportIsSame("web", "west", directory.resolve("own.raw"));
+  }
+
+  /** Creates an account, and imports {@code own.raw} as its image {@code web}. */
+  private Terminal ownerOfAnImage(String account, Path directory) throws IOException {
+    administrator.run("sealift account create %1$s > %1$s.env".formatted(account));
+    Terminal owner = new Terminal(directory, user(account + ".env", directory).environment());
+    Path disk = DiskImages.write(directory.resolve("own.raw"), 12, account.hashCode());
+    owner.here("image", "import", disk.toString(), "--region", "north", "--name", "web");
+    return owner;
   }
 
   private static List<String> commands(String page, String section) throws IOException {

@@ -26,9 +26,15 @@ public record Workplace(Path directory, Map<String, String> environment) {
 
   /** Runs lines that must all succeed. */
   public void run(List<String> lines) throws IOException {
-    Files.write(directory.resolve("pasted.sh"), lines);
+    run(String.join("\n", lines));
+  }
+
+  /** The same for lines in one text. Returns their standard output. */
+  public String run(String lines) throws IOException {
+    Files.writeString(directory.resolve("pasted.sh"), lines + "\n");
     try (SealiftProcess shell = start("bash -euo pipefail pasted.sh")) {
       assertThat(shell.awaitExit()).as("%s: %s%s", lines, shell.out(), shell.err()).isZero();
+      return shell.out();
     }
   }
 
