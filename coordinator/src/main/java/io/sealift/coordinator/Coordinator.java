@@ -31,7 +31,7 @@ import io.sealift.coordinator.engine.RoomForCommands;
 import io.sealift.coordinator.engine.TaskLag;
 import io.sealift.coordinator.engine.TicketKeyAnnouncer;
 import io.sealift.coordinator.job.JobDecider;
-import io.sealift.coordinator.job.Policy;
+import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.progress.ProgressFeed;

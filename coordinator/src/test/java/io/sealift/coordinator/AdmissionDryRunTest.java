@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.api.rest.DryRun.PlannedTarget;
 import io.sealift.coordinator.api.rest.DryRun.Problem;
 import io.sealift.coordinator.api.rest.DryRun.Verdict;
-import io.sealift.coordinator.job.Policy;
+import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;

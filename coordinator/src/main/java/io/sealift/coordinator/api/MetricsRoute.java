@@ -2,7 +2,7 @@ package io.sealift.coordinator.api;
 
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
-import io.sealift.coordinator.view.ClusterGauges;
+import io.sealift.coordinator.gauge.ClusterGauges;
 
 /**
  * {@code /metrics}. It needs no login and shows the jobs of all accounts, so it has its own port.

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.backup;
 
 import io.sealift.coordinator.engine.JournalCodec;
-import io.sealift.coordinator.job.RestoreMark;
+import io.sealift.coordinator.job.region.RestoreMark;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.coordinator.state.Entity;

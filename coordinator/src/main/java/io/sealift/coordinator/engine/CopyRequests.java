@@ -2,10 +2,10 @@ package io.sealift.coordinator.engine;
 
 import io.sealift.coordinator.audit.CoordinatorAudit;
 import io.sealift.coordinator.audit.RequestAudit;
-import io.sealift.coordinator.job.Changes;
 import io.sealift.coordinator.job.JobDecider;
 import io.sealift.coordinator.job.JobDecider.RequestVerdict;
-import io.sealift.coordinator.job.RefusedRequest;
+import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.batch.RefusedRequest;
 import io.sealift.coordinator.refusal.Reason;
 import io.sealift.coordinator.refusal.Refusal;
 import io.sealift.coordinator.state.ClusterState;

@@ -1,13 +1,13 @@
 package io.sealift.coordinator.engine;
 
-import io.sealift.coordinator.job.AgentRoster;
-import io.sealift.coordinator.job.Changes;
-import io.sealift.coordinator.job.Directives;
 import io.sealift.coordinator.job.JobDecider;
-import io.sealift.coordinator.job.KeyDirectives;
-import io.sealift.coordinator.job.Policy;
-import io.sealift.coordinator.job.TaskMessages;
-import io.sealift.coordinator.job.TaskTickets;
+import io.sealift.coordinator.job.batch.AgentRoster;
+import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.batch.Policy;
+import io.sealift.coordinator.job.key.KeyDirectives;
+import io.sealift.coordinator.job.message.Directives;
+import io.sealift.coordinator.job.message.TaskMessages;
+import io.sealift.coordinator.job.message.TaskTickets;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ArchivedWork;
 import io.sealift.coordinator.state.ClusterState;

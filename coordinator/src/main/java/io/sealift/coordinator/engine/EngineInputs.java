@@ -2,9 +2,9 @@ package io.sealift.coordinator.engine;
 
 import io.sealift.coordinator.audit.CoordinatorAudit;
 import io.sealift.coordinator.command.CommandMessage;
-import io.sealift.coordinator.job.Changes;
-import io.sealift.coordinator.job.Decision;
 import io.sealift.coordinator.job.JobDecider;
+import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.batch.Decision;
 import io.sealift.coordinator.state.Region;
 import io.sealift.copy.TraceParent;
 import io.sealift.kafka.RecordAge;

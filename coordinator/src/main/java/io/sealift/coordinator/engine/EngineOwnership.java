@@ -1,10 +1,10 @@
 package io.sealift.coordinator.engine;
 
 import io.sealift.coordinator.engine.JobJournal.Claimed;
-import io.sealift.coordinator.job.Changes;
-import io.sealift.coordinator.job.Decision;
-import io.sealift.coordinator.job.EngineTime;
 import io.sealift.coordinator.job.JobDecider;
+import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.batch.Decision;
+import io.sealift.coordinator.job.batch.EngineTime;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.Generation;

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.engine;
 
-import io.sealift.coordinator.job.Changes;
+import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.copy.TraceParent;
 import io.sealift.protocol.JobEventMessage;
 import io.sealift.telemetry.TraceScope;

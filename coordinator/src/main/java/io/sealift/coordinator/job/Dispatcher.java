@@ -1,5 +1,15 @@
 package io.sealift.coordinator.job;
 
+import io.sealift.coordinator.job.batch.AgentRoster;
+import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.batch.Decision;
+import io.sealift.coordinator.job.batch.Policy;
+import io.sealift.coordinator.job.batch.RegionVisits;
+import io.sealift.coordinator.job.lifecycle.HubCopies;
+import io.sealift.coordinator.job.lifecycle.Rebuilding;
+import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
+import io.sealift.coordinator.job.lifecycle.TargetRights;
+import io.sealift.coordinator.job.region.Restoring;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.RegionRate;

@@ -1,5 +1,8 @@
 package io.sealift.coordinator.job;
 
+import io.sealift.coordinator.job.batch.AgentRoster;
+import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.TargetId;

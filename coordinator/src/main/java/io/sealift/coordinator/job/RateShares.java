@@ -1,5 +1,9 @@
 package io.sealift.coordinator.job;
 
+import io.sealift.coordinator.job.batch.AgentRoster;
+import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.batch.Decision;
+import io.sealift.coordinator.job.batch.RegionVisits;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.RegionId;
 import java.util.HashMap;

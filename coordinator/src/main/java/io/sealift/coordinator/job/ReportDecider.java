@@ -1,5 +1,15 @@
 package io.sealift.coordinator.job;
 
+import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.batch.Policy;
+import io.sealift.coordinator.job.batch.TaskLiveness;
+import io.sealift.coordinator.job.key.KeyReports;
+import io.sealift.coordinator.job.lifecycle.CommitBatch;
+import io.sealift.coordinator.job.lifecycle.Rebuilding;
+import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
+import io.sealift.coordinator.job.lifecycle.TargetRights;
+import io.sealift.coordinator.job.region.RebuildReports;
+import io.sealift.coordinator.job.scrub.SnapshotChecks;
 import io.sealift.coordinator.rules.QuotaRules;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;

@@ -6,11 +6,11 @@ import io.sealift.protocol.StrictJson;
 import io.sealift.signature.Hashes;
 
 /** Shows whether a repeated request equals the first one. */
-final class RequestFingerprint {
+public final class RequestFingerprint {
   private RequestFingerprint() {}
 
   /** Returns the SHA-256 of the request as JSON with sorted maps, and without hints. */
-  static String of(Object request) {
+  public static String of(Object request) {
     try {
       byte[] json =
           StrictJson.mapper()

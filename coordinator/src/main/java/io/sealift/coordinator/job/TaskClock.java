@@ -1,5 +1,12 @@
 package io.sealift.coordinator.job;
 
+import io.sealift.coordinator.job.batch.AgentRoster;
+import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.batch.Decision;
+import io.sealift.coordinator.job.batch.Policy;
+import io.sealift.coordinator.job.batch.TaskLiveness;
+import io.sealift.coordinator.job.lifecycle.JobFactory;
+import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
 import io.sealift.coordinator.state.AcceptedRequest;
 import io.sealift.coordinator.state.ArchivedWork;
 import io.sealift.coordinator.state.ClusterState;

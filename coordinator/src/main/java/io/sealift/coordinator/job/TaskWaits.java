@@ -1,5 +1,8 @@
 package io.sealift.coordinator.job;
 
+import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.batch.Policy;
+import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionRate;

@@ -15,11 +15,11 @@ public enum TargetStateName {
   CREATE_FAILED,
   CANCELLED;
 
-  static TargetStateName of(TargetState state) {
+  public static TargetStateName of(TargetState state) {
     return of(state.getClass());
   }
 
-  static TargetStateName of(Class<?> typeOfState) {
+  public static TargetStateName of(Class<?> typeOfState) {
     return valueOf(StrictJson.nameOf(typeOfState).toUpperCase(Locale.ROOT).replace('-', '_'));
   }
 }

@@ -2,9 +2,9 @@ package io.sealift.coordinator.api;
 
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
-import io.sealift.coordinator.job.Changes;
 import io.sealift.coordinator.job.JobDecider;
-import io.sealift.coordinator.job.Policy;
+import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.Entity;

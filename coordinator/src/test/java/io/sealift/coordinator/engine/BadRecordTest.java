@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.coordinator.audit.RecordedAudits;
-import io.sealift.coordinator.job.Changes;
 import io.sealift.coordinator.job.JobDecider;
-import io.sealift.coordinator.job.Policy;
+import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RandomIdSource;

@@ -3,7 +3,7 @@ package io.sealift.coordinator.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.sealift.coordinator.job.Changes;
+import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;

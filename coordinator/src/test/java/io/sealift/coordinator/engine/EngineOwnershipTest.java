@@ -10,7 +10,7 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.engine.JobJournal.Claimed;
 import io.sealift.coordinator.job.JobDecider;
-import io.sealift.coordinator.job.Policy;
+import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.refusal.Refusal;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;

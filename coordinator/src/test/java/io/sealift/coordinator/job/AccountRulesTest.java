@@ -17,6 +17,7 @@ import io.sealift.coordinator.command.AccountCommand.DeleteGroup;
 import io.sealift.coordinator.command.AccountCommand.KeyChange;
 import io.sealift.coordinator.command.AccountCommand.NewKey;
 import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.refusal.Refusal;
 import io.sealift.coordinator.refusal.Refusal.Code;
 import io.sealift.coordinator.rules.CatalogPolicy;

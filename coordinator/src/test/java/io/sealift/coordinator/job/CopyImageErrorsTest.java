@@ -15,6 +15,7 @@ import io.sealift.coordinator.command.CatalogCommand.ShareImage;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.Command.SubmitCopy;
 import io.sealift.coordinator.job.EcsCommands.CopyImageRequest;
+import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.CatalogPolicy.TagInheritance;
 import io.sealift.coordinator.state.Account;

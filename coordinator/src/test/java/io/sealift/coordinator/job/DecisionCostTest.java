@@ -15,6 +15,7 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.StackCommand.CreateStack;
 import io.sealift.coordinator.command.StackCommand.OnFailure;
 import io.sealift.coordinator.command.StackCommand.StackRequest;
+import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Quota;

@@ -14,6 +14,7 @@ import io.sealift.coordinator.command.StackCommand.CreateStack;
 import io.sealift.coordinator.command.StackCommand.OnFailure;
 import io.sealift.coordinator.command.StackCommand.StackRequest;
 import io.sealift.coordinator.job.EcsCommands.CopyImageRequest;
+import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.CatalogPolicy.TagInheritance;
 import io.sealift.coordinator.state.CommandOutcome;

@@ -11,6 +11,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.Command.Action;
+import io.sealift.coordinator.job.batch.Policy;
+import io.sealift.coordinator.job.message.Directives;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Image;

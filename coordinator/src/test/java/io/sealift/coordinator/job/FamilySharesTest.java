@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.FamilyCommand;
+import io.sealift.coordinator.job.version.Replicator;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ImageIndex;
 import io.sealift.coordinator.view.RestoreJson;

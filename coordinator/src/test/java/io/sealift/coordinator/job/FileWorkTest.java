@@ -17,6 +17,7 @@ import io.sealift.coordinator.command.FileCommand.ExportImageRequest;
 import io.sealift.coordinator.command.FileCommand.ImportImage;
 import io.sealift.coordinator.command.FileCommand.ImportImageRequest;
 import io.sealift.coordinator.job.EcsCommands.ServiceError;
+import io.sealift.coordinator.job.message.Directives;
 import io.sealift.coordinator.rules.DiskIds;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyJob;

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.FamilyCommand;
+import io.sealift.coordinator.job.version.Replicator;
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.HoldRules;
 import io.sealift.coordinator.rules.ReadSource;

@@ -2,6 +2,8 @@ package io.sealift.coordinator.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.key.KeyDirectives;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.SealId;

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.ImportRequest;
+import io.sealift.coordinator.job.lifecycle.CommitBatch;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;

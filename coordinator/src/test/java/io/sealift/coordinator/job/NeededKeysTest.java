@@ -5,6 +5,8 @@ import static io.sealift.coordinator.job.TestCluster.NORTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.key.KeyDirectives;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;

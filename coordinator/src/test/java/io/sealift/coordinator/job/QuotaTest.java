@@ -8,6 +8,7 @@ import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.job.version.Replicator;
 import io.sealift.coordinator.refusal.Refusal;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;

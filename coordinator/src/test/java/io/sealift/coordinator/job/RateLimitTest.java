@@ -7,6 +7,9 @@ import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.TestAgents;
+import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.batch.Decision;
+import io.sealift.coordinator.job.message.Directives;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.RateLimit;
 import io.sealift.coordinator.state.TargetCopy;

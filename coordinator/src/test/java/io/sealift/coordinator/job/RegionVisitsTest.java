@@ -9,6 +9,9 @@ import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.TestAgents;
+import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.batch.Policy;
+import io.sealift.coordinator.job.batch.RegionVisits;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Image;
 import io.sealift.copy.AccountId;

@@ -10,6 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.RegionCommand;
+import io.sealift.coordinator.job.batch.Policy;
+import io.sealift.coordinator.job.version.Replicator;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.RegionRemoval;
 import io.sealift.coordinator.state.Image;

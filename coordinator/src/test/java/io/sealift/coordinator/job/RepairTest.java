@@ -10,6 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.HealthCommand;
+import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.lifecycle.SnapshotHealth;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.FamilyCommand;
 import io.sealift.coordinator.command.FamilyCommand.VersionAction;
+import io.sealift.coordinator.job.version.Replicator;
 import io.sealift.coordinator.rules.ImageReference;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;

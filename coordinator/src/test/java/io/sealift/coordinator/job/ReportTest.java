@@ -8,6 +8,8 @@ import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command.Action;
+import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Garbage;

@@ -13,6 +13,7 @@ import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
 import io.sealift.coordinator.command.CatalogCommand.Retention;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.StackCommand;
+import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;

@@ -9,6 +9,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.FamilyCommand.VersionAction;
+import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.lifecycle.SnapshotHealth;
+import io.sealift.coordinator.job.version.Replicator;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.rules.ImageReference;

@@ -22,6 +22,8 @@ import io.sealift.coordinator.command.StackCommand.OnFailure;
 import io.sealift.coordinator.command.StackCommand.StackRequest;
 import io.sealift.coordinator.command.StackCommand.UpdateStack;
 import io.sealift.coordinator.job.EcsCommands.ServiceError;
+import io.sealift.coordinator.job.batch.EngineTime;
+import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Account.Role;
 import io.sealift.coordinator.state.CommandOutcome;

@@ -2,6 +2,7 @@ package io.sealift.coordinator.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.coordinator.job.batch.TaskLiveness;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.copy.CopyJobId;
 import java.time.Instant;

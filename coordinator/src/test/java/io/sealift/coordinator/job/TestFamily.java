@@ -12,6 +12,7 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.FamilyCommand;
 import io.sealift.coordinator.command.FamilyCommand.VersionAction;
 import io.sealift.coordinator.command.ImportRequest;
+import io.sealift.coordinator.job.version.Replicator;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.refusal.Refusal;

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job;
 
+import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.rules.CatalogPolicy;
 
 /** Variants of a policy. */

@@ -7,6 +7,7 @@ import static io.sealift.coordinator.job.TestCluster.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.ImageReference;
 import io.sealift.coordinator.rules.TransferRule;

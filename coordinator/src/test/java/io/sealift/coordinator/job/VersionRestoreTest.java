@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.FamilyCommand.Replicate;
 import io.sealift.coordinator.command.FamilyCommand.VersionAction;
+import io.sealift.coordinator.job.version.Replicator;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Operation;

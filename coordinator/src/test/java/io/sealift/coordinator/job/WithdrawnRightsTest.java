@@ -17,6 +17,8 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.Command.Action;
 import io.sealift.coordinator.command.FileCommand.ExportImage;
 import io.sealift.coordinator.command.FileCommand.ExportImageRequest;
+import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Account.Role;

@@ -3,7 +3,7 @@ package io.sealift.coordinator.simulation;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.FamilyCommand;
-import io.sealift.coordinator.job.Changes;
+import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.state.CatalogEntry;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;

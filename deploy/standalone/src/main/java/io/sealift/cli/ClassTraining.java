@@ -61,7 +61,7 @@ final class ClassTraining {
 
   /** The classes that a refused transfer does not reach. */
   private static final String TRANSFER_CLASSES =
-      "io/sealift/(cipher|delta|disk|http|cli/disk)/[\\w$]+\\.class";
+      "io/sealift/(cipher|delta|disk|http|cli/disk|cli/transfer)/[\\w$]+\\.class";
 
   private ClassTraining() {}
 

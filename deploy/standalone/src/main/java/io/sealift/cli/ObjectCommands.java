@@ -1,11 +1,11 @@
 package io.sealift.cli;
 
-import io.sealift.cli.command.CopyCommand;
-import io.sealift.cli.command.ListCommand;
-import io.sealift.cli.command.Listing;
-import io.sealift.cli.command.ObjectFinder.Kind;
-import io.sealift.cli.command.ShowCommand;
-import io.sealift.cli.command.SnapshotDelete;
+import io.sealift.cli.argument.ObjectFinder.Kind;
+import io.sealift.cli.command.catalog.ListCommand;
+import io.sealift.cli.command.catalog.Listing;
+import io.sealift.cli.command.catalog.ShowCommand;
+import io.sealift.cli.command.catalog.SnapshotDelete;
+import io.sealift.cli.command.copy.CopyCommand;
 import io.sealift.cli.command.image.ImageExport;
 import io.sealift.cli.command.image.ImageImport;
 import io.sealift.cli.command.image.ImageServe;

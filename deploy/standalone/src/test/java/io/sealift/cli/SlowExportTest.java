@@ -2,9 +2,9 @@ package io.sealift.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.cli.disk.DiskDownload;
-import io.sealift.cli.disk.PartialDisk;
-import io.sealift.cli.disk.TransferOffer;
+import io.sealift.cli.transfer.DiskDownload;
+import io.sealift.cli.transfer.PartialDisk;
+import io.sealift.cli.transfer.TransferOffer;
 import io.sealift.disk.layout.DiskLayout;
 import io.sealift.protocol.StrictJson;
 import io.sealift.protocol.Transfer;

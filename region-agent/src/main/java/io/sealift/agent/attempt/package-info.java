@@ -1,6 +1,4 @@
-/**
- * What a running attempt has beside its task: its context, its slot, its buffers and its metrics.
- */
+/** The resources of a running attempt: its context, slot, buffers, connections and metrics. */
 @NullMarked
 package io.sealift.agent.attempt;
 

@@ -2,7 +2,7 @@ package io.sealift.benchmark.scale;
 
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.ImportRequest;
-import io.sealift.coordinator.job.Policy;
+import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;

@@ -14,7 +14,7 @@ import picocli.CommandLine.ParseResult;
  * Replaces the API's field at the start of a refusal by the option that the user typed, with its
  * value. For example, {@code targets[1].keyId} becomes {@code --to west=backup}.
  */
-final class FieldNames {
+public final class FieldNames {
   private static final Pattern REFUSAL =
       Pattern.compile(
           "(?:targets\\[([0-9]+)]\\.?)?([A-Za-z]*)(?: key| value)?: (.*)", Pattern.DOTALL);
@@ -53,12 +53,12 @@ final class FieldNames {
   }
 
   /** The names for a command line. */
-  static FieldNames of(ParseResult parsed) {
+  public static FieldNames of(ParseResult parsed) {
     return new FieldNames(parsed);
   }
 
   /** The refusal in the words of the command line. */
-  String translate(String refusal) {
+  public String translate(String refusal) {
     Matcher matcher = REFUSAL.matcher(refusal);
     if (!matcher.matches()) {
       return refusal;

@@ -1,6 +1,7 @@
 package io.sealift.cli.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.cli.argument.PathSteps;
 import io.sealift.cli.client.JobWatcher;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.terminal.CommandFailure;

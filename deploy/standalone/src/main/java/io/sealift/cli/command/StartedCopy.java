@@ -26,7 +26,7 @@ public record StartedCopy(ObjectNode accepted, Map<String, Set<String>> jobs) {
   private static final Pattern TARGET = Pattern.compile("targets\\[([0-9]+)]\\.region");
 
   /** Sends a request that must stay as it is. */
-  static StartedCopy exactly(RestClient client, ObjectNode request)
+  public static StartedCopy exactly(RestClient client, ObjectNode request)
       throws IOException, InterruptedException {
     ObjectNode accepted = (ObjectNode) client.postRepeatable("/v1/jobs", request);
     Map<String, Set<String>> jobs = new LinkedHashMap<>();

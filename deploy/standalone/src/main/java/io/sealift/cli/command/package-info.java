@@ -1,6 +1,6 @@
 /**
- * The base, arguments and failure messages of commands that call a coordinator. Also the commands
- * that list, show and copy several kinds of objects, and those without a group below this package.
+ * The base of commands that call a coordinator: their options, waits and failure messages. The
+ * commands are in the packages below.
  */
 @NullMarked
 package io.sealift.cli.command;

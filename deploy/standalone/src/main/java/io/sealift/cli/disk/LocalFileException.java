@@ -6,21 +6,21 @@ import java.io.IOException;
 
 /** Thrown when a local file cannot be read or written, or has changed. Retrying does not help. */
 public sealed class LocalFileException extends IOException {
-  LocalFileException(String message) {
+  public LocalFileException(String message) {
     super(message);
   }
 
-  LocalFileException(String message, IOException cause) {
+  public LocalFileException(String message, IOException cause) {
     super(message, cause);
   }
 
   /** Carries this exception through code that copies share. {@link #of} returns it again. */
-  FailureException asFailure() {
+  public FailureException asFailure() {
     return new FailureException(FailureCode.FILE_REFUSED, String.valueOf(getMessage()), this);
   }
 
   /** Returns the problem of a local file that caused a failure, or else one that may pass. */
-  static IOException of(FailureException failure) {
+  public static IOException of(FailureException failure) {
     return failure.getCause() instanceof LocalFileException local
         ? local
         : new IOException(failure.getMessage(), failure);
@@ -28,7 +28,7 @@ public sealed class LocalFileException extends IOException {
 
   /** The file has other bytes than an image that it was compared with. */
   public static final class Differs extends LocalFileException {
-    Differs(String message) {
+    public Differs(String message) {
       super(message);
     }
   }

@@ -64,7 +64,7 @@ public final class OutputDevice implements AutoCloseable {
     }
   }
 
-  Path path() {
+  public Path path() {
     return path;
   }
 
@@ -73,7 +73,7 @@ public final class OutputDevice implements AutoCloseable {
   }
 
   /** Writes a block unless the device has it. So it stays shared with the volume's snapshots. */
-  void update(ByteBuffer block, long position) throws LocalFileException {
+  public void update(ByteBuffer block, long position) throws LocalFileException {
     ByteBuffer present = ByteBuffer.allocate(block.remaining());
     try {
       channel.read(present, position);
@@ -90,7 +90,7 @@ public final class OutputDevice implements AutoCloseable {
    * Fills the bytes from {@code start} to before {@code end} with zeros. A thin volume may free
    * them.
    */
-  void erase(long start, long end) throws LocalFileException {
+  public void erase(long start, long end) throws LocalFileException {
     try {
       // Linux refuses this unless the device guarantees zeros.
       Libc.fallocate(descriptor, PUNCH_HOLE_KEEP_SIZE, start, end - start);
@@ -112,7 +112,7 @@ public final class OutputDevice implements AutoCloseable {
     }
   }
 
-  void sync() throws LocalFileException {
+  public void sync() throws LocalFileException {
     try {
       channel.force(true);
     } catch (IOException e) {

@@ -50,7 +50,7 @@ public final class ReplacedFile {
   }
 
   /** Changes only the values that differ, because some file systems refuse every change. */
-  static void passRights(Path older, Path newer) throws IOException, CommandFailure {
+  public static void passRights(Path older, Path newer) throws IOException, CommandFailure {
     PosixFileAttributes wanted = view(older).readAttributes();
     PosixFileAttributeView view = view(newer);
     PosixFileAttributes found = view.readAttributes();

@@ -1,7 +1,4 @@
-/**
- * Transfers disk images between local files and the agents of a region, for imports and exports.
- * The REST API and the terminal are handled elsewhere.
- */
+/** Disks on this machine: files, block devices and NBD exports, with their holes and locks. */
 @NullMarked
 package io.sealift.cli.disk;
 

@@ -1,11 +1,11 @@
 package io.sealift.cli.remote;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.cli.disk.AgentBusyException;
-import io.sealift.cli.disk.AgentClient;
-import io.sealift.cli.disk.ReadSession;
-import io.sealift.cli.disk.TransferOffer;
-import io.sealift.cli.disk.TransferRefusedException;
+import io.sealift.cli.transfer.AgentBusyException;
+import io.sealift.cli.transfer.AgentClient;
+import io.sealift.cli.transfer.ReadSession;
+import io.sealift.cli.transfer.TransferOffer;
+import io.sealift.cli.transfer.TransferRefusedException;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotId;

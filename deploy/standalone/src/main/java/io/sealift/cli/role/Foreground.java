@@ -6,11 +6,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Runs a service until the process receives a signal, then stops the service cleanly. */
-final class Foreground {
+public final class Foreground {
   private Foreground() {}
 
   /** Chooses the logging configuration; works only before the first log line. */
-  static void logTo(String configuration) {
+  public static void logTo(String configuration) {
     if (System.getProperty("logback.configurationFile") == null) {
       System.setProperty("logback.configurationFile", configuration);
     }
@@ -20,7 +20,7 @@ final class Foreground {
    * Waits for SIGTERM or SIGINT, closes the service, and ends the process with exit code 0, or 1 if
    * that failed.
    */
-  static void run(AutoCloseable service, PrintWriter err) {
+  public static void run(AutoCloseable service, PrintWriter err) {
     run(service, new CompletableFuture<>(), err);
   }
 

@@ -1,6 +1,6 @@
 /**
- * The commands that run something themselves: a whole cluster, one role, or the demonstration. Also
- * the backup of an agent's key ring, which acts on that role's files. Keeps out how roles work.
+ * Acts as one role with its settings: runs it in the foreground, or opens an agent's key ring for a
+ * backup.
  */
 @NullMarked
 package io.sealift.cli.role;

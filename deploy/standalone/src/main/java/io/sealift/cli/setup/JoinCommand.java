@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.authority.JoinToken;
 import io.sealift.authority.RoleCertificate;
 import io.sealift.cli.client.ClientSettings;
-import io.sealift.cli.command.LinkTable;
+import io.sealift.cli.command.region.LinkTable;
 import io.sealift.cli.init.HostOptions;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;

@@ -1,9 +1,9 @@
 package io.sealift.cli.setup;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.cli.argument.Regions;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.command.Regions;
 import io.sealift.cli.init.RegionOption;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;

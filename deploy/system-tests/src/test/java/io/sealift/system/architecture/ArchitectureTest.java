@@ -96,7 +96,8 @@ class ArchitectureTest {
 
     assertThat(
             ALL.stream()
-                .filter(type -> type.getPackageName().matches("io.sealift.coordinator.(job|rules)"))
+                .filter(
+                    type -> type.getPackageName().matches("io.sealift.coordinator.(job.*|rules)"))
                 .flatMap(type -> type.getMethodCallsFromSelf().stream())
                 .filter(
                     call ->
@@ -141,7 +142,7 @@ class ArchitectureTest {
             .that()
             .resideInAPackage("io.sealift.cli..")
             .and()
-            .resideOutsideOfPackages("io.sealift.cli.role")
+            .resideOutsideOfPackages("io.sealift.cli.role", "io.sealift.cli.trial")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.sealift.agent.."));

@@ -9,9 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.cli.command.RegionSet;
 import io.sealift.cli.command.recovery.ImageRepair;
 import io.sealift.cli.command.recovery.RebuildCommand;
+import io.sealift.cli.command.region.RegionSet;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;

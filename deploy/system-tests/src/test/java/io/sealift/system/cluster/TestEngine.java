@@ -10,7 +10,7 @@ import io.sealift.coordinator.engine.JournalFollower;
 import io.sealift.coordinator.engine.JournalMark;
 import io.sealift.coordinator.engine.RequestAuthenticator;
 import io.sealift.coordinator.job.JobDecider;
-import io.sealift.coordinator.job.Policy;
+import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.copy.AccountId;

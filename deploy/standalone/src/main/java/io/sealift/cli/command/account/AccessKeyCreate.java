@@ -1,9 +1,9 @@
 package io.sealift.cli.command.account;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.cli.argument.PathSteps;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.command.PathSteps;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;

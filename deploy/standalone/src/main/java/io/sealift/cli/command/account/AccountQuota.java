@@ -1,10 +1,10 @@
 package io.sealift.cli.command.account;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.cli.argument.ByteCount;
+import io.sealift.cli.argument.PathSteps;
 import io.sealift.cli.client.RestClient;
-import io.sealift.cli.command.ByteCount;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.command.PathSteps;
 import io.sealift.cli.terminal.Amounts;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;

@@ -1,7 +1,7 @@
 package io.sealift.cli.command.account;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.cli.command.TimeArgument;
+import io.sealift.cli.argument.TimeArgument;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;

@@ -1,6 +1,6 @@
 package io.sealift.cli.command.image;
 
-import io.sealift.cli.command.ByteCount;
+import io.sealift.cli.argument.ByteCount;
 import io.sealift.cli.download.Address;
 import io.sealift.cli.download.DownloadDirectory;
 import io.sealift.cli.input.DiskInput;

@@ -2,10 +2,10 @@ package io.sealift.cli.command.image;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.cli.argument.ReadableImage;
+import io.sealift.cli.argument.Regions;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.command.ReadableImage;
-import io.sealift.cli.command.Regions;
 import io.sealift.cli.remote.RemoteImages;
 import io.sealift.cli.serve.NbdDisks;
 import io.sealift.cli.serve.UrlSecret;

@@ -2,12 +2,12 @@ package io.sealift.cli.command.image;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.cli.argument.KeyChoice;
+import io.sealift.cli.argument.LabelOptions;
+import io.sealift.cli.argument.ObjectFinder;
+import io.sealift.cli.argument.Regions;
+import io.sealift.cli.argument.TransferOption;
 import io.sealift.cli.client.RestClient;
-import io.sealift.cli.command.KeyChoice;
-import io.sealift.cli.command.LabelOptions;
-import io.sealift.cli.command.ObjectFinder;
-import io.sealift.cli.command.Regions;
-import io.sealift.cli.command.TransferOption;
 import io.sealift.cli.input.Compression;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;

@@ -1,17 +1,17 @@
 package io.sealift.cli.command.image;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.cli.argument.KeyChoice;
 import io.sealift.cli.client.JobWatcher;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.client.RestFailure;
-import io.sealift.cli.command.KeyChoice;
 import io.sealift.cli.command.version.Families;
-import io.sealift.cli.disk.ImageUpload;
 import io.sealift.cli.disk.LocalFileException;
-import io.sealift.cli.disk.TransferOffer;
-import io.sealift.cli.disk.TransferProgress;
 import io.sealift.cli.terminal.ProgressDisplay;
 import io.sealift.cli.terminal.Wording;
+import io.sealift.cli.transfer.ImageUpload;
+import io.sealift.cli.transfer.TransferOffer;
+import io.sealift.cli.transfer.TransferProgress;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.sealift.cli.command.image;
 
-import io.sealift.cli.disk.TransferProgress;
 import io.sealift.cli.terminal.ProgressDisplay;
+import io.sealift.cli.transfer.TransferProgress;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 

@@ -1,6 +1,6 @@
 package io.sealift.cli.command.image;
 
-import io.sealift.cli.command.ByteCount;
+import io.sealift.cli.argument.ByteCount;
 import io.sealift.cli.download.Checksum;
 import io.sealift.cli.download.ChecksumList;
 import io.sealift.cli.download.Download;

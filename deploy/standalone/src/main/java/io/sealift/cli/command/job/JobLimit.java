@@ -1,9 +1,9 @@
 package io.sealift.cli.command.job;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.cli.argument.Priority;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.command.Priority;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;

@@ -1,6 +1,6 @@
 package io.sealift.cli.command.job;
 
-import io.sealift.cli.command.ByteCount;
+import io.sealift.cli.argument.ByteCount;
 import picocli.CommandLine.ITypeConverter;
 
 /** Reads a rate as {@link ByteCount} does. {@code none} is 0 for the API. */

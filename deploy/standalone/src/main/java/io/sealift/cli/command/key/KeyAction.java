@@ -1,10 +1,10 @@
 package io.sealift.cli.command.key;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.cli.argument.ObjectArgument;
+import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.command.ObjectArgument;
-import io.sealift.cli.command.ObjectFinder;
 import io.sealift.cli.command.Operations;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;

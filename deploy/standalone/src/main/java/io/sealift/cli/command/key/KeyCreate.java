@@ -2,10 +2,10 @@ package io.sealift.cli.command.key;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.cli.argument.Regions;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.Operations;
-import io.sealift.cli.command.Regions;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;

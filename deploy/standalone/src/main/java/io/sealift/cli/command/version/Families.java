@@ -1,8 +1,8 @@
 package io.sealift.cli.command.version;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.client.RestClient;
-import io.sealift.cli.command.ObjectFinder;
 import io.sealift.cli.terminal.CommandFailure;
 import java.io.IOException;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.sealift.cli.command.version;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.command.ObjectFinder;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;

@@ -2,8 +2,8 @@ package io.sealift.cli.command.version;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.client.RestClient;
-import io.sealift.cli.command.ObjectFinder;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.protocol.StrictJson;

@@ -1,7 +1,7 @@
 package io.sealift.cli.command.vm;
 
-import io.sealift.cli.disk.TransferProgress;
 import io.sealift.cli.remote.RemoteDisk;
+import io.sealift.cli.transfer.TransferProgress;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.disk.image.VmDiskWriter;

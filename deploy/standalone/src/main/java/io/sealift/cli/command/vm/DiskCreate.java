@@ -2,12 +2,12 @@ package io.sealift.cli.command.vm;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.cli.argument.ObjectArgument;
+import io.sealift.cli.argument.ObjectFinder;
+import io.sealift.cli.argument.ReadableImage;
+import io.sealift.cli.argument.Regions;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.command.ObjectArgument;
-import io.sealift.cli.command.ObjectFinder;
-import io.sealift.cli.command.ReadableImage;
-import io.sealift.cli.command.Regions;
 import io.sealift.cli.remote.RemoteImage;
 import io.sealift.cli.remote.RemoteImages;
 import io.sealift.cli.terminal.CommandFailure;

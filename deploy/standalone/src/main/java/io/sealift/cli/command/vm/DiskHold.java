@@ -1,9 +1,9 @@
 package io.sealift.cli.command.vm;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.cli.argument.ReadableImage;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.command.ReadableImage;
 import io.sealift.cli.remote.RemoteImages;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;

@@ -1,0 +1,260 @@
+package io.sealift.coordinator.job.batch;
+
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.FamilyId;
+import io.sealift.coordinator.state.FamilyShare;
+import io.sealift.coordinator.state.FamilyVersions;
+import io.sealift.coordinator.state.Hold;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImportedFrom;
+import io.sealift.coordinator.state.KeyRingRecord;
+import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.RebuildTally;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.UsageIndex;
+import io.sealift.coordinator.state.Version;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.IdSource;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.RequestToken;
+import io.sealift.protocol.JobEventMessage;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Builds the events that users can follow on Kafka. */
+public record JobEvents(IdSource ids) {
+  private static final String TYPE = "io.sealift.";
+
+  public JobEventMessage accepted(CopyJob job, Instant now) {
+    return event("job.accepted", job.jobId().value(), now, jobData(job));
+  }
+
+  public JobEventMessage refused(RefusedRequest request, Instant now) {
+    RefusedRequest.Sent sent = request.sent();
+    Map<String, Object> data = new LinkedHashMap<>();
+    data.put("partition", sent.partition());
+    data.put("offset", sent.offset());
+    sent.keySha256().ifPresent(hash -> data.put("keySha256", hash));
+    request.token().ifPresent(token -> data.put("requestToken", token.value()));
+    request.account().ifPresent(account -> data.put("account", account.value()));
+    data.put("code", request.refusal().code().name());
+    data.put("reason", request.refusal().message());
+    String subject =
+        request
+            .token()
+            .map(RequestToken::value)
+            .orElseGet(() -> "%d@%d".formatted(sent.partition(), sent.offset()));
+    return event("job.refused", subject, now, data);
+  }
+
+  public JobEventMessage ended(CopyJob job, Instant now) {
+    return event("job." + word(job.state()), job.jobId().value(), now, jobData(job));
+  }
+
+  /**
+   * Builds the event of a target's new state.
+   *
+   * @param plainBytes size of the blocks with data that the target has now
+   */
+  public JobEventMessage target(TargetCopy target, long plainBytes, Instant now) {
+    Map<String, Object> data = new LinkedHashMap<>();
+    data.put("jobId", target.jobId().value());
+    data.put("account", target.account().value());
+    data.put("region", target.region().value());
+    target.imageId().ifPresent(id -> data.put("imageId", id.value()));
+    data.put("snapshotIds", target.snapshots().stream().map(Object::toString).toList());
+    if (target.state() instanceof TargetState.Available available) {
+      data.put("bytesTotal", plainBytes);
+      data.put("bytesTransferred", available.transferredBytes());
+    } else if (target.state() instanceof TargetState.CreateFailed failed) {
+      data.put("code", failed.code().name());
+      data.put("reason", failed.reason());
+    }
+    return event("target." + target.state().word(), target.jobId().value(), now, data);
+  }
+
+  /**
+   * Builds the event about a snapshot's health.
+   *
+   * @param change {@code damaged}, {@code intact} or {@code repaired}
+   */
+  public JobEventMessage snapshot(
+      String change,
+      ClusterState state,
+      Snapshot snapshot,
+      Map<String, Object> details,
+      Instant now) {
+    Map<String, Object> data = new LinkedHashMap<>(details);
+    data.put("snapshotId", snapshot.snapshotId().value());
+    data.put("account", snapshot.account().value());
+    data.put("region", snapshot.region().value());
+    data.put(
+        "imageIds",
+        state.images().madeOf(snapshot.snapshotId()).stream().map(Object::toString).toList());
+    return event("snapshot." + change, snapshot.snapshotId().value(), now, data);
+  }
+
+  /** Builds the event of a region that was compared with its store after a restore. */
+  public JobEventMessage compared(Operation comparison, Instant now) {
+    RebuildTally tally = ((Operation.Rebuild) comparison.kind()).tally();
+    String region = comparison.region().value();
+    return event(
+        "region.compared",
+        region,
+        now,
+        Map.of(
+            "region",
+            region,
+            "added",
+            tally.added(),
+            "lost",
+            tally.lost().count(),
+            "skipped",
+            tally.leftAlone()));
+  }
+
+  /**
+   * Builds the event about a version, with the family's latest version after the change.
+   *
+   * @param change {@code ready}, {@code released}, {@code withdrawn} or {@code deleted}
+   */
+  public JobEventMessage version(
+      String change, FamilyVersions family, Version version, Instant now) {
+    Map<String, Object> data = new LinkedHashMap<>();
+    data.put("account", family.id().account().value());
+    data.put("name", family.id().name());
+    data.put("version", version.number());
+    version.label().ifPresent(label -> data.put("label", label));
+    version
+        .importedFrom()
+        .flatMap(ImportedFrom::checksum)
+        .ifPresent(sum -> data.put("checksum", sum));
+    version
+        .importedFrom()
+        .flatMap(ImportedFrom::address)
+        .ifPresent(url -> data.put("address", url));
+    family.latest().ifPresent(latest -> data.put("latest", latest.number()));
+    data.put(
+        "images",
+        family
+            .images(version.id())
+            .filter(image -> image.status() == Image.Status.AVAILABLE)
+            .collect(
+                Collectors.toMap(
+                    image -> image.region().value(),
+                    image -> image.imageId().value(),
+                    (one, other) -> one,
+                    TreeMap::new)));
+    return event("version." + change, family.id().toString(), now, data);
+  }
+
+  public JobEventMessage share(String change, FamilyShare share, Instant now) {
+    Map<String, Object> data = shareData(share.family(), share.account());
+    share.number().ifPresent(number -> data.put("version", number));
+    return event("share." + change, share.family().toString(), now, data);
+  }
+
+  public JobEventMessage share(String change, Image image, AccountId receiver, Instant now) {
+    Map<String, Object> data = shareData(image.version().family(), receiver);
+    data.put("version", image.version().number());
+    data.put("imageId", image.imageId().value());
+    return event("share." + change, image.version().family().toString(), now, data);
+  }
+
+  public JobEventMessage hold(String change, Hold hold, Instant now) {
+    return event(
+        "hold." + change,
+        hold.imageId().value(),
+        now,
+        new TreeMap<>(
+            Map.of(
+                "account",
+                hold.account().value(),
+                "region",
+                hold.region().value(),
+                "holdId",
+                hold.holdId(),
+                "diskId",
+                hold.diskId().toString())));
+  }
+
+  private static Map<String, Object> shareData(FamilyId family, AccountId receiver) {
+    return new TreeMap<>(
+        Map.of(
+            "account",
+            family.account().value(),
+            "name",
+            family.name(),
+            "sharedWith",
+            receiver.value()));
+  }
+
+  /** Announces each key ring that has changed its condition since the mark. */
+  public void keyRings(Changes changes, Changes.Mark since, Instant now) {
+    changes
+        .before(since, KeyRingRecord.class)
+        .forEach(
+            (key, before) -> {
+              KeyRingRecord ring = changes.state().find(KeyRingRecord.class, key).orElseThrow();
+              if (ring.condition()
+                  != before
+                      .map(KeyRingRecord::condition)
+                      .orElse(KeyRingRecord.Condition.IN_ORDER)) {
+                String region = ring.region().value();
+                changes.tell(
+                    event(
+                        "key-ring." + word(ring.condition()),
+                        region,
+                        now,
+                        Map.of("region", region)));
+              }
+            });
+  }
+
+  private static String word(Enum<?> constant) {
+    return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  public JobEventMessage quota(UsageIndex.StorageUsage usage, Instant now) {
+    Map<String, Object> data = new LinkedHashMap<>();
+    data.put("account", usage.accountId().value());
+    data.put("region", usage.region().value());
+    data.put("storedBytes", usage.storedBytes());
+    usage.quotaBytes().ifPresent(bytes -> data.put("quotaBytes", bytes));
+    return event(
+        usage.quotaBytes().isPresent() ? "quota.set" : "quota.removed",
+        usage.accountId().value(),
+        now,
+        data);
+  }
+
+  public JobEventMessage region(String what, RegionId region, Instant now) {
+    return event("region." + what, region.value(), now, Map.of("region", region.value()));
+  }
+
+  public JobEventMessage confirmed(AccountId administrator, Instant now) {
+    return event("restore.confirmed", "restore", now, Map.of("account", administrator.value()));
+  }
+
+  private static Map<String, Object> jobData(CopyJob job) {
+    Map<String, Object> data = new LinkedHashMap<>();
+    data.put("jobId", job.jobId().value());
+    data.put("account", job.account().value());
+    data.put("requestToken", job.requestToken().value());
+    data.put("kind", job.kind().name());
+    data.put("regions", job.targets().stream().map(Object::toString).toList());
+    return data;
+  }
+
+  private JobEventMessage event(
+      String type, String subject, Instant now, Map<String, Object> data) {
+    return JobEventMessage.of("e-" + ids.next(), TYPE + type, subject, now, data);
+  }
+}

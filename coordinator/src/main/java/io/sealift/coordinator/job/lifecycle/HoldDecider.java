@@ -1,0 +1,87 @@
+package io.sealift.coordinator.job.lifecycle;
+
+import io.sealift.coordinator.command.CatalogCommand;
+import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.batch.JobEvents;
+import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.rules.AccountResources;
+import io.sealift.coordinator.rules.HoldRules;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.FamilyVersions;
+import io.sealift.coordinator.state.Hold;
+import io.sealift.coordinator.state.Image;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.IdSource;
+import io.sealift.copy.ImageId;
+import java.time.Instant;
+import java.util.Optional;
+
+/** Adds and removes the holds of linked disks, and announces each change. */
+public record HoldDecider(Changes changes, TargetLifecycle lifecycle, IdSource ids, Instant now) {
+  private ClusterState state() {
+    return changes.state();
+  }
+
+  private Image own(AccountId account, ImageId imageId) {
+    return new AccountResources(state(), account).requireImage(Optional.empty(), imageId.value());
+  }
+
+  public String add(AccountId account, CatalogCommand.AddHold request) {
+    Image image = own(account, request.imageId());
+    for (Hold hold : Hold.on(state(), image.imageId())) {
+      if (request.equals(
+          new CatalogCommand.AddHold(hold.imageId(), hold.diskId(), hold.host(), hold.path()))) {
+        return hold.holdId();
+      }
+    }
+    HoldRules.requireAllowed(state(), image, request);
+    Hold hold =
+        new Hold(
+            "h-" + ids.next(),
+            image.imageId(),
+            account,
+            image.region(),
+            request.diskId(),
+            request.host(),
+            request.path(),
+            now);
+    changes.put(hold);
+    changes.tell(new JobEvents(ids).hold("added", hold, now));
+    return hold.holdId();
+  }
+
+  public String remove(AccountId account, CatalogCommand.RemoveHold request) {
+    Image image = own(account, request.imageId());
+    end(
+        state()
+            .find(Hold.class, Hold.key(image.imageId(), request.holdId()))
+            .orElseThrow(
+                () ->
+                    RefusedException.notFound(
+                        "holdId",
+                        "image %s has no hold %s".formatted(image.imageId(), request.holdId()))));
+    // Only its holds kept the record of a failed copy beside the next one.
+    if (!image.isFinished()
+        && Hold.on(state(), image.imageId()).isEmpty()
+        && new FamilyVersions(state(), image.version().family()).replacement(image).isPresent()) {
+      lifecycle.forget(image.imageId());
+    }
+    return request.holdId();
+  }
+
+  void end(Hold hold) {
+    changes.remove(hold.key());
+    changes.tell(new JobEvents(ids).hold("removed", hold, now));
+  }
+
+  /**
+   * Removes the image of a cancelled copy. A held one stays as failed, because disks name its id.
+   */
+  void cancelled(Image image) {
+    if (Hold.on(state(), image.imageId()).isEmpty()) {
+      lifecycle.forget(image.imageId());
+    } else {
+      changes.put(image.with(Image.Status.CREATE_FAILED));
+    }
+  }
+}

@@ -1,0 +1,79 @@
+package io.sealift.coordinator.job.lifecycle;
+
+import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.rules.Hubs;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Hop;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TargetId;
+import io.sealift.coordinator.state.TargetState;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.KeyReference;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.CopyMode;
+import java.util.List;
+import java.util.Optional;
+
+/** Decides about the targets that wait for a hub. There is no direct way around it. */
+public record HubCopies(Changes changes, TargetLifecycle lifecycle) {
+  private ClusterState state() {
+    return changes.state();
+  }
+
+  /**
+   * Queues a waiting target if its image is at the hub now. Fails it if the image will not come.
+   */
+  public void advance(RegionId hub) {
+    state().references().waitingFor(hub).toList().forEach(target -> advance(hub, target));
+  }
+
+  private void advance(RegionId hub, TargetCopy target) {
+    Optional<TargetState> ofHub =
+        state().target(new TargetId(target.jobId(), hub)).map(TargetCopy::state);
+    if (ofHub.filter(state -> !state.isEnd()).isPresent()
+        || Restore.holds(state(), target.region())) {
+      return;
+    }
+    List<Snapshot> disks =
+        target.snapshots().stream().map(id -> state().snapshot(id).orElseThrow()).toList();
+    Optional<List<Snapshot>> copy = Hubs.copyIn(state(), hub, disks);
+    if (copy.isPresent()) {
+      read(target, disks, hub, copy.get());
+    } else if (!Hubs.isComing(state(), hub, disks)) {
+      lifecycle.fail(
+          target,
+          FailureCode.NOT_AT_HUB,
+          ofHub.orElse(null) instanceof TargetState.CreateFailed failed
+              ? "the copy to hub %s has failed: %s".formatted(hub, failed.reason())
+              : (ofHub.orElse(null) instanceof TargetState.Cancelled
+                      ? "the copy to hub %s was cancelled"
+                      : "hub %s has no usable copy")
+                  .formatted(hub));
+    }
+  }
+
+  private void read(TargetCopy target, List<Snapshot> disks, RegionId hub, List<Snapshot> sources) {
+    for (int i = 0; i < disks.size(); i++) {
+      changes.put(disks.get(i).copiedFrom(sources.get(i).asSource()));
+    }
+    List<SnapshotId> ids = sources.stream().map(Snapshot::snapshotId).toList();
+    List<KeyReference> keys = sources.stream().map(Snapshot::keyReference).distinct().toList();
+    Hop.HubCopy copy =
+        new Hop.HubCopy(
+            ids,
+            ids.stream()
+                .flatMap(id -> state().images().madeOf(id).stream())
+                .distinct()
+                .sorted()
+                .toList(),
+            keys);
+    // One data key must never serve two users' keys.
+    changes.put(
+        target.through(
+            Optional.of(new Hop(hub, Optional.of(copy))),
+            keys.equals(List.of(KeyReference.STORAGE)) ? target.mode() : CopyMode.RESEALED));
+  }
+}

@@ -1,0 +1,386 @@
+package io.sealift.coordinator.job.lifecycle;
+
+import io.sealift.coordinator.command.CatalogCommand;
+import io.sealift.coordinator.job.RequestFingerprint;
+import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.batch.JobEvents;
+import io.sealift.coordinator.refusal.Reason;
+import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.rules.CopyPlan;
+import io.sealift.coordinator.rules.CopyRules;
+import io.sealift.coordinator.rules.FieldRules;
+import io.sealift.coordinator.rules.Hubs;
+import io.sealift.coordinator.rules.ImportPlan;
+import io.sealift.coordinator.state.AcceptedRequest;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.Hold;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageProfile;
+import io.sealift.coordinator.state.ImageProfile.Traits;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.SnapshotProfile;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.VersionId;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.CopyJobId;
+import io.sealift.copy.IdSource;
+import io.sealift.copy.ImageId;
+import io.sealift.copy.KeyReference;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.RequestToken;
+import io.sealift.copy.SnapshotGeometry;
+import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.CopyMode;
+import io.sealift.protocol.Transfer;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Creates jobs from plans that passed the rules, and exactly one job for each request token. */
+public final class JobFactory {
+  private final Changes changes;
+  private final IdSource ids;
+  private final Instant now;
+  private final JobEvents events;
+
+  public JobFactory(Changes changes, IdSource ids, Instant now) {
+    this.changes = changes;
+    this.ids = ids;
+    this.now = now;
+    this.events = new JobEvents(ids);
+  }
+
+  private ClusterState state() {
+    return changes.state();
+  }
+
+  /**
+   * Creates the job of a copy.
+   *
+   * @param request the whole request; a repeated one must be equal
+   */
+  public CopyJob copy(AccountId account, CopyPlan plan, Object request) {
+    CopyJob job =
+        new CopyJob(
+            new CopyJobId(CopyJobId.PREFIX + ids.next()),
+            account,
+            plan.sourceImage().isPresent() ? CopyJob.Kind.COPY : CopyJob.Kind.SNAPSHOT_COPY,
+            CopyJob.State.RUNNING,
+            plan.token(),
+            Optional.of(plan.sourceRegion()),
+            plan.sourceImage().map(Image::imageId),
+            plan.sourceSnapshots().stream().map(Snapshot::snapshotId).toList(),
+            plan.targets().stream().map(CopyPlan.Target::region).toList(),
+            plan.priority(),
+            plan.maxBytesPerSecond(),
+            now,
+            Optional.empty(),
+            changes.cause(),
+            plan.targets().stream().flatMap(target -> target.version().stream()).findFirst());
+    accept(job, request);
+    for (CopyPlan.Target target : plan.targets()) {
+      if (target.isPresent()) {
+        addPresent(job, plan, target);
+      } else {
+        addTarget(job, plan, target);
+      }
+    }
+    lifecycle().evaluateJob(job.jobId());
+    if (job.maxBytesPerSecond().isPresent()) {
+      // Without directives, agents would copy without a rate limit.
+      changes.direct(job.jobId());
+    }
+    return job;
+  }
+
+  private TargetLifecycle lifecycle() {
+    return new TargetLifecycle(changes, ids, now);
+  }
+
+  /** Adds a target that is available at once, because the image is in its region. */
+  private void addPresent(CopyJob job, CopyPlan plan, CopyPlan.Target wanted) {
+    Image image = wanted.existing().orElseThrow();
+    TargetCopy target =
+        new TargetCopy(
+            job.jobId(),
+            image.region(),
+            job.account(),
+            wanted.mode(),
+            image.keyReference(),
+            Optional.of(image.imageId()),
+            image.snapshots(),
+            new TargetState.Available(now, 0),
+            plan.bytes(),
+            0,
+            1,
+            now,
+            wanted.transfer(),
+            Optional.empty());
+    changes.put(target);
+    changes.tell(events.target(target, plan.bytes(), now));
+  }
+
+  /**
+   * Creates the job that repairs a snapshot. Its target has no image, so a failure leaves the
+   * images as they are. Every block is resealed, because the source may have any key.
+   */
+  public CopyJobId repair(Snapshot broken, Snapshot source, Transfer transfer) {
+    CopyJobId id = new CopyJobId(CopyJobId.PREFIX + ids.next());
+    CopyJob job =
+        new CopyJob(
+            id,
+            broken.account(),
+            CopyJob.Kind.REPAIR,
+            CopyJob.State.RUNNING,
+            new RequestToken("repair-" + id),
+            Optional.of(source.region()),
+            Optional.empty(),
+            List.of(source.snapshotId()),
+            List.of(broken.region()),
+            CopyRules.DEFAULT_PRIORITY,
+            Optional.empty(),
+            now,
+            Optional.empty(),
+            changes.cause(),
+            state().images().madeOf(broken.snapshotId()).stream()
+                .flatMap(image -> state().image(image).stream())
+                .filter(image -> !image.attributes().name().isEmpty())
+                .map(Image::version)
+                .findFirst());
+    changes.put(job);
+    changes.tell(events.accepted(job, now));
+    var unnamed = new Image.Attributes("", Optional.empty(), Optional.empty(), Map.of());
+    addTarget(
+        job,
+        new CopyPlan.Target(
+            broken.region(),
+            CopyMode.RESEALED,
+            broken.keyReference(),
+            unnamed,
+            Optional.empty(),
+            transfer,
+            List.of(broken.snapshotId()),
+            Optional.empty(),
+            Optional.empty()),
+        Optional.empty(),
+        List.of(
+            addSnapshot(
+                job,
+                broken.region(),
+                broken.name(),
+                source.geometry(),
+                broken.keyReference(),
+                Optional.of(source))),
+        source.committed().orElseThrow().plainBytes());
+    return id;
+  }
+
+  private void addTarget(CopyJob job, CopyPlan plan, CopyPlan.Target wanted) {
+    List<SnapshotId> snapshots =
+        addSnapshots(job, plan.sourceSnapshots(), wanted.region(), wanted.keyReference());
+    Optional<ImageId> imageId =
+        plan.sourceImage().map(source -> addCopy(job, wanted, snapshots, source));
+    wanted
+        .existing()
+        .filter(vacant -> Hold.on(state(), vacant.imageId()).isEmpty())
+        .ifPresent(
+            vacant ->
+                new ImageRemoval(changes, lifecycle())
+                    .delete(vacant, CatalogCommand.Retention.DELETE));
+    if (imageId.isEmpty()) {
+      snapshots.forEach(id -> describe(id, wanted));
+    }
+    addTarget(job, wanted, imageId, snapshots, plan.bytes());
+  }
+
+  private void addTarget(
+      CopyJob job,
+      CopyPlan.Target target,
+      Optional<ImageId> imageId,
+      List<SnapshotId> snapshots,
+      long bytes) {
+    for (int disk = 0; disk < Math.min(snapshots.size(), target.bases().size()); disk++) {
+      Snapshot snapshot = state().snapshot(snapshots.get(disk)).orElseThrow();
+      changes.put(snapshot.basedOn(Optional.of(target.bases().get(disk))));
+    }
+    changes.put(
+        new TargetCopy(
+            job.jobId(),
+            target.region(),
+            job.account(),
+            target.mode(),
+            target.keyReference(),
+            imageId,
+            snapshots,
+            new TargetState.Waiting(now),
+            bytes,
+            0,
+            1,
+            now,
+            target.transfer(),
+            Hubs.hop(state(), job, target.region())));
+  }
+
+  private ImageId addCopy(
+      CopyJob job, CopyPlan.Target target, List<SnapshotId> disks, Image source) {
+    Traits traits = ImageProfile.of(state(), source.imageId()).traits().ofCopy();
+    Image.Source origin = new Image.Source(source.region(), source.imageId());
+    Image image = addImage(job, target, traits, disks, Optional.of(origin));
+    lifecycle().versions().enteredAsCopy(image, source);
+    return image.imageId();
+  }
+
+  private Image addImage(
+      CopyJob job,
+      CopyPlan.Target target,
+      Traits traits,
+      List<SnapshotId> snapshots,
+      Optional<Image.Source> source) {
+    ImageId id = new ImageId(ImageId.PREFIX + ids.next());
+    Image image =
+        new Image(
+            id,
+            target.region(),
+            job.account(),
+            target.attributes(),
+            Image.Status.WAITING,
+            target.keyReference(),
+            snapshots,
+            job.jobId(),
+            source,
+            now,
+            target.version().orElse(VersionId.unnamed(job.account(), id)));
+    changes.put(image);
+    if (!traits.equals(Traits.NONE)) {
+      changes.put(new ImageProfile(id, ImageProfile.Standing.CURRENT, traits, List.of()));
+    }
+    return image;
+  }
+
+  /**
+   * Gives the name, description and tags of the request to the snapshot, because there is no image
+   * to hold them.
+   */
+  private void describe(SnapshotId snapshotId, CopyPlan.Target wanted) {
+    Image.Attributes attributes = wanted.attributes();
+    changes.put(state().snapshot(snapshotId).orElseThrow().named(attributes.name()));
+    changes.put(
+        new SnapshotProfile(
+            snapshotId,
+            attributes.description(),
+            attributes.resourceGroup(),
+            attributes.tags(),
+            wanted.retentionDays()));
+  }
+
+  /** Creates target snapshots for these sources. They have no data keys yet. */
+  List<SnapshotId> addSnapshots(
+      CopyJob job, List<Snapshot> sources, RegionId region, KeyReference keyReference) {
+    List<SnapshotId> made = new ArrayList<>();
+    for (Snapshot source : sources) {
+      made.add(
+          addSnapshot(
+              job, region, source.name(), source.geometry(), keyReference, Optional.of(source)));
+    }
+    return made;
+  }
+
+  private SnapshotId addSnapshot(
+      CopyJob job,
+      RegionId region,
+      String name,
+      SnapshotGeometry geometry,
+      KeyReference key,
+      Optional<Snapshot> source) {
+    SnapshotId id = new SnapshotId(SnapshotId.PREFIX + ids.next());
+    changes.put(
+        new Snapshot(
+            id,
+            region,
+            job.account(),
+            name,
+            geometry,
+            key,
+            Snapshot.Status.CREATING,
+            job.jobId(),
+            source.map(Snapshot::asSource),
+            Optional.empty(),
+            Optional.empty(),
+            0,
+            Optional.empty(),
+            now,
+            source.map(Snapshot::origin).orElse(id),
+            Optional.empty()));
+    return id;
+  }
+
+  public CopyJob importImage(AccountId account, ImportPlan plan, Object request) {
+    CopyJob job =
+        new CopyJob(
+            new CopyJobId(CopyJobId.PREFIX + ids.next()),
+            account,
+            CopyJob.Kind.IMPORT,
+            CopyJob.State.RUNNING,
+            plan.token(),
+            Optional.empty(),
+            Optional.empty(),
+            List.of(),
+            List.of(plan.region()),
+            CopyRules.DEFAULT_PRIORITY,
+            Optional.empty(),
+            now,
+            Optional.empty(),
+            changes.cause(),
+            plan.version());
+    accept(job, request);
+    List<SnapshotId> snapshots = new ArrayList<>();
+    for (SnapshotGeometry geometry : plan.geometries()) {
+      snapshots.add(
+          addSnapshot(
+              job,
+              plan.region(),
+              plan.attributes().name(),
+              geometry,
+              plan.keyReference(),
+              Optional.empty()));
+    }
+    CopyPlan.Target target = plan.target();
+    Image image = addImage(job, target, plan.traits(), snapshots, Optional.empty());
+    lifecycle().versions().entered(image, plan.label(), plan.importedFrom());
+    addTarget(
+        job,
+        target,
+        Optional.of(image.imageId()),
+        snapshots,
+        plan.geometries().stream().mapToLong(SnapshotGeometry::sizeBytes).sum());
+    return job;
+  }
+
+  /**
+   * Returns the job of an earlier request with this token. Refuses the token if the parameters
+   * differ.
+   */
+  public Optional<CopyJobId> accepted(AccountId account, String token, Object request) {
+    Optional<AcceptedRequest> before =
+        state().find(AcceptedRequest.class, AcceptedRequest.key(account, FieldRules.token(token)));
+    if (before.isPresent() && !before.get().fingerprint().equals(RequestFingerprint.of(request))) {
+      throw new RefusedException(Reason.TOKEN_REUSED, "requestToken", before.get().jobId());
+    }
+    return before.map(AcceptedRequest::jobId);
+  }
+
+  private void accept(CopyJob job, Object request) {
+    changes.put(job);
+    remember(job.account(), job.requestToken(), job.jobId(), request);
+    changes.tell(events.accepted(job, now));
+  }
+
+  public void remember(AccountId account, RequestToken token, CopyJobId jobId, Object request) {
+    changes.put(
+        new AcceptedRequest(account, token, jobId, RequestFingerprint.of(request), changes.time()));
+  }
+}

@@ -1,0 +1,105 @@
+package io.sealift.coordinator.job.lifecycle;
+
+import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.rules.AccountResources;
+import io.sealift.coordinator.rules.FieldRules;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.RebuildTally;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.UnreadSnapshots;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.CopyJobId;
+import io.sealift.copy.IdSource;
+import io.sealift.copy.KeyId;
+import io.sealift.copy.KeyReference;
+import io.sealift.copy.RegionId;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * Decides when a region's catalogue may be rebuilt from its store, and which work must wait for the
+ * rebuild. A rebuild relies on the agent's list of snapshots. A snapshot that is deleted between
+ * the agent's look at the store and the decision must still be known as garbage.
+ */
+public final class Rebuilding {
+  private Rebuilding() {}
+
+  /** Returns the region to rebuild, or refuses the command. */
+  public static RegionId allowed(
+      ClusterState state, AccountId caller, Command.RebuildRegion wanted) {
+    new AccountResources(state, caller).requireAdministrator();
+    RegionId region = FieldRules.region("region", wanted.region(), state.regions());
+    if (Restore.holds(state, region)) {
+      throw RefusedException.conflict(
+          "region",
+          "region %s is being compared with its store after a restore, which includes a rebuild"
+              .formatted(region));
+    }
+    if (state.work().isRebuilding(region)) {
+      throw RefusedException.conflict(
+          "region", "another rebuild of region %s is still running".formatted(region));
+    }
+    return region;
+  }
+
+  public static Operation.Rebuild begun(Operation.Effect effect) {
+    return new Operation.Rebuild(effect, RebuildTally.NONE, List.of(), false);
+  }
+
+  /** Starts a rebuild if a key can be used again that an earlier one needed. */
+  public static void readUnread(
+      Changes changes, TargetLifecycle lifecycle, RegionId region, IdSource ids, Instant now) {
+    ClusterState state = changes.state();
+    UnreadSnapshots unread = UnreadSnapshots.of(state, region);
+    if ((unread.due() || unread.keys().stream().anyMatch(key -> isUsable(state, key)))
+        && mayDelete(state, region)) {
+      changes.remove(unread.key());
+      CopyJobId id = new CopyJobId(CopyJobId.PREFIX + ids.next());
+      Operation.Rebuild again =
+          new Operation.Rebuild(Operation.Effect.ADD, RebuildTally.NONE, List.of(), true);
+      lifecycle.operate(Operation.begun(id, Account.FIRST_ADMINISTRATOR, region, again, now));
+    }
+  }
+
+  /**
+   * Tells a running rebuild that the target's snapshots may be newer than its list of the store.
+   */
+  static void finished(Changes changes, TargetCopy target) {
+    changes
+        .state()
+        .work()
+        .rebuild(target.region())
+        .ifPresent(
+            running ->
+                changes.ensure(
+                    running.with(
+                        ((Operation.Rebuild) running.kind()).withNewer(target.snapshots()))));
+  }
+
+  public static boolean isUsable(ClusterState state, KeyId key) {
+    return state.key(key).filter(known -> known.missingVersions().isEmpty()).isPresent()
+        && state.unusable(KeyReference.of(key)).isEmpty();
+  }
+
+  /**
+   * Whether files may be deleted from a region's store: not while the journal may be wrong about
+   * it.
+   */
+  public static boolean mayDelete(ClusterState state, RegionId region) {
+    return !state.work().isRebuilding(region) && !Restore.holds(state, region);
+  }
+
+  /**
+   * Whether snapshots that the journal does not know may be deleted from a region's store. Not
+   * allowed during a rebuild. Also not allowed if the journal has no snapshot in the region at all,
+   * because the journal itself may have been lost.
+   */
+  public static boolean mayDeleteUnknown(ClusterState state, RegionId region) {
+    return mayDelete(state, region) && !state.snapshots().isEmpty(region);
+  }
+}

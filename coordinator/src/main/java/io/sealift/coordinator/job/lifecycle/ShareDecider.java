@@ -1,0 +1,138 @@
+package io.sealift.coordinator.job.lifecycle;
+
+import io.sealift.coordinator.command.CatalogCommand;
+import io.sealift.coordinator.command.FamilyCommand;
+import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.batch.JobEvents;
+import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.rules.CatalogChange;
+import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.coordinator.rules.ImageReference;
+import io.sealift.coordinator.rules.ImageRules;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.FamilyId;
+import io.sealift.coordinator.state.FamilyShare;
+import io.sealift.coordinator.state.FamilyVersions;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageProfile;
+import io.sealift.coordinator.state.Suspended;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.VersionId;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.IdSource;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Decides the commands about shares, and announces each change. After a removal, the account sees
+ * none of the named images. Otherwise the command is refused.
+ */
+public record ShareDecider(Changes changes, IdSource ids, Instant now) {
+  private ClusterState state() {
+    return changes.state();
+  }
+
+  public String change(CatalogPolicy policy, AccountId owner, FamilyCommand.ChangeShares command) {
+    return change(policy, ImageReference.requireOwn(state(), owner, command.image()), command);
+  }
+
+  private String change(
+      CatalogPolicy policy, ImageReference reference, FamilyCommand.ChangeShares command) {
+    FamilyVersions family = new FamilyVersions(state(), reference.family().id());
+    AccountId owner = family.id().account();
+    List<AccountId> removed =
+        command.remove().stream()
+            .map(name -> ImageRules.receiver(state(), owner, "removeAccounts", name))
+            .toList();
+    if (reference.image().isPresent()) {
+      return changeImage(
+          policy, owner, request(reference.image().get(), command.add(), command.remove()));
+    }
+    Optional<VersionId> version = reference.named(command.image());
+    Optional<Integer> number = version.map(VersionId::number);
+    List<Image> images =
+        version
+            .map(Stream::of)
+            .orElseGet(() -> family.newestFirst().map(Version::id))
+            .flatMap(family::images)
+            .toList();
+    FamilyShare.withSuspended(state(), family.id()).stream()
+        .filter(share -> removed.contains(share.account()))
+        .filter(share -> number.isEmpty() || number.equals(share.number()))
+        .forEach(this::end);
+    for (Image image : images) {
+      String unused = changeImage(policy, owner, request(image, List.of(), command.remove()));
+    }
+    for (String name : command.add()) {
+      FamilyShare share =
+          new FamilyShare(
+              ids.next(),
+              family.id(),
+              number,
+              ImageRules.receiver(state(), owner, "addAccounts", name),
+              now);
+      if (state().find(share.key()).isEmpty()) {
+        changes.put(share);
+        changes.tell(new JobEvents(ids).share("added", share, now));
+        images.forEach(image -> ImageRules.requireFewShares(policy, state().shares().of(image)));
+      }
+    }
+    return version.map(VersionId::toString).orElse(family.id().name());
+  }
+
+  public String drop(CatalogPolicy policy, AccountId receiver, String image) {
+    ImageReference reference = ImageReference.require(state(), receiver, image);
+    if (reference.family().id().account().equals(receiver)) {
+      throw RefusedException.invalid(
+          "imageId", "%s is your own image; name the accounts that lose it".formatted(image));
+    }
+    return change(
+        policy,
+        reference,
+        new FamilyCommand.ChangeShares(image, List.of(), List.of(receiver.value())));
+  }
+
+  private static CatalogCommand.ShareImage request(
+      Image image, List<String> add, List<String> remove) {
+    return new CatalogCommand.ShareImage(
+        image.region().value(), image.imageId().value(), add, remove);
+  }
+
+  public String changeImage(
+      CatalogPolicy policy, AccountId owner, CatalogCommand.ShareImage request) {
+    CatalogChange change = ImageRules.share(state(), policy, owner, request, now);
+    Image image = state().image(change.subject()).orElseThrow();
+    ImageProfile before = ImageProfile.of(state(), image.imageId());
+    change.put().stream().filter(profile -> !profile.equals(before)).forEach(changes::put);
+    change.removed().forEach(changes::remove);
+    ImageProfile after = ImageProfile.of(state(), image.imageId());
+    tell("removed", image, before, after);
+    tell("added", image, after, before);
+    return change.subject();
+  }
+
+  private void tell(String change, Image image, ImageProfile with, ImageProfile without) {
+    with.shares().stream()
+        .filter(share -> !without.isSharedWith(share.account()))
+        .forEach(
+            share -> changes.tell(new JobEvents(ids).share(change, image, share.account(), now)));
+  }
+
+  /**
+   * Ends the shares without an image. No list shows them, and they would cover a later image of the
+   * same name.
+   */
+  void endUnused(FamilyId family) {
+    FamilyShare.withSuspended(state(), family).stream()
+        .filter(share -> share.images(state()).findAny().isEmpty())
+        .forEach(this::end);
+  }
+
+  private void end(FamilyShare share) {
+    changes.remove(share.key());
+    changes.remove(new Suspended.OfFamily(share).key());
+    changes.tell(new JobEvents(ids).share("removed", share, now));
+  }
+}

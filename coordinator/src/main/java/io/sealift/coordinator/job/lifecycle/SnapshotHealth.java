@@ -1,0 +1,116 @@
+package io.sealift.coordinator.job.lifecycle;
+
+import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.batch.JobEvents;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Repair;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.SnapshotProfile;
+import io.sealift.copy.IdSource;
+import io.sealift.copy.SnapshotId;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Records whether a finished snapshot is intact, damaged or lost. The status of each image that
+ * uses the snapshot follows from its disks. All such changes are made here.
+ */
+public record SnapshotHealth(Changes changes, IdSource ids, Instant now) {
+
+  /** The snapshot's manifest is authentic, and no damage is known. */
+  public void intact(Snapshot snapshot) {
+    put(snapshot.available());
+    if (snapshot.status() == Snapshot.Status.DAMAGED) {
+      changes.tell(new JobEvents(ids).snapshot("intact", changes.state(), snapshot, Map.of(), now));
+    }
+    if (Repair.running(changes.state(), snapshot).isEmpty()) {
+      changes.remove(Repair.KIND + snapshot.snapshotId());
+    }
+  }
+
+  /**
+   * An agent of the snapshot's region has found damage.
+   *
+   * @param reason one line for users
+   */
+  public void damaged(Snapshot snapshot, String reason) {
+    put(snapshot.damaged(snapshot.damage().orElse(new Snapshot.Damage(reason, now))));
+    if (snapshot.status() != Snapshot.Status.DAMAGED) {
+      changes.tell(
+          new JobEvents(ids)
+              .snapshot("damaged", changes.state(), snapshot, Map.of("reason", reason), now));
+    }
+  }
+
+  /** Gives the place, name and profile of a broken snapshot to the result of its repair. */
+  void repaired(Snapshot broken, Snapshot made) {
+    SnapshotId id = made.snapshotId();
+    changes.tell(
+        new JobEvents(ids)
+            .snapshot(
+                "repaired",
+                changes.state(),
+                broken,
+                Map.of("replacementId", id.value(), "jobId", made.jobId().value()),
+                now));
+    changes.put(made.inPlaceOf(broken));
+    changes
+        .state()
+        .find(SnapshotProfile.class, SnapshotProfile.KIND + broken.snapshotId())
+        .ifPresent(old -> changes.put(old.forSnapshot(id)));
+    replace(broken.snapshotId(), id);
+  }
+
+  /** The region's store does not have the snapshot. */
+  public void lost(Snapshot snapshot) {
+    put(snapshot.lost());
+  }
+
+  /**
+   * Puts a finished snapshot with the same plain bytes in place of another one, in all images. The
+   * old snapshot stays.
+   */
+  public void replace(SnapshotId old, SnapshotId replacement) {
+    for (Image image : imagesOf(old)) {
+      List<SnapshotId> disks =
+          image.snapshots().stream().map(id -> id.equals(old) ? replacement : id).toList();
+      follow(image.withSnapshots(image.status(), disks));
+    }
+  }
+
+  private void put(Snapshot snapshot) {
+    changes.ensure(snapshot);
+    imagesOf(snapshot.snapshotId()).forEach(this::follow);
+  }
+
+  /** A failed image still names its disks. It comes back only as a whole, from a manifest. */
+  private List<Image> imagesOf(SnapshotId id) {
+    ClusterState state = changes.state();
+    return state.images().madeOf(id).stream()
+        .flatMap(image -> state.image(image).stream())
+        .filter(Image::isFinished)
+        .toList();
+  }
+
+  /** Journals a finished image with the status of its worst disk. */
+  public void follow(Image image) {
+    List<Snapshot.Status> disks =
+        image.snapshots().stream()
+            .map(
+                id ->
+                    changes.state().snapshot(id).map(Snapshot::status).orElse(Snapshot.Status.LOST))
+            .toList();
+    Image.Status status = Image.Status.AVAILABLE;
+    if (disks.contains(Snapshot.Status.LOST)) {
+      status = Image.Status.LOST;
+    } else if (disks.contains(Snapshot.Status.DAMAGED)) {
+      status = Image.Status.DAMAGED;
+    }
+    changes.ensure(image.with(status));
+    if (image.status() == Image.Status.LOST && status != Image.Status.LOST) {
+      changes.renewRights(image);
+    }
+  }
+}

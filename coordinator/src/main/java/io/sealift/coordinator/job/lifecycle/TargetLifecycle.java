@@ -1,0 +1,392 @@
+package io.sealift.coordinator.job.lifecycle;
+
+import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.batch.JobEvents;
+import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.state.AcceptedRequest;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.Garbage;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.Repair;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.SealedSegment;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.SnapshotProfile;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TargetId;
+import io.sealift.coordinator.state.TargetState;
+import io.sealift.copy.CopyJobId;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.IdSource;
+import io.sealift.copy.ImageId;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.SnapshotId;
+import io.sealift.copy.TaskId;
+import io.sealift.protocol.CommittedSnapshot;
+import io.sealift.protocol.CopyMode;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.ToLongFunction;
+
+/**
+ * Changes the state of a target, and everything that depends on it: image, tasks, job, garbage and
+ * the events for users.
+ */
+public final class TargetLifecycle {
+  private final Changes changes;
+  private final JobEvents events;
+  private final ToLongFunction<TaskId> reportedBytes;
+  private final IdSource ids;
+  private final Instant now;
+
+  /** For callers that end only targets without running tasks. */
+  public TargetLifecycle(Changes changes, IdSource ids, Instant now) {
+    this(changes, task -> 0, ids, now);
+  }
+
+  public TargetLifecycle(
+      Changes changes, ToLongFunction<TaskId> reportedBytes, IdSource ids, Instant now) {
+    this.reportedBytes = reportedBytes;
+    this.changes = changes;
+    this.events = new JobEvents(ids);
+    this.ids = ids;
+    this.now = now;
+  }
+
+  ClusterState state() {
+    return changes.state();
+  }
+
+  /**
+   * Starts a target or continues it after a pause. A target that has its data keys skips the
+   * preflight checks.
+   */
+  public void admit(TargetCopy target) {
+    if (isPrepared(target)) {
+      create(target);
+    } else {
+      move(target, new TargetState.Preflight(now));
+      start(target.id(), new CopyTask.Prepare());
+    }
+    imageStatus(target, Image.Status.CREATING);
+  }
+
+  /** Starts copying or uploading segments. The target has its data keys. */
+  public void create(TargetCopy target) {
+    TargetCopy creating = move(target, new TargetState.Creating(now));
+    if (state().job(target.jobId()).flatMap(CopyJob::maxBytesPerSecond).isPresent()) {
+      // The number of agents that share the limit may have changed while the target waited.
+      changes.direct(target.jobId());
+    }
+    commitIfComplete(creating);
+  }
+
+  /**
+   * Starts writing the manifests of a copy when no segment is missing. An import continues only
+   * when its user completes it.
+   */
+  public void commitIfComplete(TargetCopy target) {
+    boolean copying = target.state() instanceof TargetState.Creating && isCopy(target);
+    boolean idle = state().work().tasksOf(target.id()).isEmpty();
+    if (copying && idle && state().work().pending(target.id()).isEmpty()) {
+      commit(target);
+    }
+  }
+
+  public void commit(TargetCopy target) {
+    restart(move(target, new TargetState.Committing(now)));
+  }
+
+  /**
+   * Hands out the task that the target's state needs. A restore drops all tasks, and none starts
+   * until the region is compared.
+   */
+  public void restart(TargetCopy target) {
+    if (isHeld(target)) {
+      return;
+    }
+    if (target.state() instanceof TargetState.Preflight) {
+      start(target.id(), new CopyTask.Prepare());
+    } else if (target.state() instanceof TargetState.Committing) {
+      start(target.id(), new CopyTask.Commit());
+    } else {
+      commitIfComplete(target);
+    }
+  }
+
+  private boolean isHeld(TargetCopy target) {
+    return Restore.holds(state(), target.region());
+  }
+
+  /**
+   * Continues after some manifests became durable: with the remaining ones, or by completing the
+   * target. Each manifest now names the snapshot's files, so the journal forgets the segments.
+   */
+  public void committed(TargetCopy target, List<CommittedSnapshot> manifests) {
+    for (CommittedSnapshot manifest : manifests) {
+      SnapshotId id = manifest.snapshotId();
+      long transferredBytes = state().segments().transferredBytes(id);
+      changes.put(state().snapshot(id).orElseThrow().committed(manifest, transferredBytes));
+    }
+    dropTasks(target.id());
+    if (CommitBatch.of(state(), target).isEmpty()) {
+      available(target);
+    } else {
+      restart(target);
+    }
+    // Readers see one record after the other. Without this order, they would see progress fall.
+    manifests.forEach(manifest -> removeSegments(manifest.snapshotId()));
+  }
+
+  private void available(TargetCopy target) {
+    target.snapshots().stream()
+        .map(id -> state().snapshot(id).orElseThrow())
+        .forEach(snapshot -> changes.put(snapshot.available()));
+    move(
+        target,
+        new TargetState.Available(now, state().segments().transferredBytes(target.snapshots())));
+    imageStatus(target, Image.Status.AVAILABLE);
+    target.imageId().flatMap(state()::image).ifPresent(versions()::finished);
+    Rebuilding.finished(changes, target);
+    for (SnapshotId id : target.snapshots()) {
+      Snapshot made = state().snapshot(id).orElseThrow();
+      Repair.replacedBy(state(), made).ifPresent(broken -> swap(broken, made));
+    }
+    evaluateJob(target.jobId());
+  }
+
+  /** Puts the durable result of a repair in place of the broken snapshot, which is then deleted. */
+  private void swap(Snapshot broken, Snapshot made) {
+    new SnapshotHealth(changes, ids, now).repaired(broken, made);
+    for (TargetCopy copy : state().references().copiesOf(broken.snapshotId()).toList()) {
+      fail(
+          copy,
+          FailureCode.SOURCE_CORRUPT,
+          "source snapshot %s was damaged, and is repaired now".formatted(broken.snapshotId()));
+    }
+    discard(broken.region(), broken.snapshotId());
+    // Also the files of a lost snapshot, if there are any: they are not needed now.
+    changes.ensure(new Garbage(broken.region(), broken.snapshotId(), false));
+  }
+
+  /**
+   * Ends a target without a copy. After a restore, the target may have succeeded long ago. So it
+   * stays open until its region is compared, and its rights are checked again then.
+   */
+  public void fail(TargetCopy target, FailureCode code, String reason) {
+    if (!isHeld(target)) {
+      giveUp(target, code, reason);
+    }
+  }
+
+  /** Ends a target without a copy, also before its region is compared. */
+  public void giveUp(TargetCopy target, FailureCode code, String reason) {
+    end(target, new TargetState.CreateFailed(now, code, reason, bytesDone(target)));
+    target
+        .imageId()
+        .flatMap(state()::image)
+        .ifPresent(image -> changes.put(image.with(Image.Status.CREATE_FAILED)));
+    evaluateJob(target.jobId());
+  }
+
+  public void cancel(TargetCopy target) {
+    if (isHeld(target) && isPartlyCommitted(target)) {
+      // The comparison has passed this disk. It would not find the whole image any more.
+      throw RefusedException.conflict(
+          "region",
+          "region %s is being compared with its store after a restore; try again when this is done"
+              .formatted(target.region()));
+    }
+    end(target, new TargetState.Cancelled(now, bytesDone(target)));
+    target.imageId().flatMap(state()::image).ifPresent(holds()::cancelled);
+    evaluateJob(target.jobId());
+  }
+
+  /** Includes unfinished segments, because users have already seen them as progress. */
+  private long bytesDone(TargetCopy target) {
+    return state().work().bytesDone(target, reportedBytes);
+  }
+
+  /** Cancels an export. Agents delete the files that they have written so far. */
+  public void cancel(Operation export) {
+    changes.put(export.cancelled(now));
+    dropTasks(new TargetId(export.operationId(), export.region()));
+    changes.direct(export.operationId());
+  }
+
+  /** Stops handing out work. Agents hand back the tasks that they hold. */
+  void pause(TargetCopy target) {
+    dropTasks(target.id());
+    move(target, new TargetState.Paused(now));
+    changes.direct(target.jobId());
+  }
+
+  public void resume(TargetCopy target) {
+    move(target, new TargetState.Waiting(now));
+    changes.direct(target.jobId());
+  }
+
+  private void end(TargetCopy target, TargetState end) {
+    boolean isUnfinished =
+        !(target.state() instanceof TargetState.Committing) && !isPartlyCommitted(target);
+    dropTasks(target.id());
+    move(target, end);
+    for (SnapshotId id : target.snapshots()) {
+      discard(target.region(), id);
+      if (isUnfinished && state().find(Garbage.key(id)).isPresent()) {
+        changes.put(new Garbage(target.region(), id, true));
+      }
+    }
+    changes.direct(target.jobId());
+  }
+
+  public HoldDecider holds() {
+    return new HoldDecider(changes, this, ids, now);
+  }
+
+  public VersionLedger versions() {
+    return new VersionLedger(changes, ids, now);
+  }
+
+  /** Removes an image and its profile from the journal. */
+  public void forget(ImageId imageId) {
+    new ImageRemoval(changes, this).forget(imageId);
+  }
+
+  /**
+   * Removes a snapshot and its segments from the journal, and has their files deleted from the
+   * store. The files of a lost snapshot are not deleted: users remove its record because they
+   * believe that the data is gone. If the data is still there, a rebuild must find it. The same
+   * holds for a snapshot that may have been finished after a restored backup.
+   */
+  public void discard(RegionId region, SnapshotId snapshotId) {
+    state()
+        .snapshot(snapshotId)
+        .flatMap(snapshot -> Repair.running(state(), snapshot))
+        .ifPresent(this::cancel);
+    changes.remove(Repair.KIND + snapshotId);
+    boolean keepsFiles =
+        state()
+            .snapshot(snapshotId)
+            .filter(
+                snapshot ->
+                    snapshot.isLost()
+                        || (snapshot.status() == Snapshot.Status.CREATING
+                            && Restore.holds(state(), region)))
+            .isPresent();
+    removeSegments(snapshotId);
+    changes.remove(Snapshot.KIND + snapshotId);
+    changes.remove(SnapshotProfile.KIND + snapshotId);
+    if (!keepsFiles) {
+      changes.put(new Garbage(region, snapshotId, false));
+    }
+  }
+
+  private void removeSegments(SnapshotId snapshotId) {
+    List.copyOf(state().segments().of(snapshotId).keySet())
+        .forEach(segment -> changes.remove(SealedSegment.key(snapshotId, segment)));
+  }
+
+  TargetCopy move(TargetCopy target, TargetState to) {
+    TargetCopy moved = target.with(to);
+    changes.put(moved);
+    changes.tell(events.target(moved, state().segments().plainBytes(moved.snapshots()), now));
+    return moved;
+  }
+
+  /** Journals a new operation, and hands it to its region's agents. */
+  public void operate(Operation operation) {
+    changes.put(operation);
+    start(new TargetId(operation.operationId(), operation.region()), new CopyTask.Operate());
+  }
+
+  public void start(TargetId id, CopyTask.Work work) {
+    changes.dispatch(
+        new CopyTask(
+            new TaskId(TaskId.PREFIX + ids.next()),
+            id.jobId(),
+            id.region(),
+            work,
+            1,
+            0,
+            Optional.empty(),
+            CopyTask.Phase.DISPATCHED,
+            changes.time(),
+            Optional.empty()));
+  }
+
+  private void dropTasks(TargetId id) {
+    List.copyOf(state().work().tasksOf(id)).forEach(task -> changes.remove(task.key()));
+  }
+
+  private void imageStatus(TargetCopy target, Image.Status status) {
+    target
+        .imageId()
+        .flatMap(state()::image)
+        .filter(image -> image.status() != status)
+        .ifPresent(image -> changes.put(image.with(status)));
+  }
+
+  public boolean isPartlyCommitted(TargetCopy target) {
+    return target.snapshots().stream()
+        .anyMatch(id -> state().snapshot(id).flatMap(Snapshot::committed).isPresent());
+  }
+
+  public boolean isPrepared(TargetCopy target) {
+    return target.snapshots().stream()
+        .map(state()::snapshot)
+        .allMatch(found -> found.flatMap(Snapshot::prepared).isPresent());
+  }
+
+  private static boolean isCopy(TargetCopy target) {
+    return target.mode() != CopyMode.IMPORTED;
+  }
+
+  /** Ends the job when all its targets have ended, and reopens it when one of them is retried. */
+  void evaluateJob(CopyJobId jobId) {
+    CopyJob job = state().job(jobId).orElseThrow();
+    List<TargetState> states = state().targets(job).stream().map(TargetCopy::state).toList();
+    CopyJob.State outcome = outcome(states);
+    if (outcome == job.state()) {
+      return;
+    }
+    if (outcome == CopyJob.State.RUNNING) {
+      changes.put(job.with(outcome, Optional.empty()));
+    } else {
+      CopyJob ended = job.with(outcome, Optional.of(now));
+      changes.put(ended);
+      changes.tell(events.ended(ended, now));
+      String requestKey = AcceptedRequest.key(job.account(), job.requestToken());
+      state()
+          .find(AcceptedRequest.class, requestKey)
+          .ifPresent(
+              request ->
+                  changes.put(
+                      new AcceptedRequest(
+                          request.account(),
+                          request.token(),
+                          request.jobId(),
+                          request.fingerprint(),
+                          changes.time())));
+    }
+  }
+
+  private static CopyJob.State outcome(List<TargetState> states) {
+    if (!states.stream().allMatch(TargetState::isEnd)) {
+      return CopyJob.State.RUNNING;
+    }
+    long available = states.stream().filter(TargetState.Available.class::isInstance).count();
+    if (available == states.size()) {
+      return CopyJob.State.SUCCEEDED;
+    }
+    if (available > 0) {
+      return CopyJob.State.PARTIALLY_SUCCEEDED;
+    }
+    boolean anyFailed = states.stream().anyMatch(TargetState.CreateFailed.class::isInstance);
+    return anyFailed ? CopyJob.State.FAILED : CopyJob.State.CANCELLED;
+  }
+}

@@ -1,0 +1,119 @@
+package io.sealift.coordinator.job.lifecycle;
+
+import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.batch.JobEvents;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Family;
+import io.sealift.coordinator.state.FamilyVersions;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImportedFrom;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.Version.Standing;
+import io.sealift.coordinator.state.VersionId;
+import io.sealift.copy.IdSource;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * Keeps the records of versions in step with their images, and announces each change of a standing.
+ */
+public record VersionLedger(Changes changes, IdSource ids, Instant now) {
+
+  private ClusterState state() {
+    return changes.state();
+  }
+
+  public ShareDecider shares() {
+    return new ShareDecider(changes, ids, now);
+  }
+
+  /** Must follow the first record of an image in its version. Under a rule, a new version waits. */
+  public void entered(Image image, Optional<String> label, Optional<ImportedFrom> importedFrom) {
+    VersionId id = image.version();
+    if (state().families().images(id).size() == 1) {
+      boolean hasRule = Family.of(state(), id.family()).rule().isPresent();
+      if (hasRule || label.isPresent() || importedFrom.isPresent()) {
+        changes.put(
+            new Version(
+                id,
+                hasRule ? Standing.WAITING : Standing.RELEASED,
+                label,
+                importedFrom,
+                false,
+                Optional.empty(),
+                List.of()));
+      }
+    }
+  }
+
+  /** Another account's word about a file must not make an import skip its download. */
+  void enteredAsCopy(Image image, Image source) {
+    Version of = Version.of(state(), source.version());
+    entered(
+        image,
+        of.label(),
+        of.importedFrom().filter(file -> source.account().equals(image.account())));
+  }
+
+  /** Without a rule, a version is released when its first image becomes available. */
+  public void finished(Image image) {
+    Version version = Version.of(state(), image.version());
+    if (version.has(Standing.RELEASED)
+        && new FamilyVersions(state(), version.id().family())
+                .images(version.id())
+                .filter(Image::isFinished)
+                .count()
+            == 1) {
+      tell("released", version);
+    }
+  }
+
+  /** Must follow the removal of an image from its version. A version ends with its last image. */
+  public void left(Image image) {
+    VersionId id = image.version();
+    if (!state().families().images(id).isEmpty()) {
+      return;
+    }
+    Version version = Version.of(state(), id);
+    changes.remove(version.key());
+    shares().endUnused(id.family());
+    FamilyVersions family = new FamilyVersions(state(), id.family());
+    if (!id.equals(VersionId.unnamed(image.account(), image.imageId()))) {
+      boolean isEmpty = state().families().numbers(id.family()).findAny().isEmpty();
+      Family record = Family.of(state(), id.family());
+      // No user could see or stop the rule of a family without images.
+      Family next =
+          new Family(
+              id.family(),
+              family.highestNumber() < id.number() ? id.number() : record.deletedUpTo(),
+              record.rule().filter(rule -> !isEmpty));
+      if (!next.equals(record)) {
+        changes.put(next);
+      }
+    } else if (family.rule().isPresent()) {
+      changes.remove(Family.KIND + id.family());
+    }
+    if (!image.isBeingMade()) {
+      tell("deleted", version);
+    }
+  }
+
+  /** Changes a standing. Users hear when a version is ready, released or withdrawn. */
+  public void move(Version version, Standing to) {
+    if (version.has(to)) {
+      return;
+    }
+    changes.put(version.with(to));
+    if (to == Standing.READY || to == Standing.RELEASED || to == Standing.WITHDRAWN) {
+      tell(to.name().toLowerCase(Locale.ROOT), version);
+    }
+  }
+
+  private void tell(String change, Version version) {
+    changes.tell(
+        new JobEvents(ids)
+            .version(change, new FamilyVersions(state(), version.id().family()), version, now));
+  }
+}

@@ -1,0 +1,298 @@
+package io.sealift.coordinator.job.region;
+
+import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.lifecycle.SnapshotHealth;
+import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
+import io.sealift.coordinator.rules.AccountResources;
+import io.sealift.coordinator.rules.Numbering;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.CatalogEntry;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.FamilyVersions;
+import io.sealift.coordinator.state.Garbage;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageProfile;
+import io.sealift.coordinator.state.ResourceGroup;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TargetId;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.VersionId;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.ImageId;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.FoundSnapshot;
+import io.sealift.protocol.MessageFormatException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Adds a snapshot that only its manifest knows, with its image and its owner. The other disks of
+ * the image are lost until they are found, too.
+ *
+ * <p>An agent wrote the report, so nothing here changes an object of another region or account.
+ *
+ * @param notes takes one line for each image, snapshot without an image, and account
+ */
+record CatalogAdditions(
+    Changes changes,
+    TargetLifecycle lifecycle,
+    SnapshotHealth health,
+    RegionId region,
+    Instant now,
+    Consumer<String> notes) {
+
+  /** Adds the snapshot, or returns why it must not be added. */
+  Optional<String> add(FoundSnapshot found) {
+    CatalogEntry entry;
+    try {
+      entry = CatalogEntry.parse(found.catalog());
+    } catch (MessageFormatException e) {
+      return Optional.of("its catalogue entry cannot be read: " + e.getMessage());
+    }
+    if (isGarbage(found.snapshotId())) {
+      return Optional.of("it is being deleted");
+    }
+    if (found.keyOwner().filter(owner -> !owner.equals(entry.owner())).isPresent()) {
+      return Optional.of("its key belongs to another account than its manifest names");
+    }
+    if (state()
+        .snapshot(found.snapshotId())
+        .filter(lost -> !isOwn(lost, entry, entry.origin()))
+        .isPresent()) {
+      return Optional.of("its manifest does not fit the catalogue");
+    }
+    account(entry.owner());
+    Snapshot snapshot = snapshot(found, entry);
+    health.intact(snapshot);
+    entry
+        .profile()
+        .map(profile -> profile.forSnapshot(found.snapshotId()))
+        .ifPresent(
+            profile -> {
+              group(entry.owner(), profile.resourceGroup());
+              changes.put(profile);
+            });
+    entry.image().ifPresent(image -> place(snapshot, entry, image));
+    if (state().images().madeOf(snapshot.snapshotId()).isEmpty()) {
+      notes.accept(
+          "snapshot %s of account %s was added".formatted(snapshot.snapshotId(), entry.owner()));
+    }
+    return Optional.empty();
+  }
+
+  /** Creates a missing account. It is unusable until an administrator gives it an access key. */
+  void account(AccountId id) {
+    if (state().account(id).isEmpty()) {
+      changes.put(new Account(id, Account.Role.OPERATOR, List.of(), now));
+      notes.accept(
+          "account %s was added; give it a key with: sealift account key-create %s"
+              .formatted(id, id));
+    }
+  }
+
+  private void group(AccountId owner, Optional<String> group) {
+    group
+        .filter(id -> !new AccountResources(state(), owner).hasGroup(id))
+        .ifPresent(id -> changes.put(new ResourceGroup(owner, id, id, now)));
+  }
+
+  private Snapshot snapshot(FoundSnapshot found, CatalogEntry entry) {
+    return new Snapshot(
+        found.snapshotId(),
+        region,
+        entry.owner(),
+        entry.name(),
+        found.plan().geometry(),
+        found.key(),
+        Snapshot.Status.AVAILABLE,
+        entry.jobId(),
+        found.plan().source(),
+        Optional.of(found.prepared()),
+        Optional.empty(),
+        0,
+        Optional.of(found.committed()),
+        entry.createdAt(),
+        entry.origin(),
+        Optional.empty());
+  }
+
+  /** Puts the snapshot into its image. If that is not possible, it stays a snapshot without one. */
+  private void place(Snapshot snapshot, CatalogEntry entry, CatalogEntry.OfImage described) {
+    int position = described.snapshots().indexOf(snapshot.snapshotId());
+    Optional<Image> known = state().image(described.imageId());
+    if (position < 0
+        || !described.version().family().account().equals(entry.owner())
+        || known
+            .filter(
+                image -> !image.region().equals(region) || !image.account().equals(entry.owner()))
+            .isPresent()) {
+      return;
+    }
+    if (!endsOpenTarget(described.imageId())) {
+      return;
+    }
+    Optional<Image> finished = state().image(described.imageId()).filter(Image::isFinished);
+    if (finished.isPresent()) {
+      finished.get().snapshots().stream()
+          .skip(position)
+          .findFirst()
+          .flatMap(state()::snapshot)
+          .filter(current -> current.origin().equals(snapshot.origin()))
+          .ifPresent(current -> keepNewer(described.imageId(), current, snapshot));
+    } else if (described.disks().stream().allMatch(disk -> isFree(disk, entry))) {
+      addImage(snapshot, described);
+    }
+  }
+
+  /** Two snapshots have the same place if one of them has repaired the other. */
+  private void keepNewer(ImageId image, Snapshot current, Snapshot found) {
+    if (current.isLost() || current.createdAt().isBefore(found.createdAt())) {
+      health.replace(current.snapshotId(), found.snapshotId());
+      if (current.committed().isPresent()) {
+        notes.accept(state().image(image).orElseThrow().words() + " has a repaired disk");
+      }
+    }
+    if (current.isLost()) {
+      lifecycle.discard(region, current.snapshotId());
+    }
+  }
+
+  /**
+   * After the backup, a retry or a repair may have given the image other disks. Its old target must
+   * not resume. Returns false if the target is not from a backup, and runs on.
+   */
+  private boolean endsOpenTarget(ImageId id) {
+    Optional<TargetCopy> open =
+        state()
+            .image(id)
+            .flatMap(image -> state().target(new TargetId(image.jobId(), region)))
+            .filter(target -> !target.state().isEnd());
+    if (open.isPresent() && !Restore.holds(state(), region)) {
+      return false;
+    }
+    open.ifPresent(
+        target ->
+            new InterruptedTargets(changes, lifecycle, health)
+                .end(
+                    target,
+                    Optional.empty(),
+                    FailureCode.STORE_FAILED,
+                    "a retry or a repair after the backup has made the image"));
+    return true;
+  }
+
+  private void addImage(Snapshot snapshot, CatalogEntry.OfImage described) {
+    for (CatalogEntry.Disk disk : described.disks()) {
+      if (state().snapshot(disk.snapshotId()).isEmpty()) {
+        changes.put(notFound(disk, snapshot));
+      }
+    }
+    group(snapshot.account(), described.attributes().resourceGroup());
+    Optional<Image> unfinished = state().image(described.imageId());
+    VersionId version = unfinished.map(Image::version).orElseGet(() -> freeVersion(described));
+    Image image =
+        new Image(
+            described.imageId(),
+            region,
+            snapshot.account(),
+            described.attributes(),
+            Image.Status.LOST,
+            snapshot.keyReference(),
+            described.snapshots(),
+            described.jobId(),
+            described.source(),
+            described.createdAt(),
+            version);
+    health.follow(image);
+    if (unfinished.isEmpty()) {
+      lifecycle.versions().entered(image, described.label(), described.importedFrom());
+    }
+    if (unfinished.isEmpty() && !version.equals(described.version())) {
+      lifecycle.versions().move(Version.of(state(), version), Version.Standing.WITHDRAWN);
+      notes.accept(
+          "%s is another image now; the older one is %s, and withdrawn"
+              .formatted(described.version(), version));
+    }
+
+    if (!described.traits().equals(ImageProfile.Traits.NONE)) {
+      changes.put(
+          new ImageProfile(
+              image.imageId(), ImageProfile.Standing.CURRENT, described.traits(), List.of()));
+    }
+    notes.accept(image.words() + " was added");
+  }
+
+  /**
+   * A number can be taken if the region was away while the journal was lost. Other bytes must not
+   * share it.
+   */
+  private VersionId freeVersion(CatalogEntry.OfImage described) {
+    FamilyVersions family = new FamilyVersions(state(), described.version().family());
+    List<SnapshotId> origins = described.disks().stream().map(CatalogEntry.Disk::origin).toList();
+    boolean isTaken =
+        family
+                .images(described.version())
+                .anyMatch(image -> image.status() != Image.Status.CREATE_FAILED)
+            && !family.descendsFrom(described.version(), origins);
+    return !isTaken
+        ? described.version()
+        : family
+            .newestFirst()
+            .map(Version::id)
+            .filter(id -> family.descendsFrom(id, origins))
+            .findFirst()
+            .orElseGet(() -> Numbering.next(state(), family.id()));
+  }
+
+  private Snapshot notFound(CatalogEntry.Disk disk, Snapshot sibling) {
+    return new Snapshot(
+        disk.snapshotId(),
+        region,
+        sibling.account(),
+        sibling.name(),
+        disk.geometry(),
+        sibling.keyReference(),
+        Snapshot.Status.LOST,
+        sibling.jobId(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        0,
+        Optional.empty(),
+        sibling.createdAt(),
+        disk.origin(),
+        Optional.empty());
+  }
+
+  /**
+   * Whether the image may use a disk: the journal does not know its id, or knows it as this disk.
+   */
+  private boolean isFree(CatalogEntry.Disk disk, CatalogEntry entry) {
+    return !isGarbage(disk.snapshotId())
+        && state()
+            .snapshot(disk.snapshotId())
+            .filter(known -> !isOwn(known, entry, disk.origin()))
+            .isEmpty();
+  }
+
+  private boolean isOwn(Snapshot known, CatalogEntry entry, SnapshotId origin) {
+    return known.region().equals(region)
+        && known.account().equals(entry.owner())
+        && known.origin().equals(origin)
+        && known.status() != Snapshot.Status.CREATING;
+  }
+
+  private boolean isGarbage(SnapshotId id) {
+    return state().find(Garbage.key(id)).isPresent();
+  }
+
+  private ClusterState state() {
+    return changes.state();
+  }
+}

@@ -1,0 +1,98 @@
+package io.sealift.coordinator.job.region;
+
+import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.batch.Policy;
+import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
+import io.sealift.coordinator.job.scrub.Scrubs;
+import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.FinishedRestore;
+import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.RebuildTally;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.copy.IdSource;
+import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.ReportMessage.ManifestPage;
+import io.sealift.protocol.ReportMessage.ManifestsRead;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Decides the reports of a rebuild. An agent lists its store in the order of the snapshots' ids. So
+ * each page covers a range of ids, and a snapshot of that range that it does not name is gone.
+ */
+public record RebuildReports(
+    Changes changes, Policy policy, TargetLifecycle lifecycle, IdSource ids, Instant now) {
+
+  /** Compares one page. A repeated page changes nothing, and a page after a gap is ignored. */
+  public void page(ManifestPage page, Optional<Operation> asked) {
+    Optional<Operation> operation = asked.filter(found -> continues(found, page.after()));
+    if (operation.isEmpty()) {
+      changes.fence();
+      return;
+    }
+    compare(operation.get(), comparison -> comparison.page(page));
+  }
+
+  /** Ends the operation after the last page. If a page is missing, the task runs again. */
+  public void read(ManifestsRead read, Optional<Operation> asked) {
+    Optional<CopyTask> task = changes.state().task(read.head().taskId());
+    if (asked.filter(found -> continues(found, read.last())).isEmpty() || task.isEmpty()) {
+      changes.fence();
+      return;
+    }
+    Operation ended = compare(asked.get(), StoreComparison::end);
+    changes.put(ended.succeeded(words((Operation.Rebuild) ended.kind()), now));
+    changes.remove(task.get().key());
+    Operation.Rebuild rebuild = (Operation.Rebuild) ended.kind();
+    if (rebuild.effect() == Operation.Effect.ADD
+        && (rebuild.tally().added() > 0 || Restore.holds(changes.state(), ended.region()))) {
+      // The journal may have forgotten damage, and a rebuild reads no blocks.
+      new Scrubs(changes, ids, now).startNow(ended.region());
+    }
+    new Restoring(changes, policy, lifecycle, ids, now).compared(ended);
+  }
+
+  /** Whether this is a rebuild that has already compared all snapshots up to this one. */
+  private static boolean continues(Operation operation, Optional<SnapshotId> last) {
+    return operation.kind() instanceof Operation.Rebuild rebuild
+        && last.filter(rebuild.tally()::isNew).isEmpty();
+  }
+
+  /** A dry run makes the same decisions, and keeps only their report. */
+  private Operation compare(Operation operation, Consumer<StoreComparison> step) {
+    Operation.Rebuild rebuild = (Operation.Rebuild) operation.kind();
+    Changes.Mark before = changes.mark();
+    StoreComparison comparison = new StoreComparison(changes, lifecycle, operation, ids, now);
+    step.accept(comparison);
+    if (rebuild.effect() == Operation.Effect.TELL) {
+      changes.undo(before);
+    } else if (comparison.tally().added() > rebuild.tally().added()
+        && !rebuild.automatic()
+        && Restore.of(changes.state()).isEmpty()) {
+      // Manifests do not know which versions were pinned or withdrawn.
+      changes.put(
+          new Restore(
+              now,
+              changes.state().regions().stream().sorted().toList(),
+              false,
+              FinishedRestore.highestVersion(changes.state())));
+    }
+    Operation further = operation.with(rebuild.with(comparison.tally()));
+    changes.ensure(further);
+    return further;
+  }
+
+  private static String words(Operation.Rebuild rebuild) {
+    RebuildTally tally = rebuild.tally();
+    return "%ssnapshots: %d added, %d known, %d lost, %d skipped; keys: %d added%s"
+        .formatted(
+            rebuild.effect() == Operation.Effect.ADD ? "" : "dry run, nothing was changed; ",
+            tally.added(),
+            tally.known(),
+            tally.lost().count(),
+            tally.leftAlone(),
+            tally.keys(),
+            tally.unlisted() == 0 ? "" : "; %d lines are not shown".formatted(tally.unlisted()));
+  }
+}

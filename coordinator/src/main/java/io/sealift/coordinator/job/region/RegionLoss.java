@@ -1,0 +1,105 @@
+package io.sealift.coordinator.job.region;
+
+import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.lifecycle.SnapshotHealth;
+import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.CopyJobId;
+import io.sealift.copy.Counted;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.IdSource;
+import io.sealift.copy.RegionId;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Gives up snapshots of a region, after its store or its keys were lost. Their records stay, so a
+ * rebuild makes them available again if the store or the keys are found.
+ */
+record RegionLoss(Changes changes, TargetLifecycle lifecycle, IdSource ids, Instant now) {
+  // All lines are in one record of the journal, so their number is limited.
+  static final int MAX_LINES = 1_000;
+
+  /** The images and the number of snapshots that were given up. */
+  record Losses(List<Image> images, int snapshots) {
+    Stream<String> lines(String verb) {
+      return images.stream()
+          .limit(MAX_LINES)
+          .map(image -> "%s %s lost".formatted(image.words(), verb));
+    }
+
+    String words(String verb) {
+      return "%s and %s %s lost%s"
+          .formatted(
+              Counted.of(images.size(), "image"),
+              Counted.of(snapshots, "snapshot"),
+              verb,
+              images.size() > MAX_LINES ? ", the first %d are listed".formatted(MAX_LINES) : "");
+    }
+  }
+
+  /**
+   * Marks the region's affected snapshots and their images as lost, and ends the copies that need
+   * them.
+   *
+   * @param code the failure of copies into the region
+   * @param part the lost part in messages, such as "the store"
+   */
+  Losses lose(RegionId region, Predicate<Snapshot> isAffected, FailureCode code, String part) {
+    ClusterState state = changes.state();
+    for (TargetCopy target : state.references().targetsIn(region).toList()) {
+      if (disks(target).anyMatch(isAffected)) {
+        lifecycle.fail(target, code, "%s of region %s was lost".formatted(part, region));
+      }
+    }
+    for (TargetCopy target : state.references().copiesOf(region).toList()) {
+      disks(target)
+          .flatMap(disk -> disk.source().stream())
+          .flatMap(source -> state.snapshot(source.snapshotId()).stream())
+          .filter(isAffected)
+          .findFirst()
+          .map(
+              source ->
+                  "snapshot %s was lost with %s of region %s"
+                      .formatted(source.snapshotId(), part, region))
+          .ifPresent(reason -> lifecycle.fail(target, FailureCode.SOURCE_GONE, reason));
+    }
+    List<Image> before =
+        state.images().in(region).stream()
+            .filter(image -> image.status() != Image.Status.LOST)
+            .toList();
+    List<Snapshot> snapshots =
+        state.snapshots().in(region).stream()
+            .filter(snapshot -> snapshot.status() != Snapshot.Status.CREATING && !snapshot.isLost())
+            .filter(isAffected)
+            .toList();
+    snapshots.forEach(new SnapshotHealth(changes, ids, now)::lost);
+    return new Losses(
+        before.stream()
+            .filter(
+                image -> state.image(image.imageId()).orElseThrow().status() == Image.Status.LOST)
+            .toList(),
+        snapshots.size());
+  }
+
+  /** Journals an operation that has ended with this result, and returns its id. */
+  String report(AccountId account, RegionId region, Operation.Kind kind, String result) {
+    Operation operation =
+        Operation.begun(new CopyJobId(CopyJobId.PREFIX + ids.next()), account, region, kind, now)
+            .causedBy(changes.cause())
+            .succeeded(result, now);
+    changes.put(operation);
+    return operation.operationId().value();
+  }
+
+  private Stream<Snapshot> disks(TargetCopy target) {
+    return target.snapshots().stream().flatMap(id -> changes.state().snapshot(id).stream());
+  }
+}

@@ -1,0 +1,352 @@
+package io.sealift.coordinator.job.region;
+
+import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.key.KeyComparison;
+import io.sealift.coordinator.job.key.NeededKeys;
+import io.sealift.coordinator.job.lifecycle.Rebuilding;
+import io.sealift.coordinator.job.lifecycle.SnapshotHealth;
+import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.HeldFamily;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.RebuildTally;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.UnknownStore;
+import io.sealift.coordinator.state.UnreadSnapshots;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.IdSource;
+import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.FoundSnapshot;
+import io.sealift.protocol.ManifestProblem;
+import io.sealift.protocol.ReportMessage.ManifestPage;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Corrects the journal by one page of a region's store. The store is the truth: finished targets
+ * become available, unknown snapshots are added, and missing ones are lost. No file is deleted.
+ * Confined to the engine's thread.
+ */
+final class StoreComparison {
+  private final Changes changes;
+  private final TargetLifecycle lifecycle;
+  private final Operation operation;
+  private final SnapshotHealth health;
+  private final CatalogAdditions additions;
+
+  private RebuildTally tally;
+
+  StoreComparison(
+      Changes changes, TargetLifecycle lifecycle, Operation operation, IdSource ids, Instant now) {
+    this.changes = changes;
+    this.lifecycle = lifecycle;
+    this.operation = operation;
+    this.health = new SnapshotHealth(changes, ids, now);
+    this.additions =
+        new CatalogAdditions(
+            changes,
+            lifecycle,
+            health,
+            operation.region(),
+            now,
+            line -> tally = tally().withNote(line));
+
+    this.tally = ((Operation.Rebuild) operation.kind()).tally();
+  }
+
+  RebuildTally tally() {
+    return tally;
+  }
+
+  private ClusterState state() {
+    return changes.state();
+  }
+
+  void page(ManifestPage page) {
+    page.keys().stream()
+        .filter(key -> key.region().equals(operation.region()))
+        .flatMap(key -> key.owner().stream())
+        .forEach(additions::account);
+    tally = new KeyComparison(changes).page(tally, page);
+    Map<SnapshotId, Runnable> inOrder = new TreeMap<>();
+    page.snapshots().forEach(found -> inOrder.put(found.snapshotId(), () -> found(found)));
+    page.problems().forEach(problem -> inOrder.put(problem.snapshotId(), () -> problem(problem)));
+    inOrder.forEach(
+        (id, step) -> {
+          if (tally.isNew(id)) {
+            absent(uncompared().headMap(Snapshot.KIND + id));
+            step.run();
+            tally = tally.upTo(id);
+          }
+        });
+  }
+
+  /** The store has no further snapshots. */
+  void end() {
+    absent(uncompared());
+    if (Restore.holds(state(), operation.region())) {
+      endPartlyFinished();
+    }
+    if (UnknownStore.isIn(state(), operation.region())) {
+      changes.remove(UnknownStore.KIND + operation.region());
+    }
+    int count = tally.lost().count();
+    for (SnapshotId id : tally.lost().unreported()) {
+      state().snapshot(id).filter(Snapshot::isLost).ifPresent(this::takeOlderDisk);
+      Optional<Snapshot> lost = state().snapshot(id).filter(snapshot -> !wasRepaired(snapshot));
+      if (lost.isPresent()) {
+        boolean mayBeUnread =
+            UnreadSnapshots.of(state(), operation.region()).need(lost.get().keyReference());
+        tally =
+            tally.withLine(
+                words(lost.get())
+                    + (mayBeUnread
+                        ? " was not found, but may be a skipped snapshot: make its key usable"
+                        : " is lost: the store does not have it"));
+      } else {
+        state()
+            .snapshot(id)
+            .filter(Snapshot::isLost)
+            .ifPresent(old -> lifecycle.discard(old.region(), id));
+        count--;
+      }
+    }
+    tally = tally.withLost(new RebuildTally.Lost(count, List.of()));
+  }
+
+  /** Returns the journal's snapshots after the last compared one, of all regions. */
+  private NavigableMap<String, Entity> uncompared() {
+    NavigableMap<String, Entity> all = state().byPrefix(Snapshot.KIND);
+    return tally.after().map(last -> all.tailMap(Snapshot.KIND + last, false)).orElse(all);
+  }
+
+  private void absent(Map<String, Entity> snapshots) {
+    List<SnapshotId> ids =
+        snapshots.values().stream()
+            .map(Snapshot.class::cast)
+            .filter(this::isHere)
+            .map(Snapshot::snapshotId)
+            .toList();
+    // The end of a target removes its other snapshots, too.
+    ids.forEach(id -> state().snapshot(id).ifPresent(this::absent));
+  }
+
+  private void absent(Snapshot snapshot) {
+    if (snapshot.status() != Snapshot.Status.CREATING) {
+      lose(snapshot);
+    } else if (snapshot.prepared().isPresent()) {
+      giveUp(
+          snapshot,
+          FailureCode.STORE_FAILED,
+          "the store no longer has the files that it had written");
+    }
+  }
+
+  private void found(FoundSnapshot found) {
+    SnapshotId id = found.snapshotId();
+    Optional<Snapshot> known = state().snapshot(id);
+    if (known.filter(snapshot -> !isHere(snapshot)).isPresent()) {
+      tally = tally.withLeftAlone(id, "it belongs to another region");
+      return;
+    }
+    if (known.isEmpty() || (known.get().isLost() && known.get().committed().isEmpty())) {
+      Optional<String> refusal = additions.add(found);
+      tally = refusal.isPresent() ? tally.withLeftAlone(id, refusal.get()) : tally.withAdded();
+      if (refusal.isEmpty() && ((Operation.Rebuild) operation.kind()).automatic()) {
+        holdFamiliesOf(id);
+      }
+    } else if (isInterrupted(known.get())) {
+      finish(known.get(), found);
+    } else {
+      tally = tally.withKnown();
+      if (Restore.holds(state(), operation.region())) {
+        // Its image may have been deleted after the backup, without its snapshots.
+        state()
+            .images()
+            .madeOf(id)
+            .forEach(image -> state().image(image).ifPresent(changes::renewRights));
+      }
+      if (known.get().isLost()) {
+        known
+            .get()
+            .damage()
+            .ifPresentOrElse(
+                harm -> health.damaged(known.get(), harm.reason()),
+                () -> health.intact(known.get()));
+        tally = tally.withNote("lost %s was found".formatted(words(known.get())));
+      }
+    }
+    found
+        .damage()
+        .ifPresent(reason -> state().snapshot(id).ifPresent(disk -> damage(disk, reason)));
+  }
+
+  private void holdFamiliesOf(SnapshotId id) {
+    state().images().madeOf(id).stream()
+        .flatMap(image -> state().image(image).stream())
+        .map(image -> new HeldFamily(image.version().family(), operation.createdAt()))
+        .filter(held -> state().find(held.key()).isEmpty())
+        .toList()
+        .forEach(changes::put);
+  }
+
+  /** Takes the manifest that the snapshot's target wrote after the backup. */
+  private void finish(Snapshot snapshot, FoundSnapshot found) {
+    TargetCopy target = state().work().openTargetOf(snapshot.snapshotId()).orElseThrow();
+    changes.put(snapshot.prepared(found.prepared()));
+    lifecycle.committed(target, List.of(found.committed()));
+    tally = tally.withAdded();
+    if (state().work().openTargetOf(snapshot.snapshotId()).isEmpty()) {
+      tally = tally.withNote("%s was finished after the backup".formatted(words(snapshot)));
+    }
+  }
+
+  private void problem(ManifestProblem problem) {
+    FailureCode code = problem.code();
+    Optional<Snapshot> known = state().snapshot(problem.snapshotId()).filter(this::isHere);
+    if (known.isEmpty() || (isInterrupted(known.get()) && code != FailureCode.SOURCE_GONE)) {
+      known.ifPresent(
+          snapshot ->
+              giveUp(
+                  snapshot,
+                  code,
+                  "it was finished after the backup, but cannot be read: " + problem.reason()));
+      skip(problem);
+    } else if (known.get().status() == Snapshot.Status.CREATING) {
+      tally = tally.withKnown();
+    } else if (known.get().isLost()) {
+      skip(problem);
+    } else {
+      tally = tally.withKnown();
+      if (code == FailureCode.SOURCE_GONE) {
+        damage(known.get(), "its manifest is missing");
+      } else if (code == FailureCode.SOURCE_CORRUPT) {
+        damage(known.get(), problem.reason());
+      }
+    }
+  }
+
+  private void skip(ManifestProblem problem) {
+    String advice =
+        new NeededKeys(changes, operation.region()).skipped(problem)
+            ? "; put the newest key ring back, or run: sealift region accept-key-ring "
+                + operation.region()
+            : "";
+    tally = tally.withLeftAlone(problem.snapshotId(), problem.reason() + advice);
+    // If a usable key does not open the snapshot, its manifest is damaged. Another rebuild would
+    // not help.
+    problem
+        .keyId()
+        .filter(
+            key ->
+                problem.code() != FailureCode.KEY_NOT_FOUND || !Rebuilding.isUsable(state(), key))
+        .ifPresent(
+            key -> changes.ensure(UnreadSnapshots.of(state(), operation.region()).with(key)));
+  }
+
+  private void lose(Snapshot snapshot) {
+    // A damaged snapshot is repaired by itself, and a lost one is not. After a restore, its owner
+    // may have deleted it.
+    boolean awaitsRepair =
+        snapshot.status() == Snapshot.Status.DAMAGED && !Restore.holds(state(), snapshot.region());
+    if (snapshot.isLost() || awaitsRepair || isNewer(snapshot)) {
+      return;
+    }
+    health.lost(snapshot);
+    tally = tally.withLost(tally.lost().with(snapshot.snapshotId()));
+  }
+
+  /** A store from a backup may have the disk that a repair has replaced, and lack the repair. */
+  private void takeOlderDisk(Snapshot lost) {
+    inSamePlace(lost)
+        .filter(other -> state().images().madeOf(other.snapshotId()).isEmpty())
+        .findFirst()
+        .ifPresent(older -> health.replace(lost.snapshotId(), older.snapshotId()));
+  }
+
+  private boolean wasRepaired(Snapshot snapshot) {
+    return state().images().madeOf(snapshot.snapshotId()).isEmpty()
+        && inSamePlace(snapshot).findAny().isPresent();
+  }
+
+  /**
+   * Returns the other snapshots of the same disk. A repair keeps the job of the one that it
+   * replaces.
+   */
+  private Stream<Snapshot> inSamePlace(Snapshot snapshot) {
+    return state()
+        .health()
+        .equalTo(snapshot, Snapshot.Status.AVAILABLE)
+        .filter(other -> isHere(other) && other.jobId().equals(snapshot.jobId()));
+  }
+
+  private void damage(Snapshot snapshot, String reason) {
+    if (snapshot.status() == Snapshot.Status.AVAILABLE && !isNewer(snapshot)) {
+      health.damaged(snapshot, reason);
+      tally = tally.withLine("%s is damaged: %s".formatted(words(snapshot), reason));
+    }
+  }
+
+  private void giveUp(Snapshot snapshot, FailureCode code, String reason) {
+    if (isInterrupted(snapshot)) {
+      TargetCopy target = state().work().openTargetOf(snapshot.snapshotId()).orElseThrow();
+      giveUp(target, Optional.of(snapshot.snapshotId()), code, reason);
+    }
+  }
+
+  private void giveUp(
+      TargetCopy target, Optional<SnapshotId> missing, FailureCode code, String reason) {
+    new InterruptedTargets(changes, lifecycle, health).end(target, missing, code, reason);
+    tally = tally.withLine("job %s failed: %s".formatted(target.jobId(), reason));
+  }
+
+  /** Only a target that has all its segments in the journal can write the missing manifests. */
+  private void endPartlyFinished() {
+    for (TargetCopy target : state().references().targetsIn(operation.region()).toList()) {
+      if (lifecycle.isPartlyCommitted(target)
+          && !(target.state() instanceof TargetState.Committing)) {
+        giveUp(
+            target,
+            Optional.empty(),
+            FailureCode.STORE_FAILED,
+            "the store has only some of its disks");
+      }
+    }
+  }
+
+  /** Whether the snapshot may have been finished after the agent looked at it. */
+  private boolean isNewer(Snapshot snapshot) {
+    return ((Operation.Rebuild) operation.kind()).newer().contains(snapshot.snapshotId());
+  }
+
+  private boolean isHere(Snapshot snapshot) {
+    return snapshot.region().equals(operation.region());
+  }
+
+  /**
+   * Whether the snapshot's target was open in a restored backup. Other targets run on by
+   * themselves.
+   */
+  private boolean isInterrupted(Snapshot snapshot) {
+    return snapshot.status() == Snapshot.Status.CREATING
+        && Restore.holds(state(), snapshot.region());
+  }
+
+  private String words(Snapshot snapshot) {
+    return state().images().madeOf(snapshot.snapshotId()).stream()
+        .flatMap(id -> state().image(id).stream())
+        .findFirst()
+        .map(Image::words)
+        .orElse("snapshot %s of account %s".formatted(snapshot.snapshotId(), snapshot.account()));
+  }
+}

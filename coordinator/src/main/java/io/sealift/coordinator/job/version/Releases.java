@@ -1,0 +1,204 @@
+package io.sealift.coordinator.job.version;
+
+import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.lifecycle.VersionLedger;
+import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.rules.DueReleases;
+import io.sealift.coordinator.rules.RuleCopies;
+import io.sealift.coordinator.state.FamilyVersions;
+import io.sealift.coordinator.state.HeldFamily;
+import io.sealift.coordinator.state.ImageProfile;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.Version.Standing;
+import io.sealift.copy.RegionId;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Moves {@code latest}. Under a rule, it moves only to a version that all required regions have,
+ * unless a user forces it.
+ */
+public record Releases(Changes changes, VersionLedger ledger, FamilyVersions family) {
+
+  private static final String FIELD = "imageId";
+
+  private List<RegionId> required() {
+    return family.rule().map(rule -> rule.required(changes.state().regions())).orElse(List.of());
+  }
+
+  private int latest() {
+    return family.latest().map(Version::number).orElse(0);
+  }
+
+  /** Takes the rule's next step towards a release. Returns false if there is none. */
+  boolean advance(RuleCopies copies) {
+    if (required().stream().anyMatch(region -> Restore.holds(changes.state(), region))) {
+      return false;
+    }
+    // The version that took its turn was deleted.
+    family
+        .newestFirst()
+        .findFirst()
+        .filter(newest -> newest.has(Standing.SKIPPED))
+        .ifPresent(newest -> ledger.move(newest, Standing.WAITING));
+    DueReleases due = new DueReleases(family, copies.rule());
+    // Oldest first: a ready one is released before the next one gets ready.
+    Optional<Version> next =
+        due.complete().stream()
+            .filter(version -> due.isAutomatic() || !version.has(Standing.READY))
+            .min(
+                Comparator.<Version, Boolean>comparing(version -> !version.has(Standing.READY))
+                    .thenComparing(Version::number));
+    if (next.isPresent()) {
+      ledger.move(next.get(), next.get().has(Standing.READY) ? Standing.RELEASED : Standing.READY);
+      return true;
+    }
+    List<Version> open =
+        family
+            .newestFirst()
+            .filter(version -> version.has(Standing.WAITING) || version.has(Standing.CANDIDATE))
+            .toList();
+    int ready =
+        family
+            .newestFirst()
+            .filter(version -> version.has(Standing.READY))
+            .findFirst()
+            .map(Version::number)
+            .orElse(0);
+    chooseCandidate(open, Math.max(latest(), ready), copies);
+    return false;
+  }
+
+  /**
+   * A candidate keeps its turn, however many versions follow. Otherwise slow links would never
+   * complete one. It gives way if it needs a user, or if only the newest version has a source.
+   */
+  private void chooseCandidate(List<Version> open, int passed, RuleCopies copies) {
+    List<Version> able =
+        open.stream()
+            .filter(version -> version.number() > passed && family.isFinished(version))
+            .toList();
+    Optional<Version> candidate =
+        able.stream()
+            .filter(version -> version.has(Standing.CANDIDATE) && !copies.needsUser(version.id()))
+            .filter(
+                version ->
+                    !copies.sources(version.id()).isEmpty()
+                        || copies.sources(able.get(0).id()).isEmpty())
+            .findFirst()
+            .or(() -> able.stream().findFirst());
+    candidate.ifPresent(version -> ledger.move(version, Standing.CANDIDATE));
+    int turn = candidate.map(Version::number).orElse(passed);
+    open.stream()
+        .filter(version -> version.number() < turn)
+        .forEach(version -> ledger.move(version, Standing.SKIPPED));
+  }
+
+  public void release(Version version) {
+    if (!family.isFinished(version)) {
+      throw RefusedException.conflict(
+          FIELD, "%s is not finished in any region".formatted(version.id()));
+    }
+    if (family.rule().isPresent() && version.number() > latest()) {
+      requireConfirmed();
+      if (!family.isComplete(version.id(), required())) {
+        String lacking =
+            family.lacking(version.id(), required()).stream()
+                .map(RegionId::value)
+                .collect(Collectors.joining(","));
+        throw RefusedException.conflict(
+            FIELD,
+            lacking.isEmpty()
+                ? "no region has a usable copy of " + version.id()
+                : "%1$s is not available in %2$s; wait, or run: sealift image copy %1$s --to %2$s"
+                    .formatted(version.id(), lacking));
+      }
+    }
+    ledger.move(version, Standing.RELEASED);
+    family
+        .images(version.id())
+        .map(image -> ImageProfile.of(changes.state(), image.imageId()))
+        .filter(profile -> profile.standing() == ImageProfile.Standing.DEPRECATED)
+        .toList()
+        .forEach(
+            profile ->
+                changes.put(
+                    new ImageProfile(
+                        profile.imageId(),
+                        ImageProfile.Standing.CURRENT,
+                        profile.traits(),
+                        profile.shares())));
+  }
+
+  void requireConfirmed() {
+    if (HeldFamily.isHeld(changes.state(), family.id())) {
+      throw RefusedException.conflict(
+          FIELD, "releases wait until an administrator runs: sealift confirm-restore");
+    }
+  }
+
+  void rollBack(Version version, boolean force) {
+    if (version.has(Standing.WITHDRAWN)) {
+      return;
+    }
+    if (version.number() < latest()) {
+      throw RefusedException.conflict(
+          FIELD,
+          "a rollback withdraws the latest version, and %s is not the latest%s"
+              .formatted(
+                  version.id(),
+                  family.latest().map(latest -> "; that is " + latest.id()).orElse("")));
+    }
+    // A newer one is not released yet, for example after a restore. It must stay so.
+    if (version.number() == latest()) {
+      stepBack(version, force);
+    }
+    ledger.move(version, Standing.WITHDRAWN);
+  }
+
+  public void withdraw(Version version, boolean force) {
+    leave(version, force);
+    ledger.move(version, Standing.WITHDRAWN);
+  }
+
+  /**
+   * Must precede the end of a version's release. Under a rule, {@code latest} must not move to an
+   * incomplete version.
+   */
+  void leave(Version version, boolean force) {
+    if (family.rule().isPresent() && version.number() == latest() && !earlier(version).isEmpty()) {
+      stepBack(version, force);
+    }
+  }
+
+  private List<Version> earlier(Version version) {
+    return family
+        .newestFirst()
+        .filter(other -> other.number() < version.number() && family.isReleased(other))
+        .toList();
+  }
+
+  private boolean canFollowRollback(Version version) {
+    return family.images(version.id()).findAny().isPresent()
+        && family.rollbackObstacles(version.id(), required()).isEmpty();
+  }
+
+  /** Skips the released versions between the latest and the next complete one. */
+  private void stepBack(Version latest, boolean force) {
+    List<Version> earlier = earlier(latest);
+    if (earlier.stream().anyMatch(this::canFollowRollback)) {
+      earlier.stream()
+          .takeWhile(version -> !canFollowRollback(version))
+          .toList()
+          .forEach(version -> ledger.move(version, Standing.SKIPPED));
+    } else if (!force) {
+      throw RefusedException.conflict(
+          FIELD,
+          "%1$s has no earlier version that is complete%2$s; to withdraw it anyway: sealift image withdraw %1$s --force"
+              .formatted(latest.id(), required().isEmpty() ? "" : " in all required regions"));
+    }
+  }
+}

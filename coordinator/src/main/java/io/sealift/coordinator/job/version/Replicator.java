@@ -1,0 +1,251 @@
+package io.sealift.coordinator.job.version;
+
+import io.sealift.coordinator.command.CatalogCommand;
+import io.sealift.coordinator.job.batch.AgentRoster;
+import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.lifecycle.ImageRemoval;
+import io.sealift.coordinator.job.lifecycle.JobFactory;
+import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
+import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.coordinator.rules.KeptVersions;
+import io.sealift.coordinator.rules.RuleCopies;
+import io.sealift.coordinator.rules.RuleCopies.Present;
+import io.sealift.coordinator.rules.RuleCopies.Running;
+import io.sealift.coordinator.rules.RuleCopies.Start;
+import io.sealift.coordinator.rules.RuleCopies.Step;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.FamilyId;
+import io.sealift.coordinator.state.FamilyVersions;
+import io.sealift.coordinator.state.HeldFamily;
+import io.sealift.coordinator.state.Hold;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ReplicationRule;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TargetId;
+import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.VersionId;
+import io.sealift.copy.CopyJobId;
+import io.sealift.copy.IdSource;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.RequestToken;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Compares what a rule wants with the images that exist, and releases, copies and deletes. It reads
+ * only the state, so it misses nothing, and it changes nothing for a family at rest.
+ */
+public record Replicator(
+    Changes changes,
+    CatalogPolicy policy,
+    AgentRoster roster,
+    TargetLifecycle lifecycle,
+    IdSource ids,
+    Instant now) {
+
+  /**
+   * The pause while a family waits for something outside of it: an agent, a key, a share or the
+   * time.
+   */
+  public static final Duration PAUSE = Duration.ofSeconds(3);
+
+  /** Grace periods follow the time of day, which may jump. */
+  private static final Duration LONGEST_PAUSE = Duration.ofMinutes(10);
+
+  private static final int DELETED_AT_ONCE = 50;
+
+  private ClusterState state() {
+    return changes.state();
+  }
+
+  private boolean hasAgent(RegionId region) {
+    return roster.agents(region, changes.time()) > 0;
+  }
+
+  /** Returns when to look at the family again. Empty if only a change of the family needs that. */
+  public Optional<Duration> advance(FamilyId id) {
+    FamilyVersions family = new FamilyVersions(state(), id);
+    if (family.rule().isEmpty()) {
+      return Optional.empty();
+    }
+    ReplicationRule rule = family.rule().get();
+    RuleCopies copies = new RuleCopies(family, rule, policy, this::hasAgent, roster::isClosed, now);
+    Releases releases = new Releases(changes, lifecycle.versions(), family);
+    boolean moves = true;
+    while (moves) {
+      moves = releases.advance(copies);
+    }
+    KeptVersions kept = KeptVersions.of(family, rule);
+    List<Image> running =
+        family
+            .newestFirst()
+            .flatMap(version -> family.images(version.id()))
+            .filter(image -> image.isBeingMade() && image.source().isPresent())
+            .toList();
+    boolean waits = HeldFamily.isHeld(state(), family.id());
+    for (RegionId region : rule.regions(state().regions())) {
+      waits |=
+          fill(
+              copies,
+              kept.wanted(),
+              region,
+              running.stream().filter(image -> image.region().equals(region)).toList());
+    }
+    Optional<Duration> retention = retain(family, rule, kept.expired());
+    return waits ? Optional.of(PAUSE) : retention;
+  }
+
+  /**
+   * Starts the region's next copy. A region has one at a time. Returns whether it lacks a version.
+   */
+  private boolean fill(
+      RuleCopies copies, List<VersionId> wanted, RegionId region, List<Image> running) {
+    if (Restore.holds(state(), region)) {
+      return true;
+    }
+    boolean lacks = false;
+    Optional<VersionId> next = Optional.empty();
+    for (VersionId version : wanted) {
+      Step step = copies.step(version, region);
+      if (step instanceof Present) {
+        record(version, region, Optional.empty());
+        continue;
+      }
+      lacks = true;
+      if (step instanceof Start || step instanceof Running) {
+        next = Optional.of(version);
+        break;
+      }
+    }
+    boolean isBusy = false;
+    for (Image image : running) {
+      TargetCopy target = state().target(new TargetId(image.jobId(), region)).orElseThrow();
+      boolean isNeeded =
+          wanted.contains(image.version()) || !Hold.needing(state(), image).isEmpty();
+      if (isOfRule(image) && (!isNeeded || isStuck(copies, image, target, next))) {
+        record(image.version(), region, Optional.empty());
+        lifecycle.cancel(target);
+      } else {
+        isBusy = true;
+      }
+    }
+    if (!isBusy && hasAgent(region)) {
+      next.ifPresent(version -> start(copies, version, region));
+    }
+    return lacks;
+  }
+
+  private boolean isOfRule(Image image) {
+    return Version.of(state(), image.version())
+        .copyTo(image.region())
+        .filter(copy -> copy.jobId().equals(image.jobId()))
+        .isPresent();
+  }
+
+  /**
+   * A copy that has stored nothing loses nothing if it makes way for another version or another
+   * source.
+   */
+  private boolean isStuck(
+      RuleCopies copies, Image image, TargetCopy target, Optional<VersionId> next) {
+    List<Image> sources = copies.sources(image.version(), image.region());
+    boolean hasOtherSource =
+        !sources.isEmpty()
+            && sources.stream()
+                .map(Image::region)
+                .noneMatch(image.source().orElseThrow().region()::equals)
+            && state().work().tasksOf(target.id()).stream().anyMatch(CopyTask::isBlocked);
+    return state().segments().plainBytes(target.snapshots()) == 0
+        && !(target.state() instanceof TargetState.Paused)
+        && (hasOtherSource
+            || (!next.equals(Optional.of(image.version())) && !hasAgent(image.region())));
+  }
+
+  private void start(RuleCopies copies, VersionId version, RegionId region) {
+    if (copies.step(version, region) instanceof Start start) {
+      RequestToken token = new RequestToken("rule-" + ids.next());
+      CopyJob job =
+          new JobFactory(changes, ids, now)
+              .copy(version.family().account(), start.plan().with(token), token);
+      record(version, region, Optional.of(new Version.Copy(region, job.jobId(), start.tries())));
+    }
+  }
+
+  private void record(VersionId id, RegionId region, Optional<Version.Copy> copy) {
+    Version version = Version.of(state(), id);
+    if (!version.copyTo(region).equals(copy)) {
+      changes.put(version.withCopy(region, copy));
+    }
+  }
+
+  /**
+   * Starts a copy again that a user has cancelled. Returns its new job, or the old one if it must
+   * wait. Empty for other jobs.
+   */
+  public Optional<CopyJobId> retry(CopyJob job) {
+    RegionId region = job.targets().get(0);
+    return state()
+        .families()
+        .copiedBy(job.jobId())
+        .filter(version -> job.state() == CopyJob.State.CANCELLED)
+        .map(version -> Version.of(state(), version))
+        .map(
+            version -> {
+              record(version.id(), region, Optional.empty());
+              Optional<Duration> unused = advance(version.id().family());
+              return Version.of(state(), version.id())
+                  .copyTo(region)
+                  .map(Version.Copy::jobId)
+                  .orElse(job.jobId());
+            });
+  }
+
+  /** After a restore, pins may be lost. So each grace period starts again with the confirmation. */
+  private Optional<Duration> retain(
+      FamilyVersions family, ReplicationRule rule, Set<VersionId> expired) {
+    boolean isHeld = HeldFamily.isHeld(state(), family.id());
+    List<Duration> pauses = new ArrayList<>();
+    List<Image> due = new ArrayList<>();
+    for (Version version : family.newestFirst().toList()) {
+      Optional<Instant> since =
+          !isHeld && expired.contains(version.id())
+              ? Optional.of(version.expiredAt().orElse(now))
+              : Optional.empty();
+      if (!since.equals(version.expiredAt())) {
+        changes.put(version.withExpiry(since));
+      }
+      since
+          .map(at -> Duration.between(now, at.plusSeconds(rule.graceSeconds())))
+          .ifPresent(
+              left -> {
+                if (left.compareTo(Duration.ZERO) > 0) {
+                  pauses.add(Collections.min(List.of(left, LONGEST_PAUSE)));
+                } else {
+                  family
+                      .images(version.id())
+                      .filter(image -> !KeptVersions.isNewestOfRegion(family, image))
+                      .forEach(due::add);
+                }
+              });
+    }
+    due.stream()
+        .filter(image -> KeptVersions.protection(family, image).isEmpty())
+        .limit(DELETED_AT_ONCE)
+        .toList()
+        .forEach(
+            image ->
+                new ImageRemoval(changes, lifecycle)
+                    .delete(image, CatalogCommand.Retention.DELETE));
+    return due.isEmpty() ? pauses.stream().min(Comparator.naturalOrder()) : Optional.of(PAUSE);
+  }
+}

@@ -1,0 +1,206 @@
+package io.sealift.coordinator.job.version;
+
+import io.sealift.coordinator.command.FamilyCommand;
+import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.lifecycle.ImageRemoval;
+import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
+import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.coordinator.rules.DeletionRules;
+import io.sealift.coordinator.rules.FieldRules;
+import io.sealift.coordinator.rules.HoldRules;
+import io.sealift.coordinator.rules.ImageReference;
+import io.sealift.coordinator.rules.ReplicationRules;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.Family;
+import io.sealift.coordinator.state.FamilyVersions;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.TargetId;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.Version.Standing;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.RegionId;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** Decides users' commands about versions and replication rules. */
+public record VersionDecider(
+    Changes changes, CatalogPolicy policy, TargetLifecycle lifecycle, AccountId account) {
+
+  private static final String FIELD = "imageId";
+
+  private ClusterState state() {
+    return changes.state();
+  }
+
+  /** Carries out a command and returns its outcome. */
+  public String decide(FamilyCommand command) {
+    if (command instanceof FamilyCommand.Replicate replicate) {
+      return replicate(replicate);
+    } else if (command instanceof FamilyCommand.StopReplication stop) {
+      return stop(own(stop.name()).family());
+    } else if (command instanceof FamilyCommand.ChangeVersion change) {
+      return change(change);
+    } else if (command instanceof FamilyCommand.ChangeShares shares) {
+      return lifecycle.versions().shares().change(policy, account, shares);
+    } else if (command instanceof FamilyCommand.DropShare drop) {
+      return lifecycle.versions().shares().drop(policy, account, drop.image());
+    }
+    return delete((FamilyCommand.DeleteVersions) command);
+  }
+
+  private ImageReference own(String text) {
+    return ImageReference.requireOwn(state(), account, text);
+  }
+
+  private Releases releases(FamilyVersions family) {
+    return new Releases(changes, lifecycle.versions(), family);
+  }
+
+  private String replicate(FamilyCommand.Replicate request) {
+    Family wanted = new ReplicationRules(state(), policy, account).check(request);
+    FamilyVersions family = new FamilyVersions(state(), wanted.id());
+    if (!wanted.rule().equals(family.rule())) {
+      changes.put(wanted);
+      for (Version version : family.newestFirst().toList()) {
+        // An import that still runs must not become the latest before the regions have it.
+        Version next =
+            version.has(Standing.RELEASED) && !family.isFinished(version)
+                ? version.with(Standing.WAITING)
+                : version;
+        // The change may have solved the problem of a failed copy, so it does not wait.
+        for (Version.Copy copy : version.copies()) {
+          next = hasFailed(copy) ? next.withCopy(copy.region(), Optional.empty()) : next;
+        }
+        if (!next.equals(version)) {
+          changes.put(next);
+        }
+      }
+    }
+    return wanted.id().name();
+  }
+
+  private boolean hasFailed(Version.Copy copy) {
+    return state().job(copy.jobId()).filter(job -> job.state() == CopyJob.State.FAILED).isPresent();
+  }
+
+  /** Without a rule, no version waits for other regions. Running copies go on as ordinary jobs. */
+  private String stop(FamilyVersions family) {
+    if (family.rule().isEmpty()) {
+      return family.id().name();
+    }
+    changes.put(Family.of(state(), family.id()).with(Optional.empty()));
+    for (Version version :
+        family.newestFirst().sorted(Comparator.comparing(Version::number)).toList()) {
+      Version plain =
+          new Version(
+              version.id(),
+              version.standing(),
+              version.label(),
+              version.importedFrom(),
+              version.pinned(),
+              Optional.empty(),
+              List.of());
+      boolean isOpen =
+          plain.has(Standing.WAITING) || plain.has(Standing.CANDIDATE) || plain.has(Standing.READY);
+      if (isOpen && family.isFinished(plain)) {
+        releases(family).requireConfirmed();
+        lifecycle.versions().move(plain, Standing.RELEASED);
+      } else if (isOpen || !plain.equals(version)) {
+        changes.put(isOpen ? plain.with(Standing.RELEASED) : plain);
+      }
+    }
+    return family.id().name();
+  }
+
+  private String change(FamilyCommand.ChangeVersion change) {
+    ImageReference reference = own(change.image());
+    if (reference.number().isEmpty() && change.action() != FamilyCommand.VersionAction.ROLLBACK) {
+      throw RefusedException.invalid(FIELD, "name the version: " + reference.numbers());
+    }
+    Version version = reference.version();
+    Releases releases = releases(reference.family());
+    switch (change.action()) {
+      case ROLLBACK -> releases.rollBack(version, change.force());
+      case WITHDRAW -> releases.withdraw(version, change.force());
+      case RELEASE -> releases.release(version);
+      case PIN -> changes.ensure(version.withPin(true));
+      case UNPIN -> changes.ensure(version.withPin(false));
+    }
+    return version.id().toString();
+  }
+
+  private String delete(FamilyCommand.DeleteVersions delete) {
+    ImageReference reference = own(delete.image());
+    FamilyVersions family = reference.family();
+    Optional<RegionId> region =
+        delete.region().map(named -> FieldRules.region("region", named, state().regions()));
+    List<Version> versions = chosen(reference, delete.allVersions());
+    if (region.isEmpty()) {
+      versions.stream()
+          .filter(Version::pinned)
+          .findFirst()
+          .ifPresent(
+              pinned -> {
+                throw RefusedException.conflict(
+                    FIELD, "%s is pinned; unpin it first".formatted(pinned.id()));
+              });
+      if (!delete.allVersions()) {
+        DeletionRules.requireRuleStays(family);
+        releases(family).leave(versions.get(0), false);
+      }
+      versions.forEach(this::cancelCopies);
+    }
+    List<Image> images =
+        versions.stream()
+            .flatMap(version -> family.images(version.id()))
+            .filter(image -> region.isEmpty() || region.get().equals(image.region()))
+            .toList();
+    if (images.isEmpty() && region.isPresent()) {
+      throw RefusedException.notFound(
+          "region", "region %s does not have %s".formatted(region.get(), delete.image()));
+    }
+    for (Image image : images) {
+      DeletionRules.requireUnused(state(), image);
+      if (!delete.force().orElse(false)) {
+        HoldRules.requireNone(state(), image);
+      }
+      if (region.isPresent()) {
+        DeletionRules.requireNotKept(state(), image);
+      }
+      new ImageRemoval(changes, lifecycle).delete(image, delete.snapshots());
+    }
+    return Integer.toString(images.size());
+  }
+
+  /** A repeated command must not delete the next version, so a bare name needs a single one. */
+  private static List<Version> chosen(ImageReference reference, boolean all) {
+    if (reference.number().isPresent()) {
+      if (all) {
+        throw RefusedException.invalid("allVersions", "needs a name without a version");
+      }
+      return List.of(reference.version());
+    }
+    // The oldest go first, so that the latest never moves to one that is about to go.
+    List<Version> versions =
+        reference.family().newestFirst().sorted(Comparator.comparing(Version::number)).toList();
+    if (versions.size() > 1 && !all) {
+      throw RefusedException.invalid(
+          FIELD,
+          "%s has %d versions: name one (%s), or add --all-versions"
+              .formatted(reference.family().id().name(), versions.size(), reference.numbers()));
+    }
+    return versions;
+  }
+
+  /** Cancels the copies that the rule has started. */
+  private void cancelCopies(Version version) {
+    version.copies().stream()
+        .flatMap(copy -> state().target(new TargetId(copy.jobId(), copy.region())).stream())
+        .filter(target -> !target.state().isEnd())
+        .toList()
+        .forEach(lifecycle::cancel);
+  }
+}

@@ -1,0 +1,266 @@
+package io.sealift.coordinator.gauge;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.sealift.coordinator.TestAgents;
+import io.sealift.coordinator.progress.LiveAgents;
+import io.sealift.coordinator.progress.ProgressAggregator;
+import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.RegionKey;
+import io.sealift.coordinator.state.SealedSegment;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TargetHistory;
+import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.TestRegions;
+import io.sealift.coordinator.view.ClusterView;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.AgentId;
+import io.sealift.copy.AttemptId;
+import io.sealift.copy.CopyJobId;
+import io.sealift.copy.KeyId;
+import io.sealift.copy.KeyReference;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.RequestToken;
+import io.sealift.copy.SnapshotId;
+import io.sealift.copy.TaskId;
+import io.sealift.protocol.AgentMessage.AgentRegistered;
+import io.sealift.protocol.CopyMode;
+import io.sealift.protocol.KeyDescription;
+import io.sealift.protocol.KeyState;
+import io.sealift.protocol.ReportMessage.SegmentSealed;
+import io.sealift.protocol.SegmentReceipt;
+import io.sealift.protocol.StageTimes;
+import io.sealift.protocol.TaskHead;
+import io.sealift.protocol.Transfer;
+import io.sealift.telemetry.MetricNames;
+import io.sealift.telemetry.TargetMetricNames;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** What a coordinator tells whoever watches over it. */
+class ClusterGaugesTest {
+  private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
+  private static final RegionId EAST = new RegionId("east");
+  private static final RegionId WEST = new RegionId("west");
+  private static final AccountId ALICE = new AccountId("alice");
+
+  private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
+  private final ClusterView view = TestRegions.view(EAST, WEST);
+  private final LiveAgents agents = new LiveAgents();
+  private final ProgressAggregator progress = new ProgressAggregator();
+  private final ClusterGauges gauges = new ClusterGauges(view, agents, progress, registry);
+
+  private double value(String name, String... tags) {
+    return registry.get(name).tags(tags).gauge().value();
+  }
+
+  private Optional<Gauge> gauge(String name, String... tags) {
+    return Optional.ofNullable(registry.find(name).tags(tags).gauge());
+  }
+
+  @Test
+  void aRegionWithoutAgentsIsSeen() {
+    agents.heard(agent("agent-1"), NOW);
+
+    gauges.refresh(NOW);
+    assertThat(value(MetricNames.AGENTS, "region", "east", "state", "alive")).isEqualTo(1);
+    assertThat(value(MetricNames.AGENTS, "region", "west", "state", "alive")).isZero();
+    assertThat(value(MetricNames.SLOTS, "region", "east", "state", "free")).isEqualTo(3);
+    assertThat(value(MetricNames.SLOTS, "region", "east", "state", "busy")).isEqualTo(1);
+
+    gauges.refresh(NOW.plusSeconds(60));
+    assertThat(value(MetricNames.AGENTS, "region", "east", "state", "alive")).isZero();
+    assertThat(value(MetricNames.AGENTS, "region", "east", "state", "silent")).isEqualTo(1);
+  }
+
+  @Test
+  void theNextDeletionOfARegionsKeysIsSeenUntilItIsTakenBack() {
+    view.apply("key/key-1", key("key-1", KeyState.PENDING_DELETION, NOW.plusSeconds(7000)));
+    view.apply("key/key-2", key("key-2", KeyState.PENDING_DELETION, NOW.plusSeconds(500)));
+
+    gauges.refresh(NOW);
+    assertThat(value(MetricNames.KEY_DELETION, "region", "east")).isEqualTo(500);
+    assertThat(value(MetricNames.KEYS, "region", "east", "state", "pending-deletion")).isEqualTo(2);
+    assertThat(gauge(MetricNames.KEY_DELETION, "region", "west")).isEmpty();
+
+    view.apply("key/key-1", null);
+    view.apply("key/key-2", null);
+    gauges.refresh(NOW);
+    assertThat(gauge(MetricNames.KEY_DELETION, "region", "east")).isEmpty();
+  }
+
+  @Test
+  void aRunningTargetThatDoesNotMoveIsSeenToStall() {
+    TargetCopy target = target("j-1", CopyMode.VERBATIM, new TargetState.Creating(NOW));
+    view.apply(target.key(), target);
+
+    gauges.refresh(NOW);
+    gauges.refresh(NOW.plusSeconds(90));
+    assertThat(value(TargetMetricNames.STALLED, "job_id", "j-1")).isEqualTo(90);
+    assertThat(value(TargetMetricNames.RUNNING, "job_id", "j-1")).isEqualTo(90);
+    assertThat(value(TargetMetricNames.SIZE, "job_id", "j-1")).isEqualTo(1000);
+    assertThat(value(TargetMetricNames.SEALED, "job_id", "j-1")).isZero();
+
+    TargetCopy later = target.with(new TargetState.Committing(NOW.plusSeconds(100)));
+    view.apply(later.key(), later);
+    gauges.refresh(NOW.plusSeconds(120));
+    assertThat(value(TargetMetricNames.STALLED, "job_id", "j-1")).isZero();
+    assertThat(value(TargetMetricNames.RUNNING, "job_id", "j-1")).isEqualTo(20);
+
+    TargetCopy ended = target.with(new TargetState.Available(NOW.plusSeconds(130), 0));
+    view.apply(ended.key(), ended);
+    gauges.refresh(NOW.plusSeconds(130));
+    assertThat(gauge(TargetMetricNames.STALLED, "job_id", "j-1")).isEmpty();
+  }
+
+  @Test
+  void theBytesThatTheRegionReceivedAreLessThanTheFinishedOnes() {
+    TargetCopy target = target("j-1", CopyMode.RESEALED, new TargetState.Creating(NOW));
+    view.apply(target.key(), target);
+    AttemptId attempt = new AttemptId("a-1");
+    SealedSegment segment =
+        new SealedSegment(
+            new SnapshotId("s-1"), new SegmentReceipt(0, attempt, 1, 100, 4096, "0".repeat(64)), 7);
+    view.apply(segment.key(), segment);
+
+    gauges.refresh(NOW);
+
+    assertThat(value(TargetMetricNames.SEALED, "job_id", "j-1")).isEqualTo(100);
+    assertThat(value(TargetMetricNames.TRANSFERRED, "job_id", "j-1")).isEqualTo(7);
+  }
+
+  @Test
+  void whereTheTimeOfARunningTargetGoesIsSeenUntilItEnds() {
+    TargetCopy target = target("j-1", CopyMode.VERBATIM, new TargetState.Creating(NOW));
+    view.apply(target.key(), target);
+    TargetHistory history =
+        new TargetHistory(
+            target.jobId(),
+            EAST,
+            List.of(
+                new TargetState.Waiting(NOW.minusSeconds(40)),
+                new TargetState.Preflight(NOW.minusSeconds(10)),
+                target.state()));
+    view.apply(history.key(), history);
+    progress.accept(sealed(new StageTimes(0, 0, 0, 0, 1500, 0, 0, 0, 250, 0)), NOW);
+
+    gauges.refresh(NOW);
+    assertThat(value(TargetMetricNames.STAGE, "job_id", "j-1", "stage", "network")).isEqualTo(1.5);
+    assertThat(value(TargetMetricNames.STAGE, "job_id", "j-1", "stage", "write")).isEqualTo(0.25);
+    assertThat(value(TargetMetricNames.STAGE, "job_id", "j-1", "stage", "queue")).isEqualTo(30);
+    assertThat(registry.get(TargetMetricNames.STAGE).gauges()).hasSize(11);
+
+    TargetCopy ended = target.with(new TargetState.Available(NOW, 0));
+    view.apply(ended.key(), ended);
+    gauges.refresh(NOW);
+    assertThat(gauge(TargetMetricNames.STAGE, "job_id", "j-1")).isEmpty();
+  }
+
+  @Test
+  void anImportThatWaitsForItsUserDoesNotStall() {
+    TargetCopy target = target("j-2", CopyMode.IMPORTED, new TargetState.Creating(NOW));
+    view.apply(target.key(), target);
+
+    gauges.refresh(NOW.plus(Duration.ofHours(2)));
+
+    assertThat(gauge(TargetMetricNames.STALLED, "job_id", "j-2")).isEmpty();
+    assertThat(gauge(TargetMetricNames.SIZE, "job_id", "j-2")).isPresent();
+  }
+
+  @Test
+  void theLimitOfAJobIsSeen() {
+    CopyJob job =
+        new CopyJob(
+            new CopyJobId("j-3"),
+            ALICE,
+            CopyJob.Kind.COPY,
+            CopyJob.State.RUNNING,
+            new RequestToken("t"),
+            Optional.empty(),
+            Optional.empty(),
+            List.of(),
+            List.of(EAST),
+            0,
+            Optional.of(4096L),
+            NOW,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
+    TargetCopy target = target("j-3", CopyMode.VERBATIM, new TargetState.Creating(NOW));
+    view.apply(job.key(), job);
+    view.apply(target.key(), target);
+
+    gauges.refresh(NOW);
+
+    assertThat(value(TargetMetricNames.LIMIT, "job_id", "j-3")).isEqualTo(4096);
+  }
+
+  @Test
+  void ofVeryManyTargetsThoseThatRunTheLongestAreShown() {
+    for (int i = 0; i < 250; i++) {
+      TargetCopy target =
+          target("j-n" + i, CopyMode.VERBATIM, new TargetState.Creating(NOW.plusSeconds(i)));
+      view.apply(target.key(), target);
+    }
+
+    gauges.refresh(NOW.plusSeconds(300));
+
+    assertThat(registry.get(TargetMetricNames.SIZE).gauges()).hasSize(200);
+    assertThat(gauge(TargetMetricNames.SIZE, "job_id", "j-n0")).isPresent();
+    assertThat(gauge(TargetMetricNames.SIZE, "job_id", "j-n249")).isEmpty();
+  }
+
+  private static TargetCopy target(String job, CopyMode mode, TargetState state) {
+    return new TargetCopy(
+        new CopyJobId(job),
+        EAST,
+        ALICE,
+        mode,
+        KeyReference.STORAGE,
+        Optional.empty(),
+        List.of(new SnapshotId("s-1")),
+        state,
+        1000,
+        0,
+        1,
+        NOW,
+        Transfer.AUTO,
+        Optional.empty());
+  }
+
+  private static SegmentSealed sealed(StageTimes times) {
+    AttemptId attempt = new AttemptId("a-1");
+    return new SegmentSealed(
+        new TaskHead(new TaskId("t-1"), 1, new CopyJobId("j-1"), EAST),
+        attempt,
+        new AgentId("east-1"),
+        new SnapshotId("s-1"),
+        new SegmentReceipt(0, attempt, 1, 100, 4096, "0".repeat(64)),
+        0,
+        Optional.of(times));
+  }
+
+  private static RegionKey key(String id, KeyState state, Instant deletionAt) {
+    return new RegionKey(
+        new KeyDescription(
+            new KeyId(id),
+            EAST,
+            Optional.of(ALICE),
+            state,
+            1,
+            "",
+            NOW,
+            Optional.of(deletionAt),
+            Optional.empty(),
+            0));
+  }
+
+  private static AgentRegistered agent(String id) {
+    return TestAgents.agent(id, EAST, 4, 3, NOW);
+  }
+}

@@ -1,0 +1,110 @@
+package io.sealift.coordinator.gauge;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.sealift.coordinator.state.Family;
+import io.sealift.coordinator.state.FamilyId;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ReplicationRule;
+import io.sealift.coordinator.state.TestRegions;
+import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.view.ClusterView;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.CopyJobId;
+import io.sealift.copy.ImageId;
+import io.sealift.copy.KeyReference;
+import io.sealift.copy.RegionId;
+import io.sealift.telemetry.MetricNames;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class RuleGaugesTest {
+  private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
+  private static final RegionId EAST = new RegionId("east");
+  private static final RegionId WEST = new RegionId("west");
+  private static final ReplicationRule KEEP_TWO =
+      new ReplicationRule(true, List.of(), List.of(), Optional.of(2), 0, false, Optional.empty());
+
+  private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
+  private final ClusterView view = TestRegions.view(EAST, WEST);
+  private final RuleGauges gauges = new RuleGauges(registry);
+
+  private FamilyId rule(String name, Optional<ReplicationRule> rule) {
+    Family family = new Family(new FamilyId(new AccountId("alice"), name), 0, rule);
+    view.apply(family.key(), family);
+    return family.id();
+  }
+
+  private void image(VersionId version, RegionId region, long ageSeconds) {
+    Image image =
+        new Image(
+            new ImageId("m-" + version.family().name() + region + version.number()),
+            region,
+            version.family().account(),
+            new Image.Attributes(
+                version.family().name(), Optional.empty(), Optional.empty(), Map.of()),
+            Image.Status.AVAILABLE,
+            KeyReference.STORAGE,
+            List.of(),
+            new CopyJobId("j-1"),
+            Optional.empty(),
+            NOW.minusSeconds(ageSeconds),
+            version);
+    view.apply(image.key(), image);
+  }
+
+  private List<Double> behindAndLag(RegionId region) {
+    return Stream.of(MetricNames.REPLICATION_BEHIND, MetricNames.REPLICATION_LAG)
+        .map(name -> registry.get(name).tags("region", region.value()).gauge().value())
+        .toList();
+  }
+
+  @Test
+  void aRegionLagsByTheOldestKeptVersionThatItLacks() {
+    FamilyId web = rule("web", Optional.of(KEEP_TWO));
+    image(web.version(1), EAST, 900);
+    image(web.version(2), EAST, 600);
+    image(web.version(3), EAST, 300);
+
+    gauges.refresh(view, NOW);
+    assertThat(behindAndLag(EAST)).containsExactly(0.0, 0.0);
+    assertThat(behindAndLag(WEST)).containsExactly(1.0, 600.0);
+
+    image(web.version(2), WEST, 0);
+    gauges.refresh(view, NOW);
+    assertThat(behindAndLag(WEST)).containsExactly(1.0, 300.0);
+
+    image(web.version(3), WEST, 0);
+    gauges.refresh(view, NOW);
+    assertThat(behindAndLag(WEST)).containsExactly(0.0, 0.0);
+  }
+
+  @Test
+  void aStoppedRuleDoesNotLag() {
+    image(rule("web", Optional.of(KEEP_TWO)).version(1), EAST, 900);
+    gauges.refresh(view, NOW);
+
+    rule("web", Optional.empty());
+    gauges.refresh(view, NOW);
+
+    assertThat(behindAndLag(WEST)).containsExactly(0.0, 0.0);
+  }
+
+  @Test
+  void manyRulesAreCountedOverSeveralRefreshes() {
+    for (int i = 0; i < RuleGauges.AT_ONCE; i++) {
+      image(rule("web" + i, Optional.of(KEEP_TWO)).version(1), EAST, 60);
+    }
+
+    gauges.refresh(view, NOW);
+    assertThat(behindAndLag(WEST).get(0)).isLessThan(RuleGauges.AT_ONCE);
+
+    gauges.refresh(view, NOW);
+    assertThat(behindAndLag(WEST).get(0)).isEqualTo(RuleGauges.AT_ONCE);
+  }
+}

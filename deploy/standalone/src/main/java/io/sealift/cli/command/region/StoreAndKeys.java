@@ -1,0 +1,93 @@
+package io.sealift.cli.command.region;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.cli.terminal.Amounts;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.cli.terminal.Wording;
+import io.sealift.copy.Counted;
+import io.sealift.protocol.StoreStatus;
+
+/** Words for the store and the key protection of a region, as the REST API shows it. */
+public final class StoreAndKeys {
+  private StoreAndKeys() {}
+
+  /** Returns the kind and the health, as in {@code S3, ok}. */
+  public static String store(JsonNode region) {
+    return region.path("storeMissing").asBoolean()
+        ? "missing"
+        : kindAndHealth(region.path("store"));
+  }
+
+  /** Returns the kind and the health, as in {@code Vault, unavailable}. */
+  public static String keys(JsonNode region) {
+    String ring = region.path("keyRing").asText("IN_ORDER");
+    return ring.equals("IN_ORDER")
+        ? kindAndHealth(region.path("keyProtection"))
+        : Wording.constant(ring);
+  }
+
+  private static String kindAndHealth(JsonNode part) {
+    String health = part.has("problem") ? ", unavailable" : ", ok";
+    return switch (part.path("kind").asText()) {
+      case "" -> "-";
+      case "S3" -> "S3" + health;
+      case "VAULT" -> "Vault" + health;
+      default -> Wording.constant(part.path("kind").asText()) + health;
+    };
+  }
+
+  /** Returns the free or total bytes of a store. Only a running agent knows them. */
+  public static String space(JsonNode region, String field) {
+    if (region.path("agents").asInt() == 0) {
+      return "-";
+    }
+    JsonNode bytes = region.path(field);
+    return bytes.asLong() == StoreStatus.UNLIMITED_BYTES
+        ? "no limit"
+        : Amounts.bytes(bytes.asLong());
+  }
+
+  /** Prints each problem with advice, and the images that Vault does not protect yet. */
+  public static void printWarnings(JsonNode region, String program, Printout printout) {
+    String name = region.path("region").asText();
+    JsonNode store = region.path("store");
+    JsonNode keys = region.path("keyProtection");
+    if (store.has("problem")) {
+      printout.line(
+          "Warning: the store of region %s is unavailable: %s. Copies wait. %s"
+              .formatted(
+                  name,
+                  store.get("problem").asText(),
+                  store.path("kind").asText().equals("S3")
+                      ? "Check the S3 server and the agents' credentials."
+                      : "Check its disk."));
+    }
+    if (keys.has("problem")) {
+      printout.line(
+          "Warning: the keys of region %s are unavailable: %s. %s"
+              .formatted(
+                  name,
+                  keys.get("problem").asText(),
+                  keys.path("kind").asText().equals("VAULT")
+                      ? "Copies wait. Check that Vault is unsealed, and that the agents' token is"
+                          + " valid."
+                      : "Check the agent's keys.* settings."));
+    }
+    long images = keys.path("unprotectedImages").asLong();
+    long disks = keys.path("unprotectedSnapshots").asLong();
+    if (disks > 0) {
+      printout.line(
+          "Warning: region %1$s has %2$s (%3$s) that Vault does not protect yet. Copy each: %4$s image copy IMAGE --to %1$s=service --name NEW_NAME (name its own key, if it has one). Then: %4$s image delete IMAGE --region %1$s"
+              .formatted(
+                  name, Counted.of(images, "older image"), Counted.of(disks, "disk"), program));
+    }
+    for (JsonNode image : keys.path("examples")) {
+      printout.line(
+          "  unprotected: %s (%s) of account %s"
+              .formatted(
+                  image.path("name").asText(),
+                  image.path("imageId").asText(),
+                  image.path("owner").asText()));
+    }
+  }
+}
