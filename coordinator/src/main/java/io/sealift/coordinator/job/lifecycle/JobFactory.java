@@ -1,7 +1,6 @@
 package io.sealift.coordinator.job.lifecycle;
 
 import io.sealift.coordinator.command.CatalogCommand;
-import io.sealift.coordinator.job.RequestFingerprint;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.batch.JobEvents;
 import io.sealift.coordinator.refusal.Reason;

@@ -1,7 +1,6 @@
 package io.sealift.coordinator.job.region;
 
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.job.WithdrawnRights;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.batch.JobEvents;
 import io.sealift.coordinator.job.batch.Policy;

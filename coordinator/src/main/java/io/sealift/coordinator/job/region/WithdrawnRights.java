@@ -1,4 +1,4 @@
-package io.sealift.coordinator.job;
+package io.sealift.coordinator.job.region;
 
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.Account;
@@ -12,11 +12,11 @@ import io.sealift.copy.AccountId;
 import io.sealift.protocol.ForeignText;
 
 /** Checks the exceptions of a repeated confirmation. A right that works must not seem withdrawn. */
-public record WithdrawnRights(ClusterState state) {
+record WithdrawnRights(ClusterState state) {
   /**
    * Refuses a right that works, and one of an unknown object. The name is a {@link Suspended#name}.
    */
-  public void require(String name) {
+  void require(String name) {
     if (!isWithdrawn(name.split(":", -1))) {
       throw RefusedException.conflict(
           "except",

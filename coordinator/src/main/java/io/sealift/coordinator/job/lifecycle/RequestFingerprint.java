@@ -1,4 +1,4 @@
-package io.sealift.coordinator.job;
+package io.sealift.coordinator.job.lifecycle;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.SerializationFeature;
@@ -6,11 +6,11 @@ import io.sealift.protocol.StrictJson;
 import io.sealift.signature.Hashes;
 
 /** Shows whether a repeated request equals the first one. */
-public final class RequestFingerprint {
+final class RequestFingerprint {
   private RequestFingerprint() {}
 
   /** Returns the SHA-256 of the request as JSON with sorted maps, and without hints. */
-  public static String of(Object request) {
+  static String of(Object request) {
     try {
       byte[] json =
           StrictJson.mapper()
