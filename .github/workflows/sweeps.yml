@@ -49,4 +49,4 @@ jobs:
           persist-credentials: false
       - uses: ./.github/actions/java
       - run: ./sealift compose up --s3-vault && ./sealift compose status && ./sealift compose down --volumes
-      - run: deploy/compose/rehearse
+      - run: sudo -E env "PATH=$PATH" deploy/compose/rehearse

@@ -45,7 +45,11 @@ public final class Passphrase {
   /** The file is cut off or altered. */
   public static final class DamagedException extends IOException {
     DamagedException(String name) {
-      super("%s: is incomplete or damaged".formatted(name));
+      this(name, "is incomplete or damaged");
+    }
+
+    public DamagedException(String name, String problem) {
+      super(name + ": " + problem);
     }
   }
 

@@ -99,7 +99,7 @@ public final class Permissions {
         });
   }
 
-  /** A cancelled import has no image, and so no name. Its client must still learn how it ended. */
+  /** A cancelled import has no image, but its client must still learn how it ended. */
   private static boolean isImportOf(ClusterState state, Identity caller, CopyJob job) {
     return job.kind() == CopyJob.Kind.IMPORT
         && job.account().equals(caller.account())
@@ -107,7 +107,15 @@ public final class Permissions {
             .allMatch(
                 target ->
                     caller.covers(target.region())
-                        && target.imageId().flatMap(state::image).map(caller::covers).orElse(true));
+                        && target
+                            .imageId()
+                            .flatMap(state::image)
+                            .map(caller::covers)
+                            .or(
+                                () ->
+                                    job.imageVersion()
+                                        .map(version -> caller.covers(version.family())))
+                            .orElse(true));
   }
 
   /** Refuses a region outside the scope. */

@@ -37,7 +37,7 @@ final class BackupOptions {
 
   @Parameters(
       paramLabel = "BACKUPS",
-      description = "Directory of the backups. All machines of a cluster can share it.")
+      description = "Directory of the backups. Give each site its own, with its own passphrase.")
   private Path backups = Path.of("");
 
   @Option(

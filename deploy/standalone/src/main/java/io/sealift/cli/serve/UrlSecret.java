@@ -57,16 +57,18 @@ public final class UrlSecret {
     return new UrlSecret(text);
   }
 
-  /** Anybody can place a file or a link in /tmp, and would know the secret. Root is trusted. */
+  /** Anybody can place a file or a link below /tmp, and would know the secret. Root is trusted. */
   private static void requireNotPlanted(Path file) throws IOException {
-    Path directory = Directories.of(file);
+
     UserPrincipal owner = Files.getOwner(file, LinkOption.NOFOLLOW_LINKS);
-    if (!owner.getName().equals("root")
-        && Files.getPosixFilePermissions(directory).contains(PosixFilePermission.OTHERS_WRITE)
-        && !Directories.isOwn(file, directory)) {
-      throw new IOException(
-          "%s: belongs to %s, and all users can create files there; choose another file"
-              .formatted(file, owner));
+    for (Path above = file.toAbsolutePath().getParent(); above != null; above = above.getParent()) {
+      if (!owner.getName().equals("root")
+          && Files.getPosixFilePermissions(above).contains(PosixFilePermission.OTHERS_WRITE)
+          && !Directories.isOwn(file, above)) {
+        throw new IOException(
+            "%s: belongs to %s, and all users can create files in %s; choose another file"
+                .formatted(file, owner, above));
+      }
     }
   }
 

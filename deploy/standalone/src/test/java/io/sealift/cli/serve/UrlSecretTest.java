@@ -16,7 +16,7 @@ class UrlSecretTest {
   @Test
   void aFileThatAnybodyCouldPlaceIsRefused(@TempDir Path directory) throws IOException {
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
-    Path file = directory.resolve("secret");
+    Path file = Files.createDirectory(directory.resolve("below")).resolve("secret");
     String first = UrlSecret.in(file).root();
     assertThat(UrlSecret.in(file).root()).isEqualTo(first);
 

@@ -281,4 +281,14 @@ class RepeatedCommandsIT {
         .containsPattern("push weekly in north +in (89|90) d.* last hour")
         .containsPattern("pull weekly in south +never +last hour +pve1");
   }
+
+  @Test
+  void aPushKeySeesNoJobOfADeletedImageOutsideItsScope() throws Exception {
+    String create = "account key-create administrator --allow push --image %s";
+    String job = json("image import %s --region north", disk("hidden", 32)).path("jobId").asText();
+    json("image delete hidden --all-versions");
+
+    assertThat(with(json(create, "hidden")).runHere("job", "show", job).out()).contains("hidden");
+    assertThat(with(json(create, "other")).runHere("job", "show", job).exitCode()).isEqualTo(3);
+  }
 }

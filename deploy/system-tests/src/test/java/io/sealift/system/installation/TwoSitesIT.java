@@ -14,8 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -86,9 +84,6 @@ class TwoSitesIT {
       ln -sf /usr/local/bin/systemctl /usr/bin/systemctl
       ln -sf /bin/true /usr/bin/deb-systemd-invoke
       """;
-
-  private static final Pattern COPY_TO_OTHER =
-      Pattern.compile("scp -[rp] (\\S+) root@([^:]+):(\\S+)");
 
   private final Map<String, Machine> machines = new TreeMap<>();
 
@@ -235,14 +230,7 @@ class TwoSitesIT {
     Machine here = Objects.requireNonNull(machines.get(machine), machine);
     List<String> waiting = new ArrayList<>();
     for (String command : commands) {
-      Matcher copied = COPY_TO_OTHER.matcher(command);
-
-      if (copied.matches()) {
-        waiting.add("cp -rp %s /mnt/copied".formatted(copied.group(1)));
-        here.run(waiting);
-        waiting.clear();
-        run(copied.group(2), List.of("mv /mnt/copied " + copied.group(3)));
-      } else if (command.startsWith("sealift region add")) {
+      if (command.startsWith("sealift region add")) {
         waiting.add(command + " >/mnt/join");
       } else if (command.startsWith("sealift join")) {
         waiting.add("grep -x '%s' /mnt/join".formatted(command.replace("TOKEN", "[^ ]*")));

@@ -1,6 +1,8 @@
 package io.sealift.cli.backup.series;
 
 import io.sealift.cipher.Passphrase;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -49,9 +51,30 @@ public record Backup(Path file, Instant at, boolean kept) {
     }
   }
 
-  /** Opens the file for reading from its {@link BackupContents} on. */
+  /** Starts the file's data with its time, so that an old backup cannot pose as a newer one. */
+  OutputStream create(OutputStream target, Passphrase passphrase) throws IOException {
+    OutputStream output = passphrase.encrypt(target);
+    new DataOutputStream(output).writeLong(at.getEpochSecond());
+    return output;
+  }
+
+  /**
+   * Opens the file for reading from its {@link BackupContents} on.
+   *
+   * @throws Passphrase.DamagedException also if the file was renamed to another time
+   */
   public InputStream open(Passphrase passphrase) throws IOException {
-    return passphrase.decrypt(file.toString(), Files.newInputStream(file));
+    InputStream input = passphrase.decrypt(file.toString(), Files.newInputStream(file));
+    try {
+      if (new DataInputStream(input).readLong() != at.getEpochSecond()) {
+        throw new Passphrase.DamagedException(
+            file.toString(), "was not made at the time in its name");
+      }
+      return input;
+    } catch (IOException e) {
+      input.close();
+      throw e;
+    }
   }
 
   public BackupContents contents(Passphrase passphrase) throws IOException {

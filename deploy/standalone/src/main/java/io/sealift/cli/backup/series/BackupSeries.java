@@ -116,7 +116,7 @@ public record BackupSeries(Path root, String part) {
       AtomicFile.writePrivate(
           unfinished.file(),
           file -> {
-            OutputStream output = passphrase.encrypt(file);
+            OutputStream output = unfinished.create(file, passphrase);
             contents.writeTo(output);
             rest.writeTo(output);
             output.close();

@@ -130,4 +130,14 @@ class BackupSeriesTest {
     assertThat(series().read(write(Map.of(), NOW.plusSeconds(120)).backup(), PASSPHRASE).part())
         .isEqualTo("part");
   }
+
+  @Test
+  void anOldBackupCannotPoseAsANewerOne() throws IOException {
+    Backup forged = Backup.in(series().directory(), NOW.plusSeconds(9), false);
+    Files.copy(write(Map.of(), NOW).backup().file(), forged.file());
+
+    assertThatThrownBy(() -> series().read(forged, PASSPHRASE))
+        .hasMessageContainingAll("was not made at the time in its name", "--at " + NOW);
+    assertThat(series().read(write(Map.of(), NOW).backup(), PASSPHRASE).part()).isEqualTo("part");
+  }
 }
