@@ -18,4 +18,7 @@ public interface StopSignal {
   default boolean isGivenUp() {
     return false;
   }
+
+  /** Says whether the work now waits for an S3 server, which is then the cause of a hang. */
+  default void uploading(boolean isUploading) {}
 }

@@ -5,6 +5,7 @@ import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.StopSignal;
 import io.sealift.disk.Disk;
+import io.sealift.protocol.Transfer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -37,6 +38,7 @@ public final class OlderVersion implements AutoCloseable {
   private final Runnable onClose;
   private long allowedAtNanos = System.nanoTime();
   private boolean isWithdrawn;
+  private Transfer transfer = Transfer.AUTO;
   private int skippedSegment = -1;
 
   // The block that pages were last taken from, counted over the whole disk.
@@ -94,6 +96,11 @@ public final class OlderVersion implements AutoCloseable {
   private static OlderVersion of(Opened opened) {
     opened.indexes().opened(opened.name());
     return new OlderVersion(Optional.of(opened), () -> opened.indexes().closed(opened.name()));
+  }
+
+  /** Sets the mode that decides how long a search waits for the index. */
+  public void useFor(Transfer mode) {
+    transfer = mode;
   }
 
   /** Whether anything may be found here. */
@@ -182,7 +189,8 @@ public final class OlderVersion implements AutoCloseable {
                 new PageIndexes.Use(own.name(), pages),
                 this::dataPages,
                 (empty, filler) -> index(own, empty, pages, filler),
-                stop);
+                stop,
+                transfer);
     Search search = new Search(pages, fingerprints, into, stop);
     search.lookUp(index);
     if (index.omitsPages()) {

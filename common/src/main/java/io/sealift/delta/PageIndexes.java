@@ -6,6 +6,7 @@ import com.github.benmanes.caffeine.cache.Policy;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.StopSignal;
+import io.sealift.protocol.Transfer;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -45,6 +46,9 @@ public final class PageIndexes {
    * once for each index. Then they send their pages until the index is ready.
    */
   private static final Duration PATIENCE = Duration.ofSeconds(5);
+
+  /** A fast link would outrun the index. The wait is limited, because others need the slots. */
+  private static final Duration COMPACT_PATIENCE = Duration.ofMinutes(1);
 
   /**
    * An index is filled on for this time without a transfer: between two segments, there may be
@@ -95,6 +99,13 @@ public final class PageIndexes {
    */
   PageIndex of(Use use, LongSupplier pages, Filling filling, StopSignal stop)
       throws FailureException {
+    return of(use, pages, filling, stop, Transfer.AUTO);
+  }
+
+  /** Does the same, but waits longer for a compact transfer. */
+  PageIndex of(Use use, LongSupplier pages, Filling filling, StopSignal stop, Transfer transfer)
+      throws FailureException {
+    Duration wait = transfer == Transfer.COMPACT ? COMPACT_PATIENCE : patience;
     stop.check();
     Optional<Kept> added = addIfAbsent(use, pages);
     added.ifPresent(
@@ -106,7 +117,7 @@ public final class PageIndexes {
     @Nullable Kept known = added.orElseGet(() -> kept.getIfPresent(use));
     while (known != null
         && !known.isFilled().isDone()
-        && System.nanoTime() - known.sinceNanos() < patience.toNanos()) {
+        && System.nanoTime() - known.sinceNanos() < wait.toNanos()) {
       stop.check();
       await(known.isFilled());
     }
@@ -168,7 +179,7 @@ public final class PageIndexes {
         LOGGER
             .atInfo()
             .addKeyValue("seconds", took.toSeconds())
-            .log("the older version is indexed; moved pages were sent meanwhile");
+            .log("the older version is indexed; moved pages may have been sent meanwhile");
       }
     } catch (FailureException e) {
       LOGGER.atInfo().addKeyValue("reason", e.getMessage()).log("the older version is not indexed");

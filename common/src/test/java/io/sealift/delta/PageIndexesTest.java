@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.StopSignal;
+import io.sealift.protocol.Transfer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -171,5 +172,21 @@ class PageIndexesTest {
 
     assertThat(of("s-other", "c-2", 900).find(FINGERPRINT)).isEqualTo(7);
     assertThat(read).containsExactly("s-large", "s-other");
+  }
+
+  @Test
+  void aCompactTransferWaitsForTheIndex() throws Exception {
+    PageIndexes impatient = new PageIndexes(1_000, Duration.ZERO, System::nanoTime);
+    AtomicLong checks = new AtomicLong();
+    StopSignal waiting =
+        () -> {
+          if (checks.incrementAndGet() == 3) {
+            mayEnd.complete(true);
+          }
+        };
+
+    PageIndex index = impatient.of(large(), () -> 500, endless, waiting, Transfer.COMPACT);
+
+    assertThat(index.find(FINGERPRINT)).isEqualTo(9);
   }
 }

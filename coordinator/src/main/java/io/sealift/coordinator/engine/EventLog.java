@@ -62,6 +62,9 @@ final class EventLog {
   /** Names the version of an event by ids, because its name is text from a user. */
   static String version(Map<String, ?> data) {
     return "version %s of account %s, images %s"
-        .formatted(data.get("version"), data.get("account"), data.get("images"));
+        .formatted(
+            data.get("version"),
+            data.get("account"),
+            data.get(data.containsKey("lastImage") ? "lastImage" : "images"));
   }
 }

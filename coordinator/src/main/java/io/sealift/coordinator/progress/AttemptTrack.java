@@ -103,4 +103,9 @@ final class AttemptTrack {
           Math.min(since + step, lastSecond + ALIVE_SECONDS));
     }
   }
+
+  /** Whether this attempt has more bytes than the other one, and has reported at least as late. */
+  boolean hasPassed(AttemptTrack other) {
+    return mostBytes > other.mostBytes && lastSecond >= other.lastSecond;
+  }
 }

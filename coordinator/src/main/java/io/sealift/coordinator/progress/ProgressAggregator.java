@@ -17,8 +17,10 @@ import io.sealift.protocol.ReportMessage.SegmentSealed;
 import io.sealift.protocol.StageTimes;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -158,6 +160,20 @@ public final class ProgressAggregator {
     entry.tracks.values().forEach(track -> track.addGains(estimator));
     return new TargetProgress(
         percent, total, bytes, estimator.bytesPerSecond(), estimator.secondsFor(total - bytes));
+  }
+
+  /** Whether the task's latest attempt only repeats what an earlier one had done. */
+  public synchronized boolean repeats(CopyTask task) {
+    @Nullable Entry entry = entries.get(task.targetId());
+    if (entry == null) {
+      return false;
+    }
+    List<AttemptTrack> tracks =
+        entry.tracks.values().stream()
+            .filter(track -> track.taskId().equals(task.taskId()))
+            .sorted(Comparator.comparingLong(AttemptTrack::mostBytes).reversed())
+            .toList();
+    return tracks.stream().skip(1).anyMatch(other -> !tracks.get(0).hasPassed(other));
   }
 
   private static int percent(long bytes, long total) {

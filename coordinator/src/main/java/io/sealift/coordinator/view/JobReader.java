@@ -144,13 +144,14 @@ public final class JobReader {
 
   /**
    * A task keeps its outage until it ends, also while it copies again. A store may refuse each
-   * segment at its end, so its outage is always shown between two attempts.
+   * segment at its end, so its outage is shown until an attempt gets further than the earlier ones.
    */
-  private static boolean isRetrying(ClusterState state, TargetCopy target, FailureCode code) {
+  private boolean isRetrying(ClusterState state, TargetCopy target, FailureCode code) {
     return code == FailureCode.SOURCE_UNREACHABLE
         || (code.isServiceOutage()
             && state.work().tasksOf(target.id()).stream()
-                .anyMatch(task -> task.isBlocked() && task.phase() == CopyTask.Phase.DISPATCHED));
+                .filter(task -> task.isBlocked() && task.phase() == CopyTask.Phase.DISPATCHED)
+                .anyMatch(task -> !progress.repeats(task)));
   }
 
   /** Returns why a target has failed or waits. */

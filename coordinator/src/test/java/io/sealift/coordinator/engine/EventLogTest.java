@@ -21,4 +21,12 @@ class EventLogTest {
                     Map.of("north", "m-1"))))
         .isEqualTo("version 7 of account acme, images {north=m-1}");
   }
+
+  @Test
+  void aDeletedVersionIsLoggedWithItsLastImage() {
+    assertThat(
+            EventLog.version(
+                Map.of("account", "acme", "version", 7, "images", Map.of(), "lastImage", "m-1")))
+        .isEqualTo("version 7 of account acme, images m-1");
+  }
 }

@@ -220,6 +220,16 @@ class OutageTest {
 
     cluster.fail(second, FailureCode.STORE_UNAVAILABLE);
     assertThat(shownReason(target, progress)).contains(FailureCode.STORE_UNAVAILABLE);
+
+    cluster.pass(Duration.ofSeconds(5));
+    TaskMessage third = cluster.take(TaskMessage.CopySegment.class);
+    for (long bytes : List.of(500L, 1000L, 1001L)) {
+      var again = new ReportMessage.RunningAttempt(third.head(), new AttemptId("a-3"), bytes);
+      progress.accept(
+          new ReportMessage.AttemptsRunning(new AgentId("south-1"), SOUTH, List.of(again)),
+          cluster.now);
+      assertThat(shownReason(target, progress).isEmpty()).isEqualTo(bytes > 1000);
+    }
   }
 
   private Optional<FailureCode> shownReason(TargetCopy target, ProgressAggregator progress) {

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -21,6 +22,7 @@ import java.util.function.Consumer;
  */
 final class WaitingRegions implements AutoCloseable {
   private static final int STOP_SECONDS = 10;
+  private static final int QUIET_SECONDS = 10;
 
   private final Set<RegionId> waiting = ConcurrentHashMap.newKeySet();
   private final ExecutorService threads =
@@ -50,6 +52,13 @@ final class WaitingRegions implements AutoCloseable {
    * Tries the region's servers. If one fails, this object keeps trying and starts the agents later.
    */
   boolean canStartNow(Start start) {
+    Future<?> notice =
+        threads.submit(
+            () -> {
+              TimeUnit.SECONDS.sleep(QUIET_SECONDS);
+              notices.accept("waiting for the servers of region " + start.region());
+              return true;
+            });
     try {
       Optional<String> problem = serverProblem(start);
       if (problem.isPresent()) {
@@ -61,6 +70,8 @@ final class WaitingRegions implements AutoCloseable {
     } catch (IOException e) {
       giveUp(start, e);
       return false;
+    } finally {
+      notice.cancel(true);
     }
   }
 

@@ -46,6 +46,7 @@ public final class AttemptContext implements StopSignal {
   private volatile long bytesDone;
   private volatile boolean isAlive = true;
   private volatile boolean isGivenUp;
+  private volatile boolean isUploading;
 
   /**
    * Creates the context of one attempt at a task.
@@ -122,7 +123,7 @@ public final class AttemptContext implements StopSignal {
   public void check() throws FailureException {
     alive();
     if (isGivenUp) {
-      throw new FailureException(FailureCode.STALLED, "the attempt hung and was given up");
+      throw new FailureException(hangCode(), "the attempt hung and was given up");
     }
     if (dependencies.stopping().getAsBoolean()) {
       throw new FailureException(
@@ -156,13 +157,21 @@ public final class AttemptContext implements StopSignal {
   /** Tells the engine, without the attempt's thread. If that thread ever continues, it stops. */
   void giveUp(String reason) {
     isGivenUp = true;
-    dependencies
-        .reporter()
-        .hint(new AttemptFailed(head, attempt, agentId(), FailureCode.STALLED, reason));
+    dependencies.reporter().hint(new AttemptFailed(head, attempt, agentId(), hangCode(), reason));
   }
 
   @Override
   public boolean isGivenUp() {
     return isGivenUp;
+  }
+
+  @Override
+  public void uploading(boolean isNow) {
+    isUploading = isNow;
+  }
+
+  /** Only after {@code STALLED} is the older version a suspect. */
+  FailureCode hangCode() {
+    return isUploading ? FailureCode.STORE_UNAVAILABLE : FailureCode.STALLED;
   }
 }

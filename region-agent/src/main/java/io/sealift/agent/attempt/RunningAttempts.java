@@ -128,7 +128,9 @@ public final class RunningAttempts {
 
   /** Whether an attempt that reads this older version still hangs. */
   public boolean hangsIn(SnapshotId base) {
-    return stuck().anyMatch(attempt -> attempt.base.equals(Optional.of(base)));
+    return stuck()
+        .filter(attempt -> attempt.context.hangCode() == FailureCode.STALLED)
+        .anyMatch(attempt -> attempt.base.equals(Optional.of(base)));
   }
 
   /** Fails if one more attempt at the task would only cost another thread. */

@@ -129,6 +129,7 @@ public record CopySegment(
     try (pull;
         BlockBuffers.Loan loan = buffers.borrow(geometry.blockSizeBytes());
         OlderVersion older = bases.open(task.base(), geometry)) {
+      older.useFor(task.transfer());
       work.timer().lap(StageTimer.Stage.KEY_SERVICE);
       if (task.mode() == CopyMode.VERBATIM) {
         return verbatim(work, pull, older, loan);

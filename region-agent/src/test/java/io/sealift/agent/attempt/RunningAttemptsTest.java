@@ -151,4 +151,20 @@ class RunningAttemptsTest {
     assertThat(running.hangsAt(TASK) || running.hangsIn(BASE)).isFalse();
     running.requireHope(attempt(3));
   }
+
+  @Test
+  void aHungUploadIsNotBlamedOnTheOlderVersion() {
+    AttemptContext attempt = attempt(1);
+    running.started(attempt, Optional.of(BASE), () -> {});
+    attempt.uploading(true);
+
+    running.watch(Duration.ZERO);
+
+    assertThat(sent)
+        .singleElement()
+        .isInstanceOfSatisfying(
+            ReportMessage.AttemptFailed.class,
+            failed -> assertThat(failed.code()).isEqualTo(FailureCode.STORE_UNAVAILABLE));
+    assertThat(running.hangsIn(BASE)).isFalse();
+  }
 }

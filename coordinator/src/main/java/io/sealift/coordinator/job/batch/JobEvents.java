@@ -18,6 +18,7 @@ import io.sealift.coordinator.state.UsageIndex;
 import io.sealift.coordinator.state.Version;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.IdSource;
+import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.RequestToken;
 import io.sealift.protocol.JobEventMessage;
@@ -25,6 +26,7 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -124,9 +126,14 @@ public record JobEvents(IdSource ids) {
    * Builds the event about a version, with the family's latest version after the change.
    *
    * @param change {@code ready}, {@code released}, {@code withdrawn} or {@code deleted}
+   * @param lastImage the image with which a deleted version ended
    */
   public JobEventMessage version(
-      String change, FamilyVersions family, Version version, Instant now) {
+      String change,
+      FamilyVersions family,
+      Version version,
+      Optional<ImageId> lastImage,
+      Instant now) {
     Map<String, Object> data = new LinkedHashMap<>();
     data.put("account", family.id().account().value());
     data.put("name", family.id().name());
@@ -152,6 +159,7 @@ public record JobEvents(IdSource ids) {
                     image -> image.imageId().value(),
                     (one, other) -> one,
                     TreeMap::new)));
+    lastImage.ifPresent(id -> data.put("lastImage", id.value()));
     return event("version." + change, family.id().toString(), now, data);
   }
 

@@ -11,6 +11,7 @@ import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Version.Standing;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.IdSource;
+import io.sealift.copy.ImageId;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -66,7 +67,7 @@ public record VersionLedger(Changes changes, IdSource ids, Instant now) {
                 .filter(Image::isFinished)
                 .count()
             == 1) {
-      tell("released", version);
+      tell("released", version, Optional.empty());
     }
   }
 
@@ -96,7 +97,7 @@ public record VersionLedger(Changes changes, IdSource ids, Instant now) {
       changes.remove(Family.KIND + id.family());
     }
     if (!image.isBeingMade()) {
-      tell("deleted", version);
+      tell("deleted", version, Optional.of(image.imageId()));
     }
   }
 
@@ -107,13 +108,18 @@ public record VersionLedger(Changes changes, IdSource ids, Instant now) {
     }
     changes.put(version.with(to));
     if (to == Standing.READY || to == Standing.RELEASED || to == Standing.WITHDRAWN) {
-      tell(to.name().toLowerCase(Locale.ROOT), version);
+      tell(to.name().toLowerCase(Locale.ROOT), version, Optional.empty());
     }
   }
 
-  private void tell(String change, Version version) {
+  private void tell(String change, Version version, Optional<ImageId> lastImage) {
     changes.tell(
         new JobEvents(ids)
-            .version(change, new FamilyVersions(state(), version.id().family()), version, now));
+            .version(
+                change,
+                new FamilyVersions(state(), version.id().family()),
+                version,
+                lastImage,
+                now));
   }
 }

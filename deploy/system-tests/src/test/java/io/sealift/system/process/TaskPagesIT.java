@@ -171,7 +171,7 @@ class TaskPagesIT {
         administrator.run(
             PageCommands.find(
                 page,
-                "trace=",
+                "LOG_FILES",
                 "j-abc",
                 job,
                 "AUDIT_FILES",

@@ -10,6 +10,7 @@ import io.sealift.http.LimitedBody;
 import io.sealift.protocol.ForeignText;
 import io.sealift.protocol.StrictJson;
 import io.sealift.telemetry.MetricNames;
+import io.sealift.tls.CertificateProblem;
 import io.sealift.tls.ReloadingTrust;
 import io.sealift.tls.TrustedAuthorities;
 import java.io.IOException;
@@ -133,7 +134,7 @@ final class VaultClient {
       throw new IOException(
           Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
                   .anyMatch(CertificateException.class::isInstance)
-              ? "shows no trusted certificate for its name: check keys.vault.url and keys.vault.ca"
+              ? untrusted(e)
               : "cannot be reached" + (e.getCause() instanceof SSLException ? " with TLS" : ""),
           e);
     } finally {
@@ -192,5 +193,12 @@ final class VaultClient {
     } catch (JsonProcessingException e) {
       return StrictJson.mapper().missingNode();
     }
+  }
+
+  private static String untrusted(Throwable error) {
+    return CertificateProblem.of(error)
+        .map(problem -> "shows a certificate that " + problem)
+        .orElse(
+            "shows no trusted certificate for its name: check keys.vault.url and keys.vault.ca");
   }
 }

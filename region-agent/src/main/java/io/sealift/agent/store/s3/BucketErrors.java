@@ -3,6 +3,7 @@ package io.sealift.agent.store.s3;
 import io.sealift.agent.store.StoreException;
 import io.sealift.copy.FailureCode;
 import io.sealift.protocol.ForeignText;
+import io.sealift.tls.CertificateProblem;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
@@ -49,8 +50,9 @@ final class BucketErrors {
         return Optional.ofNullable(cause.getMessage());
       } else if (cause instanceof CertificateException) {
         return Optional.of(
-            "the server's certificate is not trusted for this address; check s3.endpoint and"
-                + " s3.ca");
+            "the server's certificate "
+                + CertificateProblem.of(cause)
+                    .orElse("is not trusted for this address; check s3.endpoint and s3.ca"));
       }
     }
     return Optional.empty();

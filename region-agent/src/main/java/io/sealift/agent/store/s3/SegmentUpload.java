@@ -80,11 +80,14 @@ final class SegmentUpload implements AttemptFile, ScratchSpace.User {
             "application/octet-stream");
     for (boolean isRepeated = false; ; isRepeated = true) {
       try {
+        stop.uploading(true);
         destination.put(body, isRepeated);
         return;
       } catch (StoreException e) {
         check();
         e.awaitRetry(retries);
+      } finally {
+        stop.uploading(false);
       }
     }
   }
