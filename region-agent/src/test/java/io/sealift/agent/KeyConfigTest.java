@@ -22,6 +22,7 @@ class KeyConfigTest {
     "keys.vault.clear-text=true,keys.vault.clear-text: needs keys.outer = vault",
     "s3.endpoint=https://s3.example,s3.endpoint: needs s3.url",
     "s3.scratch-limit=4GiB,s3.scratch-limit: needs s3.url",
+    "s3.endpoint=http://s3 s3.ca=ca.pem,s3.ca: needs an s3.endpoint with https://",
     "keys.vault.key=transit/../sys,keys.vault.key: must be MOUNT/NAME",
     "keys.vault.url=vault:8200,keys.vault.url: must be like",
     "keys.vault.url=http://vault:8200,keys.vault.url: would send the token unencrypted",

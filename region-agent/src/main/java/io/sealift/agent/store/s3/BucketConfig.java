@@ -48,7 +48,7 @@ public final class BucketConfig {
   private static final ConfigKey<ByteSize> SCRATCH =
       ConfigKey.withDefault(
           "s3.scratch-limit",
-          ConfigType.size(ByteSize.parse("128MiB"), ByteSize.parse("1TiB")),
+          ConfigType.size(ByteSize.parse("130MiB"), ByteSize.parse("1TiB")),
           "4GiB",
           "Local space for segments before their upload. Further segments wait.");
 
@@ -59,6 +59,10 @@ public final class BucketConfig {
 
   /** The {@link ConfigCheck} of these settings. */
   public static List<String> problems(ConfigValues values) {
+    if (values.isSet(AUTHORITY)
+        && values.find(ENDPOINT).filter(url -> url.getScheme().equals("http")).isPresent()) {
+      return List.of("s3.ca: needs an s3.endpoint with https://");
+    }
     return KEYS.stream()
         .filter(key -> values.isSet(key) && !values.isSet(URL))
         .map(key -> "%s: needs %s".formatted(key.name(), URL.name()))

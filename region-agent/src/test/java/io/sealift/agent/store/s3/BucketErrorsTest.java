@@ -1,0 +1,15 @@
+package io.sealift.agent.store.s3;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import javax.net.ssl.SSLException;
+import org.junit.jupiter.api.Test;
+
+class BucketErrorsTest {
+  @Test
+  void aPortWithoutTlsIsAMistakeButABrokenConnectionIsNot() {
+    assertThat(BucketErrors.mistake(new SSLException("Unsupported or unrecognized SSL message")))
+        .isPresent();
+    assertThat(BucketErrors.mistake(new SSLException("Connection reset"))).isEmpty();
+  }
+}
