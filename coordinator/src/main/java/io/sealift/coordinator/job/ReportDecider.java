@@ -202,8 +202,10 @@ final class ReportDecider {
     Optional<TargetCopy> target = target(report);
     List<SnapshotId> named =
         report.snapshots().stream().map(CommittedSnapshot::snapshotId).toList();
+    // After a restore, a late report can describe a manifest of the lost journal.
     boolean counts =
-        target.isPresent()
+        task(report).isPresent()
+            && target.isPresent()
             && target.get().state() instanceof TargetState.Committing
             && CommitBatch.of(state(), target.get()).equals(named);
     if (!counts) {

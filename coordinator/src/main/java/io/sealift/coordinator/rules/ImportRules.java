@@ -11,6 +11,7 @@ import io.sealift.coordinator.state.ImageProfile.Traits;
 import io.sealift.coordinator.state.ImportedFrom;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.AccountId;
+import io.sealift.copy.ImageId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotGeometry;
@@ -46,6 +47,10 @@ public final class ImportRules {
             request.resourceGroup(),
             request.tags().orElse(Map.of()));
     FieldRules.name("name", request.name());
+    // Scripts that still name a deleted image must not get this one.
+    if (request.name().matches(ImageId.PREFIX + "[a-z0-9]{20}")) {
+      throw RefusedException.invalid("name", "looks like the id of an image; choose another name");
+    }
     ImageReference.requireNoVersion("name", request.name());
     request.label().ifPresent(FieldRules::versionLabel);
     request.importedFrom().ifPresent(ImportRules::requireValid);
