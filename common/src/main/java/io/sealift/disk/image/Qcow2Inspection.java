@@ -69,7 +69,9 @@ final class Qcow2Inspection {
         sizeBytes < 1 || sizeBytes > SnapshotGeometry.MAX_SIZE_BYTES,
         "the disk's size must be 1 byte to 32 TiB");
     refuseIf(sizeBytes % SECTOR_BYTES != 0, "the disk's size is not a multiple of 512 bytes");
-    refuseIf(head.getInt(32) != 0, "it is encrypted");
+    refuseIf(
+        head.getInt(32) != 0,
+        "it is encrypted; import it through qemu-nbd, as docs/files.md shows");
     refuseIf(
         Integer.compareUnsigned(head.getInt(60), MAX_INTERNAL_SNAPSHOTS) > 0,
         "it has too many internal snapshots");

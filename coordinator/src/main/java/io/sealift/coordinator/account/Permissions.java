@@ -139,11 +139,15 @@ public final class Permissions {
     }
     FieldRules.name("name", request.name());
     requireRegion(caller, request.region());
+    if (!caller.covers(new FamilyId(caller.account(), request.name()))) {
+      throw new RefusedException(
+          Reason.OUT_OF_SCOPE,
+          FIELD,
+          "%s, but the image's name is \"%s\""
+              .formatted(caller.scope().get().words(), request.name()));
+    }
     require(
-        caller,
-        scope ->
-            caller.covers(new FamilyId(caller.account(), request.name()))
-                && request.baseId().flatMap(state::image).map(caller::covers).orElse(true));
+        caller, scope -> request.baseId().flatMap(state::image).map(caller::covers).orElse(true));
   }
 
   /**

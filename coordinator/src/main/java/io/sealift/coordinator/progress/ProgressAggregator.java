@@ -145,6 +145,8 @@ public final class ProgressAggregator {
         hasEnded
             ? journaled
             : state.work().bytesDone(target, task -> mostBytes.getOrDefault(task, 0L));
+    // After a pause, more may be left than the displayed progress says.
+    long left = total - bytes;
     // This coordinator may have shown more than the engine knew when it ended the target.
     if (bytes > 0 && !hasEnded) {
       entry = entries.computeIfAbsent(target.id(), key -> new Entry());
@@ -159,7 +161,7 @@ public final class ProgressAggregator {
     EtaEstimator estimator = new EtaEstimator(now);
     entry.tracks.values().forEach(track -> track.addGains(estimator));
     return new TargetProgress(
-        percent, total, bytes, estimator.bytesPerSecond(), estimator.secondsFor(total - bytes));
+        percent, total, bytes, estimator.bytesPerSecond(), estimator.secondsFor(left));
   }
 
   /** Whether the task's latest attempt only repeats what an earlier one had done. */

@@ -6,6 +6,7 @@ import io.sealift.cli.terminal.ProgramName;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.util.List;
 import picocli.CommandLine;
 
 /**
@@ -16,7 +17,9 @@ final class OutputCheck implements CommandLine.IExecutionStrategy {
   @Override
   public int execute(CommandLine.ParseResult parsed) {
     CommandLine root = parsed.commandSpec().commandLine();
-    root.setErr(new ProgramName(root.getCommandName()).in(root.getErr()));
+    List<CommandLine> commands = parsed.asCommandLineList();
+    root.setErr(
+        ProgramName.of(commands.get(commands.size() - 1).getCommandSpec()).in(root.getErr()));
     int exitCode = new CommandLine.RunLast().execute(parsed);
     boolean lost = root.getOut().checkError() || System.out.checkError();
     if (!lost || exitCode != ExitCode.DONE.value()) {

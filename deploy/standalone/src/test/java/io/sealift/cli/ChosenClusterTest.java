@@ -130,4 +130,39 @@ class ChosenClusterTest extends WithTransfers {
       process.destroyForcibly();
     }
   }
+
+  @Test
+  void hintsKeepTheChosenClusterAndDataStaysAsItIs() {
+    Map<String, String> clone =
+        Map.of("SEALIFT_COMMAND", "./sealift", "XDG_CONFIG_HOME", directory.toString());
+    CliRun.withInput(
+        clone,
+        FakeCoordinator.KEY.secret(),
+        "login",
+        coordinator.endpoint(),
+        "--access-key=AKtest",
+        "--context=trial");
+    String id = "m-e1111111111111111111";
+    String hint = "run: sealift image delete web";
+    String pasted = "run: ./sealift image delete --context trial web";
+    coordinator.replies.put(
+        "GET /v1/images/" + id,
+        new FakeCoordinator.Reply(200, "{\"label\":\"%s\"}".formatted(hint)));
+    coordinator.replies.put(
+        "GET /v1/jobs/j-1",
+        new FakeCoordinator.Reply(
+            200, "{\"jobId\":\"j-1\",\"state\":\"RUNNING\",\"reason\":\"%s\"}".formatted(hint)));
+
+    assertThat(CliRun.of(clone, "image", "show", id, "--context=trial").out()).contains(hint);
+    assertThat(CliRun.of(clone, "job", "show", "j-1", "--context=trial").out()).contains(pasted);
+    assertThat(
+            CliRun.of(
+                    clone,
+                    "image",
+                    "list",
+                    "--region=wait with sealift job watch j-1",
+                    "--context=trial")
+                .err())
+        .contains("with ./sealift job watch --context trial j-1");
+  }
 }

@@ -201,4 +201,34 @@ class VersionCommandsTest {
     assertThat(run("image replicate web --transfer compact").out()).contains("; compact transfer");
     assertThat(lastBody()).contains("'transfer':'compact'");
   }
+
+  @Test
+  void aListTakesOneName() {
+    reply("GET /v1/families", "{'families':[]}");
+
+    assertThat(run("image list web").err()).contains("no image is named \"web\"");
+    assertThat(run("image list web --name db").exitCode()).isEqualTo(2);
+  }
+
+  @Test
+  void aRunningCopyShowsNoSentBytes() {
+    reply(
+        "GET /v1/jobs/j-1",
+        "{'jobId':'j-1','targets':[{'state':'CREATING','bytesDone':9,'bytesTransferred':0}]}");
+
+    assertThat(run("job show j-1").out()).contains("Copied").doesNotContain("Sent");
+  }
+
+  @Test
+  void aCopyToAllRegionsTakesKeys() {
+    String id = "m-e1111111111111111111";
+    String image = "{'imageId':'%s','region':'a'}".formatted(id);
+    reply("GET /v1/images/" + id, image);
+    reply("GET /v1/regions", "{'regions':[{'region':'a'},{'region':'b'},{'region':'c'}]}");
+    reply("POST /v1/jobs", "{}");
+
+    run("image copy %s --to all=service,c=default --dry-run".formatted(id));
+
+    assertThat(lastBody()).contains("'targets':[{'region':'c'", "{'region':'b','encrypt':true}]");
+  }
 }

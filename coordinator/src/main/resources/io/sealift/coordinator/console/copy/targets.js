@@ -24,9 +24,10 @@ export function Targets({ sources, wish, found, check, onWish }) {
   </fieldset>`;
 }
 
+const hasDefault = ({ keyName }) => keyName === 'default';
+
 /** The name of the key that a copy gets if none is chosen. */
 function sameKey(sources) {
-  const hasDefault = ({ keyName }) => keyName === 'default';
   if (sources.every(hasDefault)) return t('key.default');
   return sources.some(hasDefault) ? t('key.same') : t('key.service');
 }
@@ -44,7 +45,7 @@ function Target({ region, place, isSource, most, sources, wish, keys, line, onWi
       : hint}</span>
     ${chosen && html`<select id=${id} aria-label=${t('copy.key', { region })} value=${keyFor(sources, wish, region)} onChange=${(e) => onWish({ keys: { ...wish.keys, [region]: e.target.value } })}>
         ${!isSource && html`<option value="">${sameKey(sources)}</option>`}
-        ${isSource && html`<option value=${SERVICE}>${t('key.service')}</option>`}
+        ${(isSource || sources.some(hasDefault)) && html`<option value=${SERVICE}>${t('key.service')}</option>`}
         <${KeyOptions} keys=${keys} />
       </select>`}
   </div>`;

@@ -124,7 +124,7 @@ function Target({ region, wish, keys, onWish }) {
         onChange=${() => onWish({ optional: toggled(wish.optional, region) })} /> ${t('rule.optional')}</label>
       <select id=${'rule-key-' + region} aria-label=${t('copy.key', { region })} value=${key} onChange=${(e) => onWish({ keys: { ...wish.keys, [region]: e.target.value } })}>
         <option value="">${t('key.default')}</option>
-        ${key === SERVICE_KEY && html`<option value=${SERVICE_KEY}>${t('key.service')}</option>`}
+        <option value=${SERVICE_KEY}>${t('key.service')}</option>
         <${KeyOptions} keys=${keys.filter((each) => each.region === region && (each.keyId === key || ownKeys(keys).includes(each)))} /></select>`}
   </div>`;
 }

@@ -2,6 +2,9 @@ package io.sealift.cli.argument;
 
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 
 /** One value of {@code --to}: {@code REGION} or {@code REGION=KEY}. */
 public record RegionAndKey(String region, String key) {
@@ -16,5 +19,35 @@ public record RegionAndKey(String region, String key) {
           ExitCode.USAGE, "--to: must be REGION or REGION=KEY, not \"%s\"".formatted(text));
     }
     return new RegionAndKey(region, key);
+  }
+
+  /** The value {@code all} or {@code all=KEY}, if there is one. Refuses two different ones. */
+  public static Optional<String> allIn(List<String> typed) throws CommandFailure {
+    List<String> all =
+        typed.stream()
+            .filter(text -> text.equals("all") || text.startsWith("all="))
+            .distinct()
+            .toList();
+    if (all.size() > 1) {
+      throw new CommandFailure(ExitCode.USAGE, "--to: name all only once");
+    }
+    return all.stream().findFirst();
+  }
+
+  /**
+   * Replaces the value of {@link #allIn} with these regions. One that names its own key keeps it.
+   */
+  public static List<String> expand(List<String> typed, String all, List<String> regions)
+      throws CommandFailure {
+    String key = all.contains("=") ? "=" + parse(all).key() : "";
+    List<String> single = new ArrayList<>(typed);
+    single.removeIf(all::equals);
+    for (String region : regions) {
+      if (single.stream().noneMatch(text -> text.startsWith(region + "="))) {
+        single.remove(region);
+        single.add(region + key);
+      }
+    }
+    return single;
   }
 }

@@ -100,20 +100,18 @@ public abstract class FollowingCommand extends ClientCommand {
     printout.line(
         "%s: %s%s".formatted(name, Wording.constant(job.path("state").asText()), sent(job)));
     JobWatcher.failure(job).ifPresent(this::note);
-    if (job.path("kind").asText().equals("COPY")) {
+    if (job.path("kind").asText().equals("COPY")
+        && !spec().commandLine().getParseResult().hasMatchedOption("--transfer")) {
       explainSmallSaving(
           job.path("version").asInt(), job.path("targets").valueStream(), "--transfer compact");
     }
     return JobWatcher.exitCode(job);
   }
 
-  /**
-   * Tells a person who chose no mode how to send less, if a later version has saved less than half.
-   */
+  /** Tells a person how to send less, if a later version has saved less than half. */
   protected final void explainSmallSaving(int version, Stream<JsonNode> copies, String remedy) {
     if (isInteractive()
         && version > 1
-        && !spec().commandLine().getParseResult().hasMatchedOption("--transfer")
         && copies.anyMatch(
             copy ->
                 copy.path("state").asText().equals("AVAILABLE")

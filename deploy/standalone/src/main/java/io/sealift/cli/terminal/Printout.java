@@ -39,8 +39,13 @@ public final class Printout {
 
   /** Prints a line, except with {@code --json}. */
   public void line(String text) {
+    data(ProgramName.of(command).in(text));
+  }
+
+  /** Like {@link #line}, for the user's own data: nothing in it is taken for a hint. */
+  public void data(String text) {
     if (!asJson) {
-      print(ForeignText.printable(new ProgramName(command.root().name()).in(text)));
+      print(ForeignText.printable(text));
     }
   }
 
@@ -59,7 +64,7 @@ public final class Printout {
     for (List<String> row : all) {
       for (int column = 0; column < widths.length; column++) {
         int width = ForeignText.printable(row.get(column)).length();
-        if (width <= WIDEST_NAME || !head.get(column).equals("NAME")) {
+        if (width <= WIDEST_NAME || !List.of("NAME", "IMAGE").contains(head.get(column))) {
           widths[column] = Math.max(widths[column], width);
         }
       }
@@ -70,7 +75,7 @@ public final class Printout {
         String cell = ForeignText.printable(row.get(column));
         line.append(cell).append(" ".repeat(Math.max(0, widths[column] - cell.length()) + 2));
       }
-      line(line.toString().stripTrailing());
+      data(line.toString().stripTrailing());
     }
   }
 

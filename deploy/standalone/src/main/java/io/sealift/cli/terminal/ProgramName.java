@@ -1,22 +1,58 @@
 package io.sealift.cli.terminal;
 
 import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Model.CommandSpec;
 
 /**
  * Names the program in hints as the user has called it, so that they can be pasted. Texts write
  * {@code sealift}.
+ *
+ * @param cluster the option that chose the cluster, and its value; or empty. Without it, a pasted
+ *     hint would act on another cluster.
  */
-public record ProgramName(String calledAs) {
+public record ProgramName(String calledAs, List<String> cluster) {
   private static final Pattern IN_HINT =
-      Pattern.compile("(?<=[:;] |'|[Rr]un |[ (]or )sealift(?= [a-z])");
+      Pattern.compile("(?<=[:;] |'|[Rr]un |[ (]or | with |&& )sealift(?= [a-z])");
 
-  /** A text that has the name already stays as it is: it may repeat the user's arguments. */
+  private static final List<String> CLUSTER_OPTIONS = List.of("--dir", "--context");
+  private static final String CLIENT_COMMAND =
+      "(?:(?:image|disk|job|snapshot|key|region|agent|account|resource-group)"
+          + " [a-z-]+|status|console|rebuild|confirm-restore)";
+
+  /** For the hints of a command whose arguments have been parsed. */
+  public static ProgramName of(CommandSpec command) {
+    List<String> cluster = new ArrayList<>();
+    // Commands with only one of the options mean something else by it.
+    if (command.optionsMap().keySet().containsAll(CLUSTER_OPTIONS)) {
+      for (String option : CLUSTER_OPTIONS) {
+        command
+            .findOption(option)
+            .originalStringValues()
+            .forEach(value -> cluster.addAll(List.of(option, value)));
+      }
+    }
+    return new ProgramName(command.root().name(), List.copyOf(cluster));
+  }
+
+  /** Adds only what the text lacks: it may repeat the user's arguments. */
   public String in(String text) {
-    return text.contains(calledAs + " ")
-        ? text
-        : IN_HINT.matcher(text).replaceAll(Matcher.quoteReplacement(calledAs));
+    String named =
+        text.contains(calledAs + " ")
+            ? text
+            : IN_HINT.matcher(text).replaceAll(Matcher.quoteReplacement(calledAs));
+    if (cluster.isEmpty() || named.contains(cluster.get(0))) {
+      return named;
+    }
+    String option = cluster.stream().map(ShellWord::quoted).collect(Collectors.joining(" "));
+    return named.replaceAll(
+        "(?<![\\w./-])(?:sealift|%s) %s(?![\\w-])"
+            .formatted(Pattern.quote(calledAs), CLIENT_COMMAND),
+        "$0 " + Matcher.quoteReplacement(option));
   }
 
   /** Returns a writer that does the same for each printed text. */

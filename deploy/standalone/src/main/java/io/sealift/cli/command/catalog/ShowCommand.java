@@ -33,7 +33,7 @@ public final class ShowCommand extends ClientCommand {
       throws IOException, InterruptedException, CommandFailure {
     JsonNode found = object.find(client, kind);
     printout.result(found);
-    new Details(Instant.now()).of(found).forEach(printout::line);
+    new Details(Instant.now()).of(found).forEach(printout::data);
     return ExitCode.DONE;
   }
 }

@@ -16,6 +16,7 @@ import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -31,7 +32,7 @@ public final class CopyOptions {
       split = ",",
       paramLabel = "REGION[=KEY]",
       description = {
-        "Target regions, as south,west or south,west=KEY; or all.",
+        "Target regions, as south,west or south,west=KEY; or all, or all=KEY.",
         "KEY is the name or id of your key in that region, or service. Without KEY, a copy gets the"
             + " region's default key, or its service key if the source has another key than the"
             + " default."
@@ -124,12 +125,16 @@ public final class CopyOptions {
     return request;
   }
 
-  /** The values of {@code --to}. {@code all} alone means every region but the source's. */
+  /** The values of {@code --to}. {@code all} means every region but the source's. */
   private List<String> targets(RestClient client, String source)
-      throws IOException, InterruptedException {
-    return targets.equals(List.of("all"))
-        ? Regions.all(client).stream().filter(region -> !region.equals(source)).toList()
-        : targets;
+      throws IOException, InterruptedException, CommandFailure {
+    Optional<String> all = RegionAndKey.allIn(targets);
+    return all.isEmpty()
+        ? targets
+        : RegionAndKey.expand(
+            targets,
+            all.get(),
+            Regions.all(client).stream().filter(region -> !region.equals(source)).toList());
   }
 
   private ObjectNode target(RestClient client, ObjectFinder.Kind kind, String text)

@@ -1,6 +1,7 @@
 package io.sealift.cli.command.job;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.CommandFailure;
@@ -28,6 +29,12 @@ public final class JobShow extends ClientCommand {
       throws IOException, InterruptedException, CommandFailure {
     JsonNode found = job.find(client);
     printout.result(found);
+    for (JsonNode target : found.path("targets")) {
+      if (target.path("state").asText().equals("CREATING")) {
+        // It counts only finished segments, and would contradict the progress.
+        ((ObjectNode) target).remove("bytesTransferred");
+      }
+    }
     new Details(Instant.now()).of(found).forEach(printout::line);
     return ExitCode.DONE;
   }

@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** {@code image list}: the table of versions and regions. */
 @Command(
@@ -44,6 +45,9 @@ public final class ImageList extends ClientCommand {
       description = "Only with this name: web, or OWNER/web.")
   private @Nullable String name;
 
+  @Parameters(arity = "0..1", paramLabel = "NAME", description = "The same as --name.")
+  private @Nullable String argument;
+
   @Option(
       names = {"-s", "--search"},
       paramLabel = "TEXT",
@@ -67,6 +71,12 @@ public final class ImageList extends ClientCommand {
   @Override
   protected ExitCode run(RestClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
+    if (argument != null) {
+      if (name != null) {
+        throw new CommandFailure(ExitCode.USAGE, "NAME and --name: use only one of them");
+      }
+      name = argument;
+    }
     Map<String, String> query = new TreeMap<>();
     Optional.ofNullable(name)
         .ifPresent(value -> query.put("name", value.substring(value.indexOf('/') + 1)));

@@ -194,23 +194,13 @@ public final class ImageReplicate extends ClientCommand {
 
   private void addTargets(RestClient client, List<String> typed, ObjectNode body)
       throws IOException, InterruptedException, CommandFailure {
-    List<String> all =
-        typed.stream().filter(text -> text.equals(ALL) || text.startsWith(ALL + "=")).toList();
-    if (all.stream().distinct().count() > 1) {
-      throw new CommandFailure(ExitCode.USAGE, "--to: name all only once");
-    }
-    List<String> single = new ArrayList<>(typed);
-    single.removeAll(all);
-    if (!all.isEmpty() && !all.get(0).equals(ALL)) {
-      String key = RegionAndKey.parse(all.get(0)).key();
-      for (String region : Regions.all(client)) {
-        if (single.stream().noneMatch(text -> text.startsWith(region + "="))) {
-          single.remove(region);
-          single.add(region + "=" + key);
-        }
-      }
-    }
-    ArrayNode named = body.put("allRegions", !all.isEmpty()).putArray("targets");
+    Optional<String> all = RegionAndKey.allIn(typed);
+    List<String> single =
+        all.isEmpty()
+            ? typed
+            : RegionAndKey.expand(
+                typed, all.get(), all.get().equals(ALL) ? List.of() : Regions.all(client));
+    ArrayNode named = body.put("allRegions", all.isPresent()).putArray("targets");
     for (String text : single) {
       RegionAndKey to = RegionAndKey.parse(text);
       ObjectNode target = named.addObject().put("region", to.region());

@@ -3,19 +3,18 @@ package io.sealift.cli.command.vm;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.Printout;
+import io.sealift.cli.terminal.ProgramName;
 import io.sealift.cli.terminal.ShellWord;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.StringJoiner;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
-import picocli.CommandLine.Model.OptionSpec;
 
 /** Prints the disks of one VM, and the options that give them to libvirt or QEMU. */
 record DiskReport(CommandLine.Model.CommandSpec spec, Printout printout) {
@@ -69,11 +68,7 @@ record DiskReport(CommandLine.Model.CommandSpec spec, Printout printout) {
   private String keyCommand(Path disk) {
     List<String> words =
         new ArrayList<>(List.of(spec.root().name(), "disk", "key", disk.toString()));
-    for (OptionSpec option : spec.commandLine().getParseResult().matchedOptions()) {
-      if (Set.of("--context", "--dir").contains(option.longestName())) {
-        words.addAll(List.of(option.longestName(), option.originalStringValues().get(0)));
-      }
-    }
+    words.addAll(ProgramName.of(spec).cluster());
     return words.stream().map(ShellWord::quoted).collect(Collectors.joining(" "));
   }
 }
