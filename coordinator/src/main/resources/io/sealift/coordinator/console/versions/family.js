@@ -90,7 +90,7 @@ function RuleFacts({ allRegions, regions, keep, graceSeconds, manual, transfer }
   const notes = ({ keyName, optional }) => [keyName !== 'default' && `${t('key')}: ${keyText(keyName)}`, optional && t('rule.optional')].filter(Boolean).join(', ');
   const named = regions.filter((each) => !allRegions || notes(each));
   return html`<dl class="facts">
-    <div class=${keep && transfer ? 'whole-row' : 'broad'}><dt>${t('nav.regions')}</dt><dd><ul class="tags">${allRegions && html`<li>${t('region.all')}</li>`}
+    <div class="broad"><dt>${t('nav.regions')}</dt><dd><ul class="tags">${allRegions && html`<li>${t('region.all')}</li>`}
       ${named.map((each) => html`<li key=${each.region}>${each.region} ${notes(each) && html`<span class="soft">(${notes(each)})</span>`}</li>`)}</ul></dd></div>
     <div><dt>${t('rule.keep')}</dt><dd>${keep ?? t('rule.keep.all')}</dd></div>
     ${keep && html`<div><dt>${t('rule.others')}</dt><dd>${graceSeconds > 0 ? t('rule.others.after', { time: duration(graceSeconds) }) : t('rule.others.now')}</dd></div>`}
