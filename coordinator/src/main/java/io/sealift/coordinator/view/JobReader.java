@@ -98,14 +98,18 @@ public final class JobReader {
                     job.sourceSnapshots().stream())
                 .flatMap(id -> state.images().madeOf(id).stream())
             : job.sourceImage().stream();
-    return Stream.concat(copies, sources)
+    return version(state, job, copies).or(job::imageVersion).or(() -> version(state, job, sources));
+  }
+
+  private static Optional<VersionId> version(
+      ClusterState state, CopyJob job, Stream<ImageId> images) {
+    return images
         .flatMap(id -> state.image(id).stream())
         // Another account may have stopped sharing its image.
         .filter(image -> image.account().equals(job.account()))
         .filter(image -> !image.attributes().name().isEmpty())
         .map(Image::version)
-        .findFirst()
-        .or(job::imageVersion);
+        .findFirst();
   }
 
   private TargetJson json(ClusterState state, TargetCopy target, Instant now) {

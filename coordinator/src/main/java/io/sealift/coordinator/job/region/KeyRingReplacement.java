@@ -13,6 +13,7 @@ import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Operation.Effect;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.StoreKeys;
+import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.coordinator.state.Unusable;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.FailureCode;
@@ -85,10 +86,19 @@ public record KeyRingReplacement(
                 done ? "gave up" : "would give up",
                 whole ? "its key ring" : "the keys that its key ring lacks",
                 losses.words(done ? "are" : "would be"),
-                ring.storeKeys().needed().isEmpty()
-                    ? ""
-                    : ", besides those that only the store has");
+                unlisted(ring));
     return loss.report(account, region, new Operation.KeyRingReplacement(effect, lines), result);
+  }
+
+  /** Describes the losses that the journal cannot count. */
+  private String unlisted(KeyRingRecord ring) {
+    String besides = ", besides those that only the store has";
+    if (!ring.storeKeys().needed().isEmpty()) {
+      return besides;
+    }
+    return UnknownStore.isIn(changes.state(), ring.region())
+        ? besides + "; a rebuild finds their keys, so repeat this command after it"
+        : "";
   }
 
   private void giveUp(RegionKey key, boolean whole) {
