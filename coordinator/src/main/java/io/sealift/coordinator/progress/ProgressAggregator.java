@@ -42,6 +42,7 @@ public final class ProgressAggregator {
     final Map<AttemptId, AttemptTrack> tracks = new HashMap<>();
     final RateHistory rates = new RateHistory();
     StageTimes times = StageTimes.NONE;
+    Instant heardAt = Instant.MIN;
     int round;
     long shownBytes;
     Map<SnapshotId, Long> shownDisks = Map.of();
@@ -71,6 +72,7 @@ public final class ProgressAggregator {
       return;
     }
     Entry entry = entries.computeIfAbsent(id, key -> new Entry());
+    entry.heardAt = at.isAfter(entry.heardAt) ? at : entry.heardAt;
     Map<AttemptId, AttemptTrack> tracks = entry.tracks;
     @Nullable AttemptTrack track = tracks.get(report.attempt());
     if (track == null) {
@@ -162,6 +164,12 @@ public final class ProgressAggregator {
     entry.tracks.values().forEach(track -> track.addGains(estimator));
     return new TargetProgress(
         percent, total, bytes, estimator.bytesPerSecond(), estimator.secondsFor(left));
+  }
+
+  /** Whether the target is older than this time, and agents have reported no progress since. */
+  public synchronized boolean isSilentSince(TargetCopy target, Instant time) {
+    @Nullable Entry entry = entries.get(target.id());
+    return target.createdAt().isBefore(time) && (entry == null || entry.heardAt.isBefore(time));
   }
 
   /** Whether the task's latest attempt only repeats what an earlier one had done. */

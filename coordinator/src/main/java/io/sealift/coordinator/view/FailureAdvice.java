@@ -65,6 +65,7 @@ public final class FailureAdvice {
           "Retry the job if the region was only its hub. Otherwise use other regions.";
       case NOT_AT_HUB -> "Get the image to the hub, then retry the job.";
       case BANDWIDTH_OFF -> "Change the region's bandwidth calendar, then retry this target.";
+      case NO_DATA -> "If the import has stopped, run it again to continue, or cancel the job.";
       case UNSUPPORTED ->
           "Upgrade all agents to the coordinator's version, then retry this target.";
       case INTERNAL ->

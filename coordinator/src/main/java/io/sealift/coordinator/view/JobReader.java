@@ -138,7 +138,7 @@ public final class JobReader {
   }
 
   private Optional<FailureJson> waitingReason(ClusterState state, TargetCopy target, Instant now) {
-    return new WaitingReasons(state, agents, now)
+    return new WaitingReasons(state, agents, progress, now)
         .of(target)
         .filter(
             why ->

@@ -19,7 +19,7 @@ import java.util.Optional;
  *     cancelled
  * @param queuePlace 1 for the next target of its region; only while the target waits
  * @param attempts number of rounds; each retry by the user starts another one
- * @param waitingReason the problem that the target waits for; the target then continues by itself
+ * @param waitingReason the problem that the target waits for; only NO_DATA needs its user
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record TargetJson(

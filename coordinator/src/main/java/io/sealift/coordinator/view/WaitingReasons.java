@@ -1,8 +1,10 @@
 package io.sealift.coordinator.view;
 
 import io.sealift.coordinator.progress.LiveAgents;
+import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.ImportSource;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Snapshot;
@@ -11,12 +13,18 @@ import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.view.TargetJson.FailureJson;
 import io.sealift.copy.FailureCode;
+import io.sealift.protocol.CopyMode;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** Says why a target does not move. It continues by itself in each case. */
-record WaitingReasons(ClusterState state, LiveAgents agents, Instant now) {
+/** Says why a target does not move. Only an upload does not continue by itself. */
+record WaitingReasons(
+    ClusterState state, LiveAgents agents, ProgressAggregator progress, Instant now) {
+  /** An upload reports only whole segments, which take minutes on a slow link. */
+  private static final Duration SILENT_UPLOAD = Duration.ofMinutes(10);
+
   Optional<FailureJson> of(TargetCopy target) {
     return held(target)
         .or(
@@ -27,7 +35,8 @@ record WaitingReasons(ClusterState state, LiveAgents agents, Instant now) {
         .or(() -> off(target))
         .or(() -> closedLink(target))
         .or(() -> outage(target.id()))
-        .or(() -> withoutAgent(target));
+        .or(() -> withoutAgent(target))
+        .or(() -> withoutData(target));
   }
 
   private static FailureJson reason(FailureCode code, String message) {
@@ -83,5 +92,19 @@ record WaitingReasons(ClusterState state, LiveAgents agents, Instant now) {
         .flatMap(task -> task.outage().stream())
         .min(Comparator.comparing(CopyTask.Outage::since))
         .map(outage -> reason(outage.code(), outage.reason()));
+  }
+
+  private Optional<FailureJson> withoutData(TargetCopy target) {
+    return target.mode() == CopyMode.IMPORTED
+            && target.state() instanceof TargetState.Creating
+            && state.find(ImportSource.KIND + target.jobId()).isEmpty()
+            && progress.isSilentSince(target, now.minus(SILENT_UPLOAD))
+        ? Optional.of(
+            new FailureJson(
+                FailureCode.NO_DATA,
+                "its upload has finished no segment for over %d minutes"
+                    .formatted(SILENT_UPLOAD.toMinutes()),
+                FailureAdvice.of(FailureCode.NO_DATA)))
+        : Optional.empty();
   }
 }

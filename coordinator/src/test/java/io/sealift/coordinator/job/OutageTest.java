@@ -7,6 +7,7 @@ import static io.sealift.coordinator.job.TestCluster.copy;
 import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.progress.LiveAgents;
@@ -20,7 +21,9 @@ import io.sealift.copy.AgentId;
 import io.sealift.copy.AttemptId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.FailureCode;
+import io.sealift.copy.TaskId;
 import io.sealift.protocol.ReportMessage;
+import io.sealift.protocol.TaskHead;
 import io.sealift.protocol.TaskMessage;
 import java.time.Duration;
 import java.time.Instant;
@@ -233,9 +236,34 @@ class OutageTest {
   }
 
   private Optional<FailureCode> shownReason(TargetCopy target, ProgressAggregator progress) {
-    return new JobReader(progress, new LiveAgents(), Duration.ZERO)
+    LiveAgents agents = new LiveAgents();
+    agents.heard(TestAgents.agent("one", target.region(), 2, 2, cluster.now), cluster.now);
+    return new JobReader(progress, agents, Duration.ZERO)
         .job(cluster.state, ACME, target.jobId(), cluster.now)
         .flatMap(job -> job.targets().get(0).waitingReason())
         .map(TargetJson.FailureJson::code);
+  }
+
+  @Test
+  void anUploadWithoutNewSegmentsSaysSo() {
+    TargetCopy upload = cluster.creatingImport(ACME, "left", Optional.empty());
+    ProgressAggregator progress = new ProgressAggregator();
+    cluster.pass(Duration.ofMinutes(9));
+    assertThat(shownReason(upload, progress)).isEmpty();
+
+    cluster.pass(Duration.ofMinutes(2));
+    assertThat(shownReason(upload, progress)).contains(FailureCode.NO_DATA);
+
+    AttemptId attempt = cluster.attempt();
+    TaskHead head = new TaskHead(new TaskId("t-1"), 1, upload.jobId(), upload.region());
+    progress.accept(
+        new ReportMessage.SegmentSealed(
+            head,
+            attempt,
+            new AgentId("north-1"),
+            upload.snapshots().get(0),
+            cluster.receipt(0, attempt, 1000)),
+        cluster.now);
+    assertThat(shownReason(upload, progress)).isEmpty();
   }
 }

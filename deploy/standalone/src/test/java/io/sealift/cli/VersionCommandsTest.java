@@ -231,11 +231,4 @@ class VersionCommandsTest {
 
     assertThat(lastBody()).contains("'targets':[{'region':'c'", "{'region':'b','encrypt':true}]");
   }
-
-  @Test
-  void anImportWithoutDataSaysHowToContinue() {
-    reply("GET /v1/jobs/j-1", "{'jobId':'j-1','kind':'IMPORT','targets':[{'state':'CREATING'}]}");
-
-    assertThat(run("job show j-1").err()).contains("run it again", "job cancel j-1");
-  }
 }

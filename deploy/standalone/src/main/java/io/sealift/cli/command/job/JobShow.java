@@ -36,15 +36,6 @@ public final class JobShow extends ClientCommand {
       }
     }
     new Details(Instant.now()).of(found).forEach(printout::line);
-    JsonNode first = found.at("/targets/0");
-    if (found.path("kind").asText().equals("IMPORT")
-        && first.path("state").asText().equals("CREATING")
-        && first.path("bytesPerSecond").asLong() == 0) {
-      note(
-          "no data arrives now; if the import has stopped, run it again to continue, or run:"
-              + " sealift job cancel "
-              + found.path("jobId").asText());
-    }
     return ExitCode.DONE;
   }
 }
