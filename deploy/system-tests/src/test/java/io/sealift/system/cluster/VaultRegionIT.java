@@ -132,7 +132,7 @@ class VaultRegionIT {
     try (S3Client bucket = s3.client()) {
       bucket.deleteObject(object -> object.bucket(S3Server.BUCKET).key("north/keys/keys.sealed"));
     }
-    awaitStatus("is missing");
+    awaitStatus("region north cannot use its key ring");
     terminal.here("restore", backups, "--config", file, "--passphrase-file", passphrase.toString());
     awaitStatus("Vault, ok");
   }
