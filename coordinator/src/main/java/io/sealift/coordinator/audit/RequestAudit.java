@@ -118,7 +118,7 @@ public final class RequestAudit {
   }
 
   /**
-   * Marks a denial whose answer has another reason, such as "not found". Other denials need no
+   * Marks a denial that is answered with another reason, such as "not found". Other denials need no
    * mark.
    */
   public void deny() {

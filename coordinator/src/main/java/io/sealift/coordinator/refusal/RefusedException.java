@@ -37,7 +37,7 @@ public class RefusedException extends RuntimeException {
     return new RefusedException(Reason.NOT_PERMITTED, field, text);
   }
 
-  /** A limit or a rule forbids the request, whatever rights the caller has. */
+  /** A limit or a rule forbids the request for every caller. */
   public static RefusedException forbidden(String field, String text) {
     return new RefusedException(Reason.FORBIDDEN, field, text);
   }

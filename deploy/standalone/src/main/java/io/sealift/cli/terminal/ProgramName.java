@@ -24,7 +24,7 @@ public record ProgramName(String calledAs, List<String> cluster) {
       "(?:(?:image|disk|job|snapshot|key|region|agent|account|resource-group)"
           + " [a-z-]+|status|console|rebuild|confirm-restore)";
 
-  /** For the hints of a command whose arguments have been parsed. */
+  /** For the hints of a parsed command. */
   public static ProgramName of(CommandSpec command) {
     List<String> cluster = new ArrayList<>();
     // Commands with only one of the options mean something else by it.

@@ -38,7 +38,7 @@ record ReleaseWatcher(
 
   /**
    * Returns the version when it is released, or ready under a manual rule. Its field {@code rule}
-   * has the rule.
+   * contains the rule.
    *
    * @throws CommandFailure if it will not get there by itself
    */
