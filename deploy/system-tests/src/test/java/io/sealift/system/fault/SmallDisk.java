@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.system.process.Shell;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -122,11 +123,14 @@ final class SmallDisk implements AutoCloseable {
     }
   }
 
-  private void unmount() {
+  private void unmount() throws IOException {
     Awaitility.await("nobody uses " + root)
         .atMost(Duration.ofSeconds(20))
         .until(() -> Shell.exitCode("umount", "-R", root.toString()) == 0);
-    // A process with mounts of its own may still hold the disk, which then stays without power.
+    // Each new mount namespace, also of another test, holds a copy of the mount. The disk would
+    // stay without power. Linux drops all copies when their mount point is deleted.
+    Files.delete(root);
+    Files.createDirectory(root);
     Awaitility.await("nobody else holds " + image)
         .atMost(Duration.ofSeconds(20))
         .until(
@@ -136,8 +140,12 @@ final class SmallDisk implements AutoCloseable {
 
   @Override
   public void close() {
-    if (mounted) {
-      unmount();
+    try {
+      if (mounted) {
+        unmount();
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 }

@@ -1,0 +1,33 @@
+package io.sealift.system.fault;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.sealift.system.process.SealiftProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The fault sweep runs beside tests that create mount namespaces. */
+class SmallDiskIT {
+  @Test
+  void powerReturnsWhileAnotherNamespaceHasTheMount(@TempDir Path work) throws IOException {
+    try (SmallDisk disk = new SmallDisk(work)) {
+      assumeTrue(disk.isOwn(), "needs ext4 and the right to mount");
+      try (SealiftProcess other =
+          SealiftProcess.startShell(
+              work, Map.of(), "unshare --mount sh -c 'echo ready; exec cat'")) {
+        other.awaitLine("ready");
+
+        disk.cutPower();
+        disk.restorePower();
+
+        assertThat(Files.writeString(disk.root().resolve("file"), "new")).hasContent("new");
+        assertThat(other.isAlive()).isTrue();
+      }
+    }
+  }
+}
