@@ -235,6 +235,21 @@ final class Bucket implements SharedFiles, AutoCloseable {
     return names;
   }
 
+  /** Asks for the shortest list. So a silent server is noticed soon. */
+  void requireListable() throws StoreException {
+    try {
+      client.listObjectsV2(
+          request ->
+              request
+                  .bucket(url.bucket())
+                  .prefix(url.key(ObjectNames.SNAPSHOTS))
+                  .maxKeys(1)
+                  .overrideConfiguration(call -> call.apiCallTimeout(QUICK)));
+    } catch (SdkException e) {
+      throw BucketErrors.of("list", url, e);
+    }
+  }
+
   /** Whether any object under the prefix has such a name. */
   boolean hasAny(String prefix, Predicate<String> name) throws StoreException {
     try {

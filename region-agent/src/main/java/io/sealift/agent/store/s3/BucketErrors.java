@@ -69,11 +69,21 @@ final class BucketErrors {
       case "RequestTimeTooSkewed" -> "the clocks of the agent and the server differ; set them";
       case "PermanentRedirect", "AuthorizationHeaderMalformed" ->
           "the bucket is in another region of the server; set s3.region";
+      default -> byStatus(refusal);
+    };
+  }
+
+  private static String byStatus(S3Exception refusal) {
+    String answer = answer(refusal);
+    return switch (refusal.statusCode()) {
+      case 401, 403 ->
+          "the server refuses the credentials (%s); check the access key and its rights"
+              .formatted(answer);
+      case 413 ->
+          "the server or its proxy refuses large objects (%s); raise its limit".formatted(answer);
       default ->
-          (refusal.statusCode() == 401 || refusal.statusCode() == 403
-                  ? "the server refuses the credentials (%s); check the access key and its rights"
-                  : "the server refuses the request (%s); check s3.endpoint and s3.addressing")
-              .formatted(answer(refusal));
+          "the server refuses the request (%s); check s3.endpoint and s3.addressing%s"
+              .formatted(answer, answer.equals("400") ? "; a TLS port needs https://" : "");
     };
   }
 

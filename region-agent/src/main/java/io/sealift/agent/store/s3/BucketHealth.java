@@ -2,6 +2,7 @@ package io.sealift.agent.store.s3;
 
 import io.sealift.agent.store.StoreException;
 import io.sealift.copy.FailureCode;
+import io.sealift.ticket.SteadyClock;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,6 +21,7 @@ final class BucketHealth {
   private static final int PROBE_BYTES = 64 << 10;
 
   private final Bucket bucket;
+  private final FailingUploads uploads = new FailingUploads(new SteadyClock());
   private final String probe = ConditionProbe.newTestObject();
 
   private volatile Optional<String> readProblem = Optional.empty();
@@ -40,7 +42,7 @@ final class BucketHealth {
 
   /** Tries a read. After a failed write, also tries a write. Called by one thread. */
   void check(Requests read) {
-    Optional<String> before = problem();
+    Optional<String> before = outage();
     boolean isWriteSuspect = bucket.failedWrites() > explainedWrites || writeProblem.isPresent();
     if (++checks % QUIET_CHECKS != 0 && before.isEmpty() && !isWriteSuspect) {
       return;
@@ -50,8 +52,10 @@ final class BucketHealth {
       explainedWrites = bucket.failedWrites();
       writeProblem = problemOf(this::tryAll);
     }
-    if (!problem().equals(before)) {
-      problem()
+    if (!outage().equals(before)) {
+      // The outage explains them.
+      uploads.forget();
+      outage()
           .ifPresentOrElse(
               reason ->
                   LOGGER.atWarn().addKeyValue("reason", reason).log("the bucket does not work"),
@@ -80,7 +84,16 @@ final class BucketHealth {
     }
   }
 
+  FailingUploads uploads() {
+    return uploads;
+  }
+
+  /** Failing uploads are shown, but stop no work: only another upload can show their end. */
   Optional<String> problem() {
+    return outage().or(uploads::problem);
+  }
+
+  private Optional<String> outage() {
     return readProblem.or(() -> writeProblem);
   }
 
@@ -89,7 +102,7 @@ final class BucketHealth {
   }
 
   void requireWritable() throws StoreException {
-    requireNone(problem());
+    requireNone(outage());
   }
 
   private static void requireNone(Optional<String> problem) throws StoreException {

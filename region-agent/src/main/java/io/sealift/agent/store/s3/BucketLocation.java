@@ -36,8 +36,8 @@ public final class BucketLocation implements StoreLocation {
   public void check(AgentId agentId) throws StoreException {
     try {
       // A list comes first, because some servers create a missing bucket at the first write.
-      boolean unusedEmpty = isEmpty();
-      boolean unusedConditions = hasConditions();
+      bucket.requireListable();
+      boolean unused = hasConditions();
     } catch (StoreException e) {
       if (e.code().isOutage() && BucketErrors.mistake(e).isPresent()) {
         throw new StoreException(FailureCode.STORE_FAILED, String.valueOf(e.getMessage()), e);

@@ -142,6 +142,7 @@ final class BucketStore implements SegmentStore {
     String name = ObjectNames.segment(snapshot, new SegmentFileName(segment, attempt));
     return new SegmentUpload(
         scratch,
+        health.uploads(),
         (file, isRepeated) -> {
           if (!bucket.create(name, file, isConditional && !isRepeated)) {
             throw new StoreException(

@@ -31,6 +31,7 @@ final class SegmentUpload implements AttemptFile, ScratchSpace.User {
   }
 
   private final ScratchSpace space;
+  private final FailingUploads uploads;
   private final Destination destination;
   private final FileChannel file;
   private final long startNanos = System.nanoTime();
@@ -38,8 +39,10 @@ final class SegmentUpload implements AttemptFile, ScratchSpace.User {
   private volatile OptionalLong sentAtNanos = OptionalLong.empty();
   private long lengthBytes;
 
-  SegmentUpload(ScratchSpace space, Destination destination) throws StoreException {
+  SegmentUpload(ScratchSpace space, FailingUploads uploads, Destination destination)
+      throws StoreException {
     this.space = space;
+    this.uploads = uploads;
     this.destination = destination;
     this.file = space.newFile();
   }
@@ -82,9 +85,13 @@ final class SegmentUpload implements AttemptFile, ScratchSpace.User {
       try {
         stop.uploading(true);
         destination.put(body, isRepeated);
+        uploads.succeeded(lengthBytes);
         return;
       } catch (StoreException e) {
         check();
+        if (e.code().isOutage()) {
+          uploads.failed(lengthBytes, String.valueOf(e.getMessage()));
+        }
         e.awaitRetry(retries);
       } finally {
         stop.uploading(false);

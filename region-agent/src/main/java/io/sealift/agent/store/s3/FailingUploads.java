@@ -1,0 +1,52 @@
+package io.sealift.agent.store.s3;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+
+/**
+ * Notices a server or a proxy that fails only for large objects. The small object of the health
+ * check cannot show this. Safe for use by many threads.
+ */
+final class FailingUploads {
+  private static final int MIN_FAILURES = 3;
+
+  /** If nobody tries again, it is unknown whether the problem still exists. */
+  static final Duration KEPT = Duration.ofMinutes(5);
+
+  private final InstantSource clock;
+  private int failures;
+  private long smallestBytes;
+  private String lastReason = "";
+  private Instant lastAt = Instant.EPOCH;
+
+  FailingUploads(InstantSource clock) {
+    this.clock = clock;
+  }
+
+  synchronized void failed(long bytes, String reason) {
+    failures = recentFailures() + 1;
+    smallestBytes = failures == 1 ? bytes : Math.min(smallestBytes, bytes);
+    lastReason = reason;
+    lastAt = clock.instant();
+  }
+
+  synchronized void succeeded(long bytes) {
+    if (bytes >= smallestBytes) {
+      forget();
+    }
+  }
+
+  synchronized void forget() {
+    failures = 0;
+  }
+
+  synchronized Optional<String> problem() {
+    return recentFailures() < MIN_FAILURES ? Optional.empty() : Optional.of(lastReason);
+  }
+
+  private int recentFailures() {
+    return clock.instant().isBefore(lastAt.plus(KEPT)) ? failures : 0;
+  }
+}
