@@ -16,6 +16,7 @@ import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Operation.Effect;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.StoreKeys;
 import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.FailureCode;
@@ -183,6 +184,25 @@ class NeededKeysTest {
 
     assertThat(ring().condition()).isEqualTo(Condition.IN_ORDER);
     assertThat(cluster.state.image(older.imageId())).contains(older);
+  }
+
+  @Test
+  void theRingOfAnUnknownStoreIsGivenUpOnlyOnce() {
+    Changes changes = new Changes(cluster.state, cluster.now);
+    var missing = new KeyRingRecord.Problem(Condition.MISSING, TestStores.AGENT, "no ring");
+    changes.put(new UnknownStore(NORTH));
+    changes.put(
+        new KeyRingRecord(
+            NORTH, Optional.empty(), Optional.empty(), Optional.of(missing), StoreKeys.NONE));
+    accept(Effect.ADD);
+    ringHas(List.of());
+
+    for (int rebuild = 0; rebuild < 2; rebuild++) {
+      rebuildMeets(UNKNOWN, 1);
+      assertThat(ring().condition()).isEqualTo(Condition.IN_ORDER);
+    }
+    assertThat(ring().storeKeys().gone()).contains(UNKNOWN);
+    assertThat(stores.has(newer)).isTrue();
   }
 
   @Test

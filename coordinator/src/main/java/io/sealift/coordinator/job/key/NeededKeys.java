@@ -4,7 +4,9 @@ import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.RegionKey;
+import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.StoreKeys;
+import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.coordinator.state.UnreadSnapshots;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.KeyId;
@@ -34,10 +36,22 @@ public record NeededKeys(Changes changes, RegionId region) {
                 .key(id)
                 .map(key -> mayGet(key, version))
                 .orElse(problem.code() == FailureCode.KEY_NOT_FOUND && !keys().gone().contains(id));
+    if (lacks && changes.state().key(id).isEmpty() && wasGivenUpUnread()) {
+      gone(id);
+      return false;
+    }
     if (lacks) {
       put(keys().with(new StoreKeys.Needed(id, version, problem.snapshotId())));
     }
     return lacks;
+  }
+
+  /** Whether the ring was given up before the first rebuild could find the store's keys. */
+  private boolean wasGivenUpUnread() {
+    ClusterState state = changes.state();
+    return UnknownStore.isIn(state, region)
+        && KeyRingRecord.of(state, region).givenUpAt().isPresent()
+        && !Restore.holds(state, region);
   }
 
   /** Takes a key that a rebuild has added. That rebuild also reads the key's snapshots. */

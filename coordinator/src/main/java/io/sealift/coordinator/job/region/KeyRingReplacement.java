@@ -92,12 +92,8 @@ public record KeyRingReplacement(
 
   /** Describes the losses that the journal cannot count. */
   private String unlisted(KeyRingRecord ring) {
-    String besides = ", besides those that only the store has";
-    if (!ring.storeKeys().needed().isEmpty()) {
-      return besides;
-    }
-    return UnknownStore.isIn(changes.state(), ring.region())
-        ? besides + "; a rebuild finds their keys, so repeat this command after it"
+    return !ring.storeKeys().needed().isEmpty() || UnknownStore.isIn(changes.state(), ring.region())
+        ? ", besides those that only the store has"
         : "";
   }
 
