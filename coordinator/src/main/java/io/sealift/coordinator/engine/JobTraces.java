@@ -1,22 +1,27 @@
 package io.sealift.coordinator.engine;
 
 import io.sealift.coordinator.state.ClusterState;
-import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.copy.TraceParent;
+import io.sealift.signature.Hashes;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /** Finds the trace of the request that started a job or operation. */
 final class JobTraces {
   private JobTraces() {}
 
-  /**
-   * Returns the trace of a job or operation. Empty for work that the engine has started by itself.
-   */
+  /** Returns the trace of a job or operation. Empty for the engine's own operations. */
   static Optional<TraceParent> of(ClusterState state, String id) {
     return state
         .job(id)
-        .flatMap(CopyJob::trace)
+        .map(job -> job.trace().orElseGet(() -> derivedFrom(id)))
         .or(() -> state.operation(id).flatMap(Operation::trace));
+  }
+
+  /** A job without a request has the same trace on every coordinator. */
+  private static TraceParent derivedFrom(String jobId) {
+    String hash = Hashes.sha256Hex(jobId.getBytes(StandardCharsets.UTF_8));
+    return new TraceParent(hash.substring(0, 32), hash.substring(32, 48), false);
   }
 }

@@ -209,4 +209,14 @@ class EngineTracesTest {
     assertThat(changes.causeOf(changes.events().get(0)))
         .hasValueSatisfying(trace -> assertThat(trace.traceId()).isNotEqualTo(GIVEN.traceId()));
   }
+
+  @Test
+  void aJobWithoutARequestHasOneTrace() {
+    CopyJob job = (CopyJob) Objects.requireNonNull(TestEntities.all().get("job"));
+    state.apply(job.key(), job);
+    String id = job.jobId().value();
+
+    assertThat(job.trace()).isEmpty();
+    assertThat(JobTraces.of(state, id)).isPresent().isEqualTo(JobTraces.of(state, id));
+  }
 }
