@@ -104,16 +104,17 @@ record VersionRun(BenchOptions options, Rounds rounds, Consumer<String> progress
   private List<Outcome> measure(BenchCluster cluster, Path disks, Path other)
       throws IOException, InterruptedException, TimeoutException {
     List<Outcome> outcomes = new ArrayList<>();
-    TestImage older = DebianVersion.OLDER.in(disks);
+    TestImage nothing =
+        new TestImage("nothing", Files.createFile(other.resolveSibling("empty")), 0);
     for (DebianVersion version : DebianVersion.values()) {
       TestImage image = version.in(disks);
+      TestImage older = version == DebianVersion.OLDER ? nothing : DebianVersion.OLDER.in(disks);
       List<Outcome> missing = new ArrayList<>();
       try (SourceImage source = SourceImage.importInto(cluster, image)) {
         List<Case> cases = new ArrayList<>();
         cases.add(new ApiCopy(source, CopyMode.RESEALED, version.copiedBy(PRODUCT), LINK));
-        if (!options.quick
-            && (version == DebianVersion.ADDED || version == DebianVersion.REBUILT)) {
-          for (OtherProgram program : OtherProgram.values()) {
+        if (!options.quick) {
+          for (OtherProgram program : comparedWith(version)) {
             String name = version.copiedBy(program.label());
             program
                 .missing()
@@ -131,5 +132,12 @@ record VersionRun(BenchOptions options, Rounds rounds, Consumer<String> progress
       }
     }
     return outcomes;
+  }
+
+  /** The patch of zstd is the floor of every version. */
+  private static List<OtherProgram> comparedWith(DebianVersion version) {
+    return version == DebianVersion.ADDED || version == DebianVersion.REBUILT
+        ? List.of(OtherProgram.values())
+        : List.of(OtherProgram.ZSTD);
   }
 }
