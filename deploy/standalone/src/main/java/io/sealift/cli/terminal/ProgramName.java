@@ -20,9 +20,9 @@ public record ProgramName(String calledAs, List<String> cluster) {
       Pattern.compile("(?<=[:;] |'|[Rr]un |[ (]or | with |&& )sealift(?= [a-z])");
 
   private static final List<String> CLUSTER_OPTIONS = List.of("--dir", "--context");
-  private static final String CLIENT_COMMAND =
-      "(?:(?:image|disk|job|snapshot|key|region|agent|account|resource-group)"
-          + " [a-z-]+|status|console|rebuild|confirm-restore)";
+  private static final String CLIENT_COMMANDS =
+      "(?:image|disk|job|snapshot|key|region|agent|account|resource-group)"
+          + " [a-z-]+|status|console|rebuild|confirm-restore";
 
   /** For the hints of a parsed command. */
   public static ProgramName of(CommandSpec command) {
@@ -49,9 +49,10 @@ public record ProgramName(String calledAs, List<String> cluster) {
       return named;
     }
     String option = cluster.stream().map(ShellWord::quoted).collect(Collectors.joining(" "));
+    // A backup works on a machine's files, so it has no context.
+    String commands = CLIENT_COMMANDS + (cluster.get(0).equals("--dir") ? "|backup" : "");
     return named.replaceAll(
-        "(?<![\\w./-])(?:sealift|%s) %s(?![\\w-])"
-            .formatted(Pattern.quote(calledAs), CLIENT_COMMAND),
+        "(?<![\\w./-])(?:sealift|%s) (?:%s)(?![\\w-])".formatted(Pattern.quote(calledAs), commands),
         "$0 " + Matcher.quoteReplacement(option));
   }
 
