@@ -96,13 +96,8 @@ public final class PageIndexes {
    * empty.
    *
    * @param pages the number of pages that hold data
+   * @param transfer a compact transfer waits longer
    */
-  PageIndex of(Use use, LongSupplier pages, Filling filling, StopSignal stop)
-      throws FailureException {
-    return of(use, pages, filling, stop, Transfer.AUTO);
-  }
-
-  /** Does the same, but waits longer for a compact transfer. */
   PageIndex of(Use use, LongSupplier pages, Filling filling, StopSignal stop, Transfer transfer)
       throws FailureException {
     Duration wait = transfer == Transfer.COMPACT ? COMPACT_PATIENCE : patience;

@@ -44,7 +44,8 @@ class PageIndexesTest {
           read.add(base);
           index.add(FINGERPRINT, 7);
         },
-        StopSignal.NONE);
+        StopSignal.NONE,
+        Transfer.AUTO);
   }
 
   /** Segments of both disks of an image arrive in turn. */
@@ -73,7 +74,8 @@ class PageIndexesTest {
     for (String base : List.of("s-one", "s-two")) {
       PageIndexes.Use use = new PageIndexes.Use(base, new Pages(1));
 
-      PageIndex index = large.of(use, () -> 25 << 20, (empty, stop) -> {}, StopSignal.NONE);
+      PageIndex index =
+          large.of(use, () -> 25 << 20, (empty, stop) -> {}, StopSignal.NONE, Transfer.AUTO);
 
       assertThat(index.pages() * PageIndex.BYTES_PER_PAGE).isEqualTo(64 << 20);
     }
@@ -91,7 +93,7 @@ class PageIndexesTest {
   @Test
   void oneIndexDoesNotHoldUpAnother() throws Exception {
     PageIndex ready = of("s-ready", "c-1", 10);
-    assertThatThrownBy(() -> indexes.of(large(), () -> 500, endless, soon()))
+    assertThatThrownBy(() -> indexes.of(large(), () -> 500, endless, soon(), Transfer.AUTO))
         .hasMessage("cancelled");
 
     assertThat(of("s-ready", "c-1", 10)).isSameAs(ready);
@@ -100,7 +102,7 @@ class PageIndexesTest {
 
   @Test
   void anIndexIsFinishedAfterItsFirstTransferHasStopped() throws Exception {
-    assertThatThrownBy(() -> indexes.of(large(), () -> 500, endless, soon()))
+    assertThatThrownBy(() -> indexes.of(large(), () -> 500, endless, soon(), Transfer.AUTO))
         .hasMessage("cancelled");
     mayEnd.complete(true);
 
@@ -122,7 +124,8 @@ class PageIndexesTest {
           }
         };
 
-    assertThat(indexes.of(large(), () -> 500, slow, StopSignal.NONE).pages()).isZero();
+    assertThat(indexes.of(large(), () -> 500, slow, StopSignal.NONE, Transfer.AUTO).pages())
+        .isZero();
     assertThat(seconds).hasValue(24);
   }
 
@@ -144,7 +147,8 @@ class PageIndexesTest {
           throw new FailureException(FailureCode.KEY_DISABLED, "disabled");
         };
 
-    assertThat(indexes.of(large(), () -> 900, stopped, StopSignal.NONE).pages()).isZero();
+    assertThat(indexes.of(large(), () -> 900, stopped, StopSignal.NONE, Transfer.AUTO).pages())
+        .isZero();
     assertThat(of("s-large", "c-1", 900).find(FINGERPRINT)).isEqualTo(7);
   }
 
@@ -159,7 +163,8 @@ class PageIndexesTest {
     PageIndexes impatient = new PageIndexes(1_000, Duration.ZERO, System::nanoTime);
 
     for (int transfer = 0; transfer < 2; transfer++) {
-      assertThat(impatient.of(large(), () -> 500, endless, StopSignal.NONE).pages()).isZero();
+      assertThat(impatient.of(large(), () -> 500, endless, StopSignal.NONE, Transfer.AUTO).pages())
+          .isZero();
     }
   }
 

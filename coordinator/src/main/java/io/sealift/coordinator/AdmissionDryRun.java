@@ -124,7 +124,7 @@ record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource clock) im
     RegionId region = route.get(route.size() - 1);
     String field = "targets[" + number + "].region";
     return Optional.ofNullable(survey.refused().get(region))
-        .map(refusal -> new Problem(refusal.field(), refusal.code().name(), refusal.text()))
+        .map(Problem::of)
         .or(
             () ->
                 free.filter(bytes -> bytes < neededBytes(state, survey.plan()))

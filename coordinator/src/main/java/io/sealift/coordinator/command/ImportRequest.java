@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param baseId an older version in the region: an image. The client does not send its equal
  *     blocks. The engine chooses one by default.
  * @param transfer {@code auto}, {@code plain}, {@code compact} or {@code full}; how the client
- *     sends blocks. The cluster's settings decide by default.
+ *     sends blocks. By default, the image's rule decides, or else the cluster's settings.
  * @param label free text of the new version, 1 to 128 characters
  * @param afterVersion the newest version that the client has seen, or 0. The import is refused if
  *     there is a newer one

@@ -1,6 +1,7 @@
 package io.sealift.coordinator.refusal;
 
 import io.sealift.coordinator.refusal.Refusal.Code;
+import java.util.Optional;
 
 /**
  * The reasons for refusals, with their texts. Each {@code %s} is replaced by one detail of the
@@ -85,6 +86,8 @@ public enum Reason {
       Code.CONFLICT,
       "region %s has %s under key %s; a copy under another key needs another name: give one with"
           + " --name"),
+  NOT_AT_HUB(
+      Code.CONFLICT, "%s fetches from its hub %s, which has no usable copy; add %s to the targets"),
   NOT_A_COPY(Code.CONFLICT, "image %s is not a copy"),
   COPY_COMPLETED(Code.CONFLICT, "the copy has completed"),
   COPY_FAILED(Code.CONFLICT, "the copy has failed"),
@@ -171,11 +174,15 @@ public enum Reason {
   }
 
   /**
-   * Whether REST errors name this reason. Others may tell more than their text, such as which
-   * access keys exist.
+   * Returns the name that REST answers show. Other reasons may tell more than their text, such as
+   * which access keys exist.
    */
-  public boolean isPublished() {
-    return this == NO_SUCH_IMAGE || this == NOT_IN_REGION || this == COPY_RUNNING;
+  public Optional<String> publishedName() {
+    return switch (this) {
+      case NO_SUCH_IMAGE, NOT_IN_REGION, COPY_RUNNING, NOT_AT_HUB, VERSION_HAS_OTHER_KEY ->
+          Optional.of(name());
+      default -> Optional.empty();
+    };
   }
 
   String text() {

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.rules;
 
+import io.sealift.coordinator.refusal.Reason;
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
@@ -111,10 +112,7 @@ public final class Hubs {
                         && copyIn(state, hub, disks).isEmpty()
                         && !isComing(state, hub, disks));
     if (lacking.isPresent()) {
-      throw RefusedException.conflict(
-          field,
-          "%1$s fetches from its hub %2$s, which has no usable copy; add %2$s to the targets"
-              .formatted(target, lacking.get()));
+      throw new RefusedException(Reason.NOT_AT_HUB, field, target, lacking.get(), lacking.get());
     }
   }
 

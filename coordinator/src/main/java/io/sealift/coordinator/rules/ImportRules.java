@@ -6,9 +6,11 @@ import io.sealift.coordinator.refusal.Reason;
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.FamilyId;
+import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile.Traits;
 import io.sealift.coordinator.state.ImportedFrom;
+import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.ImageId;
@@ -57,7 +59,17 @@ public final class ImportRules {
     requireAdmitted(own, policy, region, attributes);
     QuotaRules.requireNotUsedUp(state, account, region);
     Transfer transfer =
-        policy.transfer(account, region, region, request.transfer().map(FieldRules::transfer));
+        policy.transfer(
+            account,
+            region,
+            region,
+            request
+                .transfer()
+                .map(FieldRules::transfer)
+                .or(
+                    () ->
+                        ruleTransfer(
+                            state, policy, new FamilyId(account, request.name()), region)));
     request.baseId().ifPresent(id -> FieldRules.requireBaseAllowed("baseId", transfer));
     return new ImportPlan(
         FieldRules.token(request.requestToken()),
@@ -71,6 +83,16 @@ public final class ImportRules {
         Optional.of(version(state, account, request)),
         request.label(),
         request.importedFrom());
+  }
+
+  /** The setting for imports may be stricter than the one for the rule's links. */
+  private static Optional<Transfer> ruleTransfer(
+      ClusterState state, CatalogPolicy policy, FamilyId family, RegionId region) {
+    Transfer setting = policy.transfer(family.account(), region, region);
+    return new FamilyVersions(state, family)
+        .rule()
+        .flatMap(ReplicationRule::transfer)
+        .filter(mode -> mode.refusalUnder(setting).isEmpty());
   }
 
   private static Traits traits(ImportRequest request) {

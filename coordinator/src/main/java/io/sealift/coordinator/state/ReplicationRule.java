@@ -18,7 +18,7 @@ import java.util.Set;
  * @param keep how many released versions stay, 1 or more. Without it, nothing is deleted
  * @param graceSeconds the time from the expiry of a version to its deletion
  * @param manual whether a complete version waits until a user releases it
- * @param transfer how its copies send blocks; empty if the cluster's settings decide
+ * @param transfer how imports and copies send blocks; empty if the cluster's settings decide
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record ReplicationRule(

@@ -90,15 +90,9 @@ public final class JobReader {
   private static Optional<VersionId> version(ClusterState state, CopyJob job) {
     Stream<ImageId> copies =
         state.targets(job).stream().flatMap(target -> target.imageId().stream());
-    // A later repair replaces the snapshots. The source is a copy, so it mostly has the same name.
-    Stream<ImageId> sources =
-        job.kind() == CopyJob.Kind.REPAIR
-            ? Stream.concat(
-                    state.targets(job).stream().flatMap(target -> target.snapshots().stream()),
-                    job.sourceSnapshots().stream())
-                .flatMap(id -> state.images().madeOf(id).stream())
-            : job.sourceImage().stream();
-    return version(state, job, copies).or(job::imageVersion).or(() -> version(state, job, sources));
+    return version(state, job, copies)
+        .or(job::imageVersion)
+        .or(() -> version(state, job, job.sourceImage().stream()));
   }
 
   private static Optional<VersionId> version(

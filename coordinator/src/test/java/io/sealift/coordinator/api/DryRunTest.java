@@ -8,6 +8,8 @@ import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.coordinator.api.rest.DryRun;
 import io.sealift.coordinator.api.rest.DryRun.PlannedTarget;
 import io.sealift.coordinator.api.rest.DryRun.Problem;
+import io.sealift.coordinator.refusal.Reason;
+import io.sealift.coordinator.refusal.Refusal;
 import io.sealift.copy.KeyReference;
 import io.sealift.protocol.CopyMode;
 import java.util.List;
@@ -74,5 +76,14 @@ final class DryRunTest extends WithApi {
             """
             {"field":"targets[0].name","code":"INVALID","message":"too short"}\
             """);
+  }
+
+  @Test
+  void aProblemNamesAPublishedReason() throws Exception {
+    Refusal refusal = Refusal.of(Reason.NOT_AT_HUB, "targets[0]", "west", "south", "south");
+    planned(Optional.empty(), Optional.of(Problem.of(refusal)));
+
+    assertThat(api.post("/v1/jobs", COPY).json().at("/targets/0/problem/reason").asText())
+        .isEqualTo("NOT_AT_HUB");
   }
 }

@@ -11,7 +11,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.StoreKeys;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.AgentName;
@@ -125,5 +127,22 @@ final class RegionsTest extends WithApi {
     assertThat(keys.path("unprotectedImages").asInt()).isEqualTo(1);
     assertThat(keys.path("unprotectedSnapshots").asInt()).isEqualTo(1);
     assertThat(keys.findValuesAsText("imageId")).containsExactly("m-old");
+  }
+
+  @Test
+  void onlyAdministratorsSeeWhyAKeyRingIsMissing() throws Exception {
+    var problem =
+        new KeyRingRecord.Problem(
+            KeyRingRecord.Condition.MISSING, new AgentId("east-1"), "nothing in /keys");
+    api.cluster.put(
+        new KeyRingRecord(
+            EAST, Optional.empty(), Optional.empty(), Optional.of(problem), StoreKeys.NONE));
+
+    assertThat(api.get("/v1/regions").json().toString())
+        .contains("MISSING")
+        .doesNotContain("/keys");
+    assertThat(
+            api.get(ApiFixture.ADMIN_KEY, "/v1/regions").json().findValuesAsText("keyRingProblem"))
+        .containsExactly("nothing in /keys");
   }
 }

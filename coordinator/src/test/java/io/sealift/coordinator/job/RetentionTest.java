@@ -21,8 +21,10 @@ import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.view.JobJson;
 import io.sealift.coordinator.view.JobReader;
+import io.sealift.copy.CopyJobId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.RegionId;
+import io.sealift.protocol.CopyTargetRequest;
 import io.sealift.protocol.TaskMessage;
 import java.time.Duration;
 import java.util.List;
@@ -201,5 +203,31 @@ class RetentionTest {
       assertThat(job.name()).contains("web");
       assertThat(job.version()).contains(1);
     }
+  }
+
+  @Test
+  void aJobStillNamesItsDeletedCopyAndNotTheSource() {
+    Image source = ImageReference.require(cluster.state, TestCluster.ACME, "web:1").in(NORTH);
+    var named =
+        new CopyTargetRequest(
+            SOUTH.value(),
+            empty(),
+            empty(),
+            Optional.of("shop"),
+            empty(),
+            empty(),
+            empty(),
+            empty(),
+            empty());
+    CopyJobId id =
+        cluster.accepted(
+            source.account(), new Command.SubmitCopy(TestCluster.copy("t-shop", source, named)));
+    web.work();
+
+    web.run(TestFamily.delete("shop", empty(), true));
+
+    JobReader jobs = new JobReader(new ProgressAggregator(), new LiveAgents(), Duration.ZERO);
+    assertThat(jobs.job(cluster.state, source.account(), id, cluster.now).flatMap(JobJson::name))
+        .contains("shop");
   }
 }

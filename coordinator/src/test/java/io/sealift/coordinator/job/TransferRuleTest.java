@@ -82,7 +82,7 @@ class TransferRuleTest {
   }
 
   @Test
-  void copiesTakeTheTransferOfTheRuleUntilItIsAutoAgain() {
+  void copiesAndImportsTakeTheTransferOfTheRuleUntilItIsAutoAgain() {
     TestFamily web = new TestFamily();
     TestCluster cluster = web.cluster;
     web.imported();
@@ -96,5 +96,9 @@ class TransferRuleTest {
         .map(name -> ImageReference.require(cluster.state, ACME, name).in(SOUTH))
         .map(image -> cluster.target(image.jobId(), SOUTH).transfer())
         .containsExactly(Transfer.COMPACT, Transfer.COMPACT, Transfer.AUTO);
+    assertThat(Stream.of("web:1", "web:2", "web:3"))
+        .map(name -> ImageReference.require(cluster.state, ACME, name).in(NORTH))
+        .map(image -> cluster.target(image.jobId(), NORTH).transfer())
+        .containsExactly(Transfer.AUTO, Transfer.COMPACT, Transfer.AUTO);
   }
 }

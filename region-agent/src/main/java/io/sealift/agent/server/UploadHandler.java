@@ -199,6 +199,7 @@ public final class UploadHandler {
     KeyWork work = KeyWork.of(upload.ticket()).in(upload.context().trace());
     LinkSpeed link = links.get(upload.ticket().head().jobId());
     try (OlderVersion older = bases.on(work).open(base, upload.ticket().geometry())) {
+      older.useFor(transfer);
       upload
           .source()
           .receive(

@@ -48,7 +48,8 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
   /**
    * The JSON body of an error.
    *
-   * @param reason narrows some codes: NO_SUCH_IMAGE, NOT_IN_REGION or COPY_RUNNING
+   * @param reason narrows some codes: NO_SUCH_IMAGE, NOT_IN_REGION, NOT_AT_HUB,
+   *     VERSION_HAS_OTHER_KEY or COPY_RUNNING
    * @param jobId the job that makes the copy, with COPY_RUNNING
    * @param field the field that causes the error, if it is one field
    * @param message one line: the field and the reason
@@ -205,7 +206,7 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
         status,
         new ErrorJson(
             refusal.code(),
-            Optional.of(refusal.reason()).filter(Reason::isPublished).map(Reason::name),
+            refusal.reason().publishedName(),
             refusal.reason() == Reason.COPY_RUNNING
                 ? refusal.details().stream().findFirst()
                 : Optional.empty(),

@@ -128,6 +128,17 @@ public interface DryRun {
    *
    * @param field the field of the request that causes the problem
    * @param code the code of a refusal, or of a target's failure
+   * @param reason narrows some codes, as in an error
    */
-  record Problem(String field, String code, String message) {}
+  @JsonInclude(JsonInclude.Include.NON_ABSENT)
+  record Problem(String field, String code, String message, Optional<String> reason) {
+    public Problem(String field, String code, String message) {
+      this(field, code, message, Optional.empty());
+    }
+
+    public static Problem of(Refusal refusal) {
+      return new Problem(
+          refusal.field(), refusal.code().name(), refusal.text(), refusal.reason().publishedName());
+    }
+  }
 }

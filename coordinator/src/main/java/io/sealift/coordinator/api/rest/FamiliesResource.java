@@ -81,8 +81,8 @@ public record FamiliesResource(
    * @param graceSeconds 0 to 31622400 seconds from the expiry of a version to its deletion; at
    *     first one day
    * @param manual true if a complete version waits for its release
-   * @param transfer {@code auto}, {@code plain}, {@code compact} or {@code full}; how its copies
-   *     send blocks. With auto, as at first, the cluster's settings decide
+   * @param transfer {@code auto}, {@code plain}, {@code compact} or {@code full}; how imports and
+   *     copies send blocks. With auto, as at first, the cluster's settings decide
    * @param dryRun true to change nothing
    */
   private record RuleChange(

@@ -10,8 +10,8 @@ const AGAIN = 5000;
 
 /** The text for a problem that must be fixed before the copy. */
 function problemText(problem) {
-  if (problem.code === 'SOURCE_UNREACHABLE' || problem.message.includes('its hub')) return problem.message;
-  if (problem.message.includes('needs another name')) return t('problem.otherKey');
+  if (problem.code === 'SOURCE_UNREACHABLE' || problem.reason === 'NOT_AT_HUB') return problem.message;
+  if (problem.reason === 'VERSION_HAS_OTHER_KEY') return t('problem.otherKey');
   if (problem.code === 'CONFLICT' && problem.field.endsWith('keyId')) return t('problem.KEY_DISABLED');
   return knows('problem.' + problem.code) ? t('problem.' + problem.code) : failureText(problem);
 }

@@ -18,9 +18,10 @@ public final class TransferOption {
       names = "--transfer",
       paramLabel = "MODE",
       description =
-          "How blocks are sent; the cluster's settings decide by default. compact: finds moved data"
-              + " and compresses; plain: skips only equal blocks; auto: compact below 32 MB/s, else"
-              + " plain; full: all blocks, also those of an older version.")
+          "How blocks are sent; by default, an import follows its rule, and otherwise the cluster's"
+              + " settings decide. compact: finds moved data and compresses; plain: skips only"
+              + " equal blocks; auto: compact below 32 MB/s, else plain; full: all blocks, also"
+              + " those of an older version.")
   private @Nullable Transfer transfer;
 
   /** Adds the user's choice, if there is one. */

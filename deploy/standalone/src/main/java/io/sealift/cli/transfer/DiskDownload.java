@@ -280,6 +280,7 @@ public final class DiskDownload {
         };
     boolean complete = false;
     try (OlderVersion version = older.get()) {
+      version.useFor(route.transfer());
       agent.download(
           offered,
           segment,

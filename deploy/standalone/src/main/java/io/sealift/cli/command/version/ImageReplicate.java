@@ -88,9 +88,9 @@ public final class ImageReplicate extends ClientCommand {
       names = "--transfer",
       paramLabel = "MODE",
       description =
-          "How its copies send blocks. compact: finds moved data and compresses, also on fast"
-              + " links; plain or full: see 'image copy'; auto, as at first: the cluster's settings"
-              + " decide.")
+          "How copies and imports send blocks. compact: finds moved data and compresses, also on"
+              + " fast links; plain or full: see 'image copy'; auto, as at first: the cluster's"
+              + " settings decide.")
   private @Nullable Transfer transfer;
 
   @Option(
