@@ -49,8 +49,8 @@ public record ProgramName(String calledAs, List<String> cluster) {
       return named;
     }
     String option = cluster.stream().map(ShellWord::quoted).collect(Collectors.joining(" "));
-    // A backup works on a machine's files, so it has no context.
-    String commands = CLIENT_COMMANDS + (cluster.get(0).equals("--dir") ? "|backup" : "");
+    // These two work on a machine's files, so they have no context.
+    String commands = CLIENT_COMMANDS + (cluster.get(0).equals("--dir") ? "|backup|restore" : "");
     return named.replaceAll(
         "(?<![\\w./-])(?:sealift|%s) (?:%s)(?![\\w-])".formatted(Pattern.quote(calledAs), commands),
         "$0 " + Matcher.quoteReplacement(option));

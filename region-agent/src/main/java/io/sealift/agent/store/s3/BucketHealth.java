@@ -88,7 +88,7 @@ final class BucketHealth {
     return uploads;
   }
 
-  /** Failing uploads are shown, but stop no work: only another upload can show their end. */
+  /** Failing uploads are shown, but are no outage: only another upload can show their end. */
   Optional<String> problem() {
     return outage().or(uploads::problem);
   }

@@ -12,7 +12,7 @@ import java.util.Optional;
 final class FailingUploads {
   private static final int MIN_FAILURES = 3;
 
-  /** If nobody tries again, it is unknown whether the problem still exists. */
+  /** Without further uploads, it is unknown whether the problem still exists. */
   static final Duration KEPT = Duration.ofMinutes(5);
 
   private final InstantSource clock;
