@@ -199,7 +199,8 @@ public final class StatusCommand extends ClientCommand {
   private void printBackupWarnings(JsonNode regions, Printout printout) {
     List<String> never = new ArrayList<>();
     String advice =
-        "Run on its machine: %s backup DIR --passphrase-file FILE".formatted(spec().root().name());
+        "Run on its machine: %s backup BACKUPS --passphrase-file FILE"
+            .formatted(spec().root().name());
     for (JsonNode region : regions) {
       JsonNode backup = region.path("keyRingBackup");
       int unsaved = backup.path("unsavedKeys").asInt();

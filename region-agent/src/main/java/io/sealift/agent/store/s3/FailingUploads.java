@@ -28,7 +28,7 @@ final class FailingUploads {
   synchronized void failed(long bytes, String reason) {
     failures = recentFailures() + 1;
     smallestBytes = failures == 1 ? bytes : Math.min(smallestBytes, bytes);
-    lastReason = reason;
+    lastReason = "uploads of %d bytes or more fail: %s".formatted(smallestBytes, reason);
     lastAt = clock.instant();
   }
 

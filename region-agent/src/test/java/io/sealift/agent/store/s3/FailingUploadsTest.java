@@ -19,7 +19,7 @@ class FailingUploadsTest {
   void onlyAnUploadOfTheSameSizeEndsTheProblem() {
     fail(3);
     uploads.succeeded(999);
-    assertThat(uploads.problem()).contains("reset");
+    assertThat(uploads.problem()).contains("uploads of 1000 bytes or more fail: reset");
 
     uploads.succeeded(1_000);
     assertThat(uploads.problem()).isEmpty();
