@@ -147,12 +147,13 @@ record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource clock) im
         .calendar()
         .whyOff(region, clock.instant())
         .or(() -> Optional.of("waits for hub " + lastSource(route)).filter(why -> route.size() > 2))
+        .or(() -> agents.outage(region, clock.instant()).map(why -> "waits: " + why))
+        // A source that cannot write may still be able to read.
         .or(
             () ->
-                route.stream()
-                    .flatMap(stop -> agents.outage(stop, clock.instant()).stream())
-                    .findFirst()
-                    .map(why -> "waits: " + why));
+                agents
+                    .outage(route.get(0), clock.instant())
+                    .map(why -> "may wait for the source: " + why));
   }
 
   /** Returns the lowest of the job's limit and the region's, when the copy starts. */

@@ -315,4 +315,16 @@ class AdmissionDryRunTest {
     assertThat(target.estimatedTransferBytes()).contains(500L + 4_000);
     assertThat(target.estimatedSeconds()).contains(90L);
   }
+
+  @Test
+  void onlyAProblemOfTheTargetIsSureToDelayACopy() {
+    agents.heard(TestAgents.withVault("east-1", EAST, Optional.of("east fails"), NOW), NOW);
+    agents.heard(TestAgents.withVault("west-1", WEST, Optional.of("west fails"), NOW), NOW);
+
+    Verdict verdict = check(to(WEST, Optional.empty()), to(SOUTH, Optional.empty()));
+
+    assertThat(((Verdict.Accepted) verdict).targets())
+        .extracting(target -> target.waitingReason().orElseThrow())
+        .containsExactly("waits: west fails", "may wait for the source: east fails");
+  }
 }

@@ -93,7 +93,7 @@ final class BucketHealth {
     return outage().or(uploads::problem);
   }
 
-  private Optional<String> outage() {
+  Optional<String> outage() {
     return readProblem.or(() -> writeProblem);
   }
 

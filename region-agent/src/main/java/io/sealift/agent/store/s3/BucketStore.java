@@ -289,6 +289,6 @@ final class BucketStore implements SegmentStore {
 
   @Override
   public Runnable sweeper(SweepRules rules) {
-    return new BucketSweeper(this, bucket, rules);
+    return new BucketSweeper(this, bucket, health, rules);
   }
 }

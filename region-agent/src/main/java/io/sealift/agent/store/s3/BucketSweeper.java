@@ -23,6 +23,7 @@ final class BucketSweeper implements Runnable {
 
   private final BucketStore store;
   private final Bucket bucket;
+  private final BucketHealth health;
   private final SweepRules rules;
 
   /** The number of objects in each snapshot without strays. Its manifest is not read again. */
@@ -30,16 +31,17 @@ final class BucketSweeper implements Runnable {
 
   private Instant sweptAt = Instant.EPOCH;
 
-  BucketSweeper(BucketStore store, Bucket bucket, SweepRules rules) {
+  BucketSweeper(BucketStore store, Bucket bucket, BucketHealth health, SweepRules rules) {
     this.store = store;
     this.bucket = bucket;
+    this.health = health;
     this.rules = rules;
   }
 
   @Override
   public void run() {
     Instant now = rules.clock().instant();
-    if (Duration.between(sweptAt, now).abs().compareTo(PERIOD) < 0 || store.problem().isPresent()) {
+    if (Duration.between(sweptAt, now).abs().compareTo(PERIOD) < 0 || health.outage().isPresent()) {
       return;
     }
     sweptAt = now;

@@ -4,12 +4,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Notices a server or a proxy that fails only for large objects. The small object of the health
  * check cannot show this. Safe for use by many threads.
  */
 final class FailingUploads {
+  private static final Logger LOGGER = LoggerFactory.getLogger(FailingUploads.class);
   private static final int MIN_FAILURES = 3;
 
   /** Without further uploads, it is unknown whether the problem still exists. */
@@ -30,6 +33,9 @@ final class FailingUploads {
     smallestBytes = failures == 1 ? bytes : Math.min(smallestBytes, bytes);
     lastReason = "uploads of %d bytes or more fail: %s".formatted(smallestBytes, reason);
     lastAt = clock.instant();
+    if (failures == MIN_FAILURES) {
+      LOGGER.atWarn().addKeyValue("reason", lastReason).log("uploads to the bucket fail");
+    }
   }
 
   synchronized void succeeded(long bytes) {

@@ -73,6 +73,7 @@ class BucketProxyTest {
       health.check(() -> {});
     }
     assertThat(health.problem().orElseThrow()).contains("raise its limit");
+    assertThat(health.outage()).isEmpty();
 
     maxBytes = Integer.MAX_VALUE;
     upload(health);
