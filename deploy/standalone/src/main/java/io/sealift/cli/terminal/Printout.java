@@ -42,7 +42,7 @@ public final class Printout {
     data(ProgramName.of(command).in(text));
   }
 
-  /** Like {@link #line}, for the user's own data: nothing in it is taken for a hint. */
+  /** Like {@link #line}, for the user's own data or a complete hint: nothing in it is rewritten. */
   public void data(String text) {
     if (!asJson) {
       print(ForeignText.printable(text));

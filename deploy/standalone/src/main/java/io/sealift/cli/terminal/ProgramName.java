@@ -19,24 +19,30 @@ public record ProgramName(String calledAs, List<String> cluster) {
   private static final Pattern IN_HINT =
       Pattern.compile("(?<=[:;] |'|[Rr]un |[ (]or | with |&& )sealift(?= [a-z])");
 
-  private static final List<String> CLUSTER_OPTIONS = List.of("--dir", "--context");
   private static final String CLIENT_COMMANDS =
       "(?:image|disk|job|snapshot|key|region|agent|account|resource-group)"
           + " [a-z-]+|status|console|rebuild|confirm-restore";
 
+  /** These work on the files of a cluster, so they have {@code --dir} but no {@code --context}. */
+  private static final String FILE_COMMANDS = "up|backup|restore";
+
   /** For the hints of a parsed command. */
   public static ProgramName of(CommandSpec command) {
     List<String> cluster = new ArrayList<>();
-    // Commands with only one of the options mean something else by it.
-    if (command.optionsMap().keySet().containsAll(CLUSTER_OPTIONS)) {
-      for (String option : CLUSTER_OPTIONS) {
-        command
-            .findOption(option)
-            .originalStringValues()
-            .forEach(value -> cluster.addAll(List.of(option, value)));
-      }
+    for (String option : clusterOptions(command)) {
+      command
+          .findOption(option)
+          .originalStringValues()
+          .forEach(value -> cluster.addAll(List.of(option, value)));
     }
     return new ProgramName(command.root().name(), List.copyOf(cluster));
+  }
+
+  private static List<String> clusterOptions(CommandSpec command) {
+    List<String> options =
+        command.name().matches(FILE_COMMANDS) ? List.of("--dir") : List.of("--dir", "--context");
+    // Other commands with only one of the options mean something else by it.
+    return command.optionsMap().keySet().containsAll(options) ? options : List.of();
   }
 
   /** Adds only what the text lacks: it may repeat the user's arguments. */
@@ -49,8 +55,7 @@ public record ProgramName(String calledAs, List<String> cluster) {
       return named;
     }
     String option = cluster.stream().map(ShellWord::quoted).collect(Collectors.joining(" "));
-    // These two work on a machine's files, so they have no context.
-    String commands = CLIENT_COMMANDS + (cluster.get(0).equals("--dir") ? "|backup|restore" : "");
+    String commands = CLIENT_COMMANDS + (cluster.get(0).equals("--dir") ? "|" + FILE_COMMANDS : "");
     return named.replaceAll(
         "(?<![\\w./-])(?:sealift|%s) (?:%s)(?![\\w-])".formatted(Pattern.quote(calledAs), commands),
         "$0 " + Matcher.quoteReplacement(option));

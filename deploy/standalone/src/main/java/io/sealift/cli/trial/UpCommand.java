@@ -138,7 +138,7 @@ public final class UpCommand implements Callable<Integer> {
             .toList();
     new FirstSteps(spec.root().name(), root, cluster.endpoint(), cluster.metrics(), running)
         .lines()
-        .forEach(printout::line);
+        .forEach(printout::data);
     Foreground.run(cluster, spec.commandLine().getErr());
     return ExitCode.DONE.value();
   }
