@@ -16,8 +16,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
 
 /** Answers of a web server in front of the S3 server. They have no error code of S3. */
 class BucketProxyTest {
@@ -86,5 +88,15 @@ class BucketProxyTest {
     status = 400;
 
     assertThatThrownBy(bucket::requireListable).hasMessageContaining("https://");
+  }
+
+  /** Otherwise each of the SDK's attempts waits for the socket's timeout. */
+  @Test
+  @Tag("slow")
+  void theFirstRequestToASilentServerHasOneTimeoutForAllAttempts() {
+    proxy.removeContext("/");
+    proxy.createContext("/", unanswered -> {});
+
+    assertThatThrownBy(bucket::requireListable).hasCauseInstanceOf(ApiCallTimeoutException.class);
   }
 }
