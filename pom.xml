@@ -670,6 +670,10 @@
         <version>3.6.1</version>
         <configuration>
           <argLine>${tests.jvm}</argLine>
+          <systemPropertyVariables>
+            <!-- So a command that runs inside a test does not replace it. -->
+            <logback.configurationFile>logback-test.xml</logback.configurationFile>
+          </systemPropertyVariables>
           <forkCount>2</forkCount>
           <groups>${unit.tests}</groups>
           <environmentVariables>
@@ -687,6 +691,10 @@
         <configuration>
           <!-- Without C2 nothing uses the processor's AES: ChaCha20 costs TLS less than half. -->
           <argLine>${tests.jvm} -Djdk.tls.client.cipherSuites=TLS_CHACHA20_POLY1305_SHA256,TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256</argLine>
+          <systemPropertyVariables>
+            <!-- So a command that runs inside a test does not replace it. -->
+            <logback.configurationFile>logback-test.xml</logback.configurationFile>
+          </systemPropertyVariables>
           <environmentVariables>
             <!-- As the launcher does, for file names of any language. -->
             <LC_ALL>C.UTF-8</LC_ALL>

@@ -233,7 +233,8 @@ public record ImageReference(
     return new RefusedException(
         reason,
         FIELD,
-        "%s has no released version%s; its versions are: %s".formatted(name(), where, numbers()));
+        "%s has no released version%s; its versions are: %s; to see their regions, run sealift image list"
+            .formatted(name(), where, numbers()));
   }
 
   private String name() {

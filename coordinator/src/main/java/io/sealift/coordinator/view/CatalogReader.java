@@ -10,6 +10,7 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageIndex;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.KeyAlias;
+import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Snapshot;
@@ -93,11 +94,19 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
     return state.key(id).filter(key -> key.isShownTo(account)).map(key -> KeyJson.of(state, key));
   }
 
-  public Optional<OperationJson> operation(ClusterState state, AccountId account, CopyJobId id) {
+  public Optional<OperationJson> operation(
+      ClusterState state, AccountId account, CopyJobId id, Instant now) {
     return state
         .operation(id)
         .filter(operation -> operation.account().equals(account))
-        .map(found -> OperationJson.of(state, found));
+        .map(found -> json(state, found, now));
+  }
+
+  private OperationJson json(ClusterState state, Operation operation, Instant now) {
+    OperationJson json = OperationJson.of(state, operation);
+    return operation.state() == Operation.State.RUNNING && !agents.isAlive(operation.region(), now)
+        ? json.waitingFor(WaitingReasons.noAgent(operation.region()))
+        : json;
   }
 
   private ImageJson json(ClusterState state, AccountId viewer, Image image, Instant now) {
@@ -149,9 +158,7 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
   private Optional<Unusable> withoutAgent(Image image, Instant now) {
     return image.status() == Image.Status.AVAILABLE && agents.isAway(image.region(), now)
         ? Optional.of(
-            new Unusable(
-                ImageIndex.Stage.UNREACHABLE,
-                "region %s has no running agent".formatted(image.region())))
+            new Unusable(ImageIndex.Stage.UNREACHABLE, WaitingReasons.noAgent(image.region())))
         : Optional.empty();
   }
 

@@ -16,7 +16,7 @@ import java.util.Optional;
  *
  * @param keyId the key that the operation creates or changes
  * @param imageId the image that the operation reads
- * @param waitingReason the outage that a running operation waits for
+ * @param waitingReason the outage or the agent that a running operation waits for
  * @param lines the report of a rebuild or of the replacement of a store or key ring
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
@@ -89,5 +89,10 @@ public record OperationJson(
         operation.failure(),
         operation.result(),
         lines);
+  }
+
+  OperationJson waitingFor(String reason) {
+    return new OperationJson(
+        operationId, kind, state, keyId, imageId, Optional.of(reason), failure, result, lines);
   }
 }

@@ -13,6 +13,7 @@ import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.view.TargetJson.FailureJson;
 import io.sealift.copy.FailureCode;
+import io.sealift.copy.RegionId;
 import io.sealift.protocol.CopyMode;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,6 +38,10 @@ record WaitingReasons(
         .or(() -> outage(target.id()))
         .or(() -> withoutAgent(target))
         .or(() -> withoutData(target));
+  }
+
+  static String noAgent(RegionId region) {
+    return "region %s has no running agent".formatted(region);
   }
 
   private static FailureJson reason(FailureCode code, String message) {
@@ -82,7 +87,7 @@ record WaitingReasons(
         ? Optional.of(
             new FailureJson(
                 FailureCode.NO_AGENT,
-                "region %s has no running agent".formatted(target.region()),
+                noAgent(target.region()),
                 "The job continues by itself when an agent of the region starts."))
         : Optional.empty();
   }

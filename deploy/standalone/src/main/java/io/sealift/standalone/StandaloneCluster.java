@@ -50,13 +50,17 @@ public final class StandaloneCluster implements AutoCloseable {
   private final WaitingRegions waiting;
 
   private StandaloneCluster(
-      ClusterSettings settings, Map<RegionId, StoreChange> changes, Consumer<String> notices)
+      ClusterSettings settings,
+      Map<RegionId, StoreChange> changes,
+      Runnable onLocked,
+      Consumer<String> notices)
       throws IOException, InterruptedException, TimeoutException {
     this.notices = notices;
     this.waiting = new WaitingRegions(notices, this::regionStopped);
     boolean started = false;
     try {
       directory = opened(ClusterDirectory.open(settings.directory()));
+      onLocked.run();
       directory.settle(settings.regions());
       for (Map.Entry<RegionId, StoreChange> change : changes.entrySet()) {
         SavedRegion saved = directory.files().saved(change.getKey());
@@ -84,13 +88,17 @@ public final class StandaloneCluster implements AutoCloseable {
    * Vault fails, its agents start as soon as the server works.
    *
    * @param changes new settings of regions; the directory remembers them
+   * @param onLocked runs once the directory is private and locked, so a log may be opened there
    * @param notices receives one line when a region has no agents, at the start or later, and one
    *     when its wait ends; on any thread
    */
   public static StandaloneCluster start(
-      ClusterSettings settings, Map<RegionId, StoreChange> changes, Consumer<String> notices)
+      ClusterSettings settings,
+      Map<RegionId, StoreChange> changes,
+      Runnable onLocked,
+      Consumer<String> notices)
       throws IOException, InterruptedException, TimeoutException {
-    return new StandaloneCluster(settings, changes, notices);
+    return new StandaloneCluster(settings, changes, onLocked, notices);
   }
 
   /**

@@ -101,7 +101,9 @@ class ObjectNamesTest {
     CliRun run = run("image export web --output x.raw");
 
     assertThat(run.exitCode()).isEqualTo(3);
-    assertThat(run.err()).isEqualTo("sealift: no image \"web\"; 'image list' shows all\n");
+    assertThat(run.err())
+        .hasLineCount(1)
+        .startsWith("sealift: no image \"web\"; to see all, run sealift image list");
   }
 
   @Test

@@ -17,7 +17,6 @@ import io.sealift.coordinator.view.CatalogReader;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.coordinator.view.KeyJson;
 import io.sealift.coordinator.view.OperationJson;
-import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.RegionId;
@@ -139,13 +138,14 @@ public record KeysResource(ClusterView view, CatalogReader catalog, Commands com
   }
 
   private CompletionStage<Response> send(Call call, Command command) {
-    return commands.send(call, command, operation -> accepted(call.account(), operation));
+    return commands.send(call, command, this::accepted);
   }
 
-  private Response accepted(AccountId account, String operation) {
+  private Response accepted(String operation) {
     CopyJobId id = new CopyJobId(operation);
     Optional<KeyId> keyId =
-        view.read(state -> catalog.operation(state, account, id)).flatMap(OperationJson::keyId);
+        view.read(state -> state.operation(id).map(found -> OperationJson.of(state, found)))
+            .flatMap(OperationJson::keyId);
     return Response.accepted(new OperationAccepted(id, keyId));
   }
 }

@@ -11,10 +11,12 @@ import io.sealift.coordinator.view.ClusterView;
 import io.sealift.coordinator.view.OperationJson;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
+import java.time.InstantSource;
 import java.util.Optional;
 
 /** {@code /v1/operations}. */
-public record OperationsResource(ClusterView view, CatalogReader catalog, Archive archive) {
+public record OperationsResource(
+    ClusterView view, CatalogReader catalog, Archive archive, InstantSource clock) {
   private static final String ID = "operationId";
 
   public void addTo(Routes routes) {
@@ -23,7 +25,7 @@ public record OperationsResource(ClusterView view, CatalogReader catalog, Archiv
 
   private Response getOperation(Call call) {
     CopyJobId id = call.id(ID, CopyJobId::new);
-    return view.read(state -> catalog.operation(state, call.account(), id))
+    return view.read(state -> catalog.operation(state, call.account(), id, clock.instant()))
         .or(() -> archived(call.account(), id))
         .map(Response::ok)
         .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id));
@@ -32,6 +34,6 @@ public record OperationsResource(ClusterView view, CatalogReader catalog, Archiv
   private Optional<OperationJson> archived(AccountId account, CopyJobId id) {
     return archive
         .find(Operation.KIND, account, id)
-        .flatMap(work -> catalog.operation(work.shown(), account, id));
+        .flatMap(work -> catalog.operation(work.shown(), account, id, clock.instant()));
   }
 }

@@ -56,6 +56,7 @@ public final class BenchCluster implements AutoCloseable {
           StandaloneCluster.start(
               plan,
               Map.of(),
+              () -> {},
               notice -> {
                 throw new IllegalStateException(notice);
               });

@@ -201,9 +201,9 @@ public record ObjectFinder(RestClient client) {
     String where = region.map(id -> " in region " + id).orElse("");
     String advice =
         kind == Kind.JOB
-            ? "'job list' shows recent jobs, and an archived job needs its whole id, as does"
-                + " another account's"
-            : "'%s list' shows all".formatted(kind.noun());
+            ? "an archived job needs its whole id, as does another account's; for recent jobs,"
+                + " run sealift job list"
+            : "to see all, run sealift %s list".formatted(kind.noun());
     return new CommandFailure(
         ExitCode.NOT_FOUND, "no %s \"%s\"%s; %s".formatted(kind.noun(), given, where, advice));
   }

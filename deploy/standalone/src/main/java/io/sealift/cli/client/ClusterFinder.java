@@ -159,7 +159,7 @@ public final class ClusterFinder {
     } catch (IOException e) {
       throw new CommandFailure(
           ExitCode.USAGE,
-          "cannot read %s: does 'sealift up' run with this directory? For other clusters, log in and name no directory"
+          "cannot read %s: to start this cluster, run sealift up. For other clusters, log in and name no directory"
               .formatted(file),
           e);
     }

@@ -1,18 +1,34 @@
 package io.sealift.cli.role;
 
+import ch.qos.logback.classic.ClassicConstants;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.util.ContextInitializer;
+import ch.qos.logback.core.joran.spi.JoranException;
 import java.io.PrintWriter;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.LoggerFactory;
 
 /** Runs a service until the process receives a signal, then stops the service cleanly. */
 public final class Foreground {
   private Foreground() {}
 
-  /** Chooses the logging configuration; works only before the first log line. */
+  /**
+   * Chooses the logging configuration, unless the user has named one. It also applies to existing
+   * loggers: the checks before a start may have created some.
+   */
   public static void logTo(String configuration) {
-    if (System.getProperty("logback.configurationFile") == null) {
-      System.setProperty("logback.configurationFile", configuration);
+    if (System.getProperty(ClassicConstants.CONFIG_FILE_PROPERTY) != null) {
+      return;
+    }
+    System.setProperty(ClassicConstants.CONFIG_FILE_PROPERTY, configuration);
+    LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
+    context.reset();
+    try {
+      new ContextInitializer(context).autoConfig();
+    } catch (JoranException e) {
+      throw new IllegalStateException("cannot read " + configuration, e);
     }
   }
 

@@ -17,7 +17,7 @@ import picocli.CommandLine.Model.CommandSpec;
  */
 public record ProgramName(String calledAs, List<String> cluster) {
   private static final Pattern IN_HINT =
-      Pattern.compile("(?<=[:;] |'|[Rr]un |[ (]or | with |&& )sealift(?= [a-z])");
+      Pattern.compile("(?<=[:;] |'|[Rr]un |[ (]or | (?:with|of) |&& )sealift(?= [a-z])");
 
   private static final String CLIENT_COMMANDS =
       "(?:image|disk|job|snapshot|key|region|agent|account|resource-group)"
@@ -51,7 +51,7 @@ public record ProgramName(String calledAs, List<String> cluster) {
         text.contains(calledAs + " ")
             ? text
             : IN_HINT.matcher(text).replaceAll(Matcher.quoteReplacement(calledAs));
-    if (cluster.isEmpty() || named.contains(cluster.get(0))) {
+    if (cluster.isEmpty() || hasOption(named, cluster.get(0))) {
       return named;
     }
     String option = cluster.stream().map(ShellWord::quoted).collect(Collectors.joining(" "));
@@ -59,6 +59,10 @@ public record ProgramName(String calledAs, List<String> cluster) {
     return named.replaceAll(
         "(?<![\\w./-])(?:sealift|%s) (?:%s)(?![\\w-])".formatted(Pattern.quote(calledAs), commands),
         "$0 " + Matcher.quoteReplacement(option));
+  }
+
+  private static boolean hasOption(String text, String option) {
+    return Pattern.compile("(?<![\\w./-])" + option + "(?![\\w-])").matcher(text).find();
   }
 
   /** Returns a writer that does the same for each printed text. */

@@ -30,9 +30,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Starts a cluster in this process for a command, and waits until every region has its agents. */
 final class ClusterStart {
+  private static final Logger LOGGER = LoggerFactory.getLogger(ClusterStart.class);
   private static final Duration AGENTS_PATIENCE = Duration.ofSeconds(60);
   private static final int UNAUTHORIZED = 401;
 
@@ -79,14 +82,15 @@ final class ClusterStart {
     own.register(settings.directory()).ifPresent(warning -> CommandFailures.print(err, warning));
     Path logs = settings.directory().resolve("logs").toAbsolutePath();
     System.setProperty("sealift.logs", logs.toString());
-    Foreground.logTo("logback-cluster.xml");
     StandaloneCluster cluster;
     try {
       cluster =
           StandaloneCluster.start(
               settings,
               changes,
+              () -> Foreground.logTo("logback-cluster.xml"),
               notice -> {
+                LOGGER.atInfo().addKeyValue("text", notice).log("notice to the operator");
                 err.println("sealift: " + notice);
                 err.flush();
               });

@@ -32,4 +32,12 @@ class ProgramNameTest {
     assertThat(ProgramName.of(command).in(hint.formatted("")))
         .isEqualTo(hint.formatted(isCluster ? " --dir lab" : ""));
   }
+
+  @Test
+  void aNameThatContainsTheOptionIsNotTheOption() {
+    assertThat(
+            new ProgramName("sealift", List.of("--dir", "lab"))
+                .in("Run sealift image delete a--dir"))
+        .isEqualTo("Run sealift image delete --dir lab a--dir");
+  }
 }

@@ -208,6 +208,7 @@ class StoreSetupIT {
           user.here("image", "import", disk.toString(), "--region", "a").path("imageId").asText();
       user.json(words("backup" + backups));
     }
+    assertThat(root.resolve("logs/sealift.log")).isNotEmptyFile();
     Directories.delete(root);
 
     user.json(words("restore" + backups));

@@ -40,6 +40,9 @@ final class FailingUploads {
 
   synchronized void succeeded(long bytes) {
     if (bytes >= smallestBytes) {
+      if (failures >= MIN_FAILURES) {
+        LOGGER.atInfo().log("uploads to the bucket work again");
+      }
       forget();
     }
   }

@@ -96,7 +96,7 @@ public final class AccountList extends ClientCommand {
     if (accounts.isEmpty() && accountId.isPresent()) {
       throw new CommandFailure(
           ExitCode.NOT_FOUND,
-          "no account \"%s\"; 'account list' shows all".formatted(accountId.get()));
+          "no account \"%s\"; to see all, run sealift account list".formatted(accountId.get()));
     }
     return accounts;
   }

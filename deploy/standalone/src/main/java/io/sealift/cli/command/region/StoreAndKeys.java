@@ -59,7 +59,7 @@ public final class StoreAndKeys {
                   name,
                   store.get("problem").asText(),
                   store.path("kind").asText().equals("S3")
-                      ? "Check the S3 server and the agents' credentials."
+                      ? "Check the S3 server."
                       : "Check its disk."));
     }
     if (keys.has("problem")) {
