@@ -46,7 +46,8 @@ record StartChecks(
     if (!sealer.fits(view.read(state -> state.all(Account.class, Account.KIND)))) {
       throw new IOException(
           ("coordinator.data-directory: %s cannot decrypt the secrets of the cluster at Kafka %s;"
-                  + " copy the file from a coordinator of that cluster, or run sealift restore")
+                  + " copy the file from a coordinator of that cluster, or run sealift restore"
+                  + " BACKUPS")
               .formatted(
                   new CoordinatorFiles(settings.dataDirectory()).secrets(),
                   settings.kafka().bootstrapServers()));

@@ -228,7 +228,7 @@ final class KeyRingWatch implements AutoCloseable {
   private String advice(String problem) throws KmsException {
     return problem.formatted(ring.place(), settings.region())
         + (ring.place().isInBucket() ? ": put" : ": mount")
-        + " the region's key ring there, or run sealift restore; if it is lost:"
+        + " the region's key ring there, or run sealift restore BACKUPS; if it is lost:"
         + " sealift region accept-key-ring "
         + settings.region();
   }

@@ -109,11 +109,12 @@ public record JournalTopic(KafkaSettings settings) {
           }
         });
     if (claims.generation().equals(Generation.NONE) || claims.generation().compareTo(mark) < 0) {
-      throw new IOException("the journal is empty or has lost records: run sealift restore");
+      throw new IOException(
+          "the journal is empty or has lost records: run sealift restore BACKUPS");
     }
     if (!claims.opensWith(secrets)) {
       throw new IOException(
-          "secrets.key cannot decrypt the journal's access keys: run sealift restore");
+          "secrets.key cannot decrypt the journal's access keys: run sealift restore BACKUPS");
     }
     return writer.end();
   }

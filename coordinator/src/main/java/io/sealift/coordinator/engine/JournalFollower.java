@@ -110,7 +110,8 @@ public final class JournalFollower implements RecordHandler {
     // Reading again from the start would show a state without the lost records, as if they had
     // never existed.
     throw new IllegalStateException(
-        "%s has lost records. Stop all coordinators, and run sealift restore".formatted(topic));
+        "%s has lost records. Stop all coordinators, and run sealift restore BACKUPS"
+            .formatted(topic));
   }
 
   /**

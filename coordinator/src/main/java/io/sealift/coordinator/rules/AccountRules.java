@@ -212,6 +212,6 @@ public final class AccountRules {
         .orElseThrow(
             () ->
                 RefusedException.notFound(
-                    "accountId", "there is no such account; 'sealift account list' shows all"));
+                    "accountId", "there is no such account; to see all, run sealift account list"));
   }
 }

@@ -48,7 +48,7 @@ class OutageTest {
     assertThat(run.exitCode()).isEqualTo(1);
     assertThat(run.err())
         .isEqualTo(
-            "sealift: no cluster answers at %s/: start it with 'sealift up', or check the address%n"
+            "sealift: no cluster answers at %s/: start it with sealift up, or check the address%n"
                 .formatted(coordinator.endpoint()));
   }
 

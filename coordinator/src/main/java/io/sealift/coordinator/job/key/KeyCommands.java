@@ -138,7 +138,7 @@ public record KeyCommands(ClusterState state, IdSource ids) {
     if (condition != KeyRingRecord.Condition.IN_ORDER) {
       throw RefusedException.conflict(
           "region",
-          "the key ring of region %s is %s: put the newest one back, or run sealift restore; if it is lost: sealift region accept-key-ring %s"
+          "the key ring of region %s is %s: put the newest one back, or run sealift restore BACKUPS; if it is lost: sealift region accept-key-ring %s"
               .formatted(region, condition.name().toLowerCase(Locale.ROOT), region));
     }
   }

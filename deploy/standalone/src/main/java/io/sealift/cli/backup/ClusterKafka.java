@@ -59,7 +59,7 @@ record ClusterKafka(ClusterFiles files, KafkaOptions options) implements KafkaAc
   private ClusterDirectory.Broker start(ClusterDirectory directory, Use use) throws IOException {
 
     if (use == Use.BACK_UP && !Files.exists(files.kafka())) {
-      throw new IOException("%s is missing: run sealift restore".formatted(files.kafka()));
+      throw new IOException("%s is missing: run sealift restore BACKUPS".formatted(files.kafka()));
     }
     if (use == Use.REPLACE) {
       EmbeddedKafka.setAside(files.kafka());
@@ -70,7 +70,7 @@ record ClusterKafka(ClusterFiles files, KafkaOptions options) implements KafkaAc
       throw e.getCause();
     } catch (RuntimeException e) {
       throw new IOException(
-          "cannot start Kafka in %s (%s); if its files are damaged, run sealift restore with --replace-journal"
+          "cannot start Kafka in %s (%s); if its files are damaged, run sealift restore BACKUPS --replace-journal"
               .formatted(files.kafka(), e.getMessage()),
           e);
     }

@@ -84,7 +84,8 @@ record JournalPart(
               .orElseThrow(
                   () ->
                       new IOException(
-                          "the journal is missing or has lost records: run sealift restore"));
+                          "the journal is missing or has lost records: run sealift restore"
+                              + " BACKUPS"));
       saved.put(END, bytes(Long.toString(extent.end())));
       // A cluster that started empty may have the old secrets, but it has another beginning.
       Set<String> marks =

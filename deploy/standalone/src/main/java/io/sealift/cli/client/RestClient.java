@@ -228,7 +228,7 @@ public final class RestClient {
             "no cluster answers at %s: %s, or check the address"
                 .formatted(
                     settings.endpoint(),
-                    trust.isPresent() ? "start its coordinator" : "start it with 'sealift up'"),
+                    trust.isPresent() ? "start its coordinator" : "start it with sealift up"),
             cause);
   }
 

@@ -226,7 +226,7 @@ public final class StatusCommand extends ClientCommand {
   /** Returns a line if the region, as the REST API shows it, has images of a lost journal. */
   public static Optional<String> unknownStore(JsonNode region) {
     return Optional.of(
-            "the storage of region %1$s has images that the catalogue does not know. If the region was added again, or without a backup: sealift rebuild --region %1$s. If the journal was lost: stop the coordinators, and run sealift restore with --replace-journal"
+            "the storage of region %1$s has images that the catalogue does not know. If the region was added again, or without a backup: sealift rebuild --region %1$s. If the journal was lost: stop the coordinators, and run sealift restore BACKUPS --replace-journal"
                 .formatted(region.path("region").asText()))
         .filter(line -> region.path("storeUnknown").asBoolean());
   }
@@ -245,7 +245,7 @@ public final class StatusCommand extends ClientCommand {
                   .formatted(name));
       case "OUTDATED" ->
           Optional.of(
-              "Warning: the key ring of region %s is outdated and lacks keys. Put the newest one back, or run sealift restore. Then start agents that have stopped (or sealift up) again. If it is lost: sealift region accept-key-ring %s"
+              "Warning: the key ring of region %s is outdated and lacks keys. Put the newest one back, or run sealift restore BACKUPS. Then start agents that have stopped (or sealift up) again. If it is lost: sealift region accept-key-ring %s"
                   .formatted(name, name));
       default -> Optional.empty();
     };

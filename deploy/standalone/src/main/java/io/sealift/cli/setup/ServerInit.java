@@ -208,7 +208,7 @@ public final class ServerInit implements Callable<Integer> {
     if (!certificates.hasAuthority() && !roles.all().stream().allMatch(SettingsFile::isNew)) {
       throw new CommandFailure(
           ExitCode.REFUSED,
-          "%s has the settings of a cluster, but not its authority; if this was the server, run 'sealift restore'"
+          "%s has the settings of a cluster, but not its authority; if this was the server, run sealift restore BACKUPS"
               .formatted(layout.settings()));
     }
     String oldHost = roles.kafka().get(BROKER_HOST);

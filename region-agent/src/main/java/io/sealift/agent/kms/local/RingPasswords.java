@@ -105,7 +105,8 @@ final class RingPasswords {
         + " is missing"
         + (isBesideRing()
             ? ""
-            : "; copy it from another agent of the region with mode 0600, or run sealift restore");
+            : "; copy it from another agent of the region with mode 0600, or run sealift restore"
+                + " BACKUPS");
   }
 
   private String fileName() {

@@ -182,7 +182,8 @@ final class StoredRing {
     List<String> passwords =
         place.takesPassword(file.bytes()) ? place.passwords().all() : List.of();
     if (!hasOuterKey && place.isInBucket()) {
-      throw new IOException("Vault does not protect it, so it may be forged: run sealift restore");
+      throw new IOException(
+          "Vault does not protect it, so it may be forged: run sealift restore BACKUPS");
     }
     if (last != null
         && last.passwords().equals(passwords)

@@ -156,7 +156,7 @@ public record BackupSeries(Path root, String part) {
         throw new IOException(
             ("the backups in %s belong to another cluster or machine: use another directory, or"
                     + " --machine NAME if two machines have one host name. If this machine has lost"
-                    + " its data, run sealift restore instead")
+                    + " its data, run sealift restore BACKUPS instead")
                 .formatted(directory()));
       }
       return Optional.of(backup).filter(unused -> previous.holdsMoreThan(next, now));
