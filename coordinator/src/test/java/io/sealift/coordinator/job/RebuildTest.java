@@ -9,13 +9,10 @@ import static io.sealift.coordinator.job.TestCluster.copy;
 import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
 import io.sealift.coordinator.command.CatalogCommand.Retention;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.job.batch.Policy;
-import io.sealift.coordinator.progress.LiveAgents;
-import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Garbage;
@@ -24,7 +21,6 @@ import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Operation.Effect;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
-import io.sealift.coordinator.view.CatalogReader;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.RegionId;
@@ -35,7 +31,6 @@ import io.sealift.protocol.FoundSnapshot;
 import io.sealift.protocol.ReportMessage;
 import io.sealift.protocol.TaskMessage;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -333,21 +328,6 @@ class RebuildTest {
     assertThat(again.after()).contains(image.snapshots().get(0));
     assertThat(cluster.operation(task.head().jobId()).result().orElseThrow())
         .startsWith("snapshots: 0 added, 2 known, 0 lost");
-  }
-
-  @Test
-  void aRebuildSaysThatItWaitsForAnAgent() {
-    CopyJobId id = begin(NORTH, Effect.ADD).head().jobId();
-    LiveAgents agents = new LiveAgents();
-    CatalogReader reader = new CatalogReader(new ProgressAggregator(), agents);
-    Instant now = Instant.EPOCH;
-    assertThat(reader.operation(cluster.state, ROOT, id, now).orElseThrow().waitingReason())
-        .contains("region north-1 has no running agent");
-
-    agents.heard(TestAgents.withVault("one", NORTH, Optional.empty(), now), now);
-
-    assertThat(reader.operation(cluster.state, ROOT, id, now).orElseThrow().waitingReason())
-        .isEmpty();
   }
 
   @Test

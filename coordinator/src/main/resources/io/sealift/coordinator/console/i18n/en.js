@@ -305,7 +305,7 @@ export default {
   'keyRing.problem': 'This region cannot use its key ring: {keyRingProblem}. Then start the agents of the region.',
   'keyRing.MISSING': 'The key ring of this region is missing, so its images cannot be used. Put it back or run sealift restore BACKUPS, then start the agents of the region. If it is lost: sealift region accept-key-ring {region}',
   'keyRing.OUTDATED': 'The key ring of this region is outdated, so some images cannot be used. Put the newest one back, or run sealift restore BACKUPS. If it is lost: sealift region accept-key-ring {region}',
-  'regions.unknown': 'The store of this region has images that the catalogue does not know. Restore a backup with sealift restore, or run sealift rebuild.',
+  'regions.unknown': 'The store of this region has images that the catalogue does not know. Restore a backup with sealift restore BACKUPS, or run sealift rebuild.',
   'regions.nostore': 'The store of this region is not mounted, so its images cannot be used. Mount the store, then restart the agents of the region.',
   'regions.agents': 'Agents',
   'regions.alive': '{n} running',
