@@ -90,7 +90,7 @@ final class ClusterStart {
               changes,
               () -> Foreground.logTo("logback-cluster.xml"),
               notice -> {
-                LOGGER.atInfo().addKeyValue("text", notice).log("notice to the operator");
+                LOGGER.atInfo().addKeyValue("reason", notice).log("notice to the operator");
                 err.println("sealift: " + notice);
                 err.flush();
               });
