@@ -246,7 +246,7 @@ public final class ApiServer implements AutoCloseable {
     new RebuildResource(commands).addTo(routes);
     new RestoreResource(services.view(), commands).addTo(routes);
     new RepairResource(commands).addTo(routes);
-    new OperationsResource(services.view(), catalog, services.archive(), services.clock())
+    new OperationsResource(services.view(), catalog, services.archive(), commands, services.clock())
         .addTo(routes);
     new TokensResource(services.authenticator().tokens(), services.clock()).addTo(routes);
     new OpenApiResource().addTo(routes);

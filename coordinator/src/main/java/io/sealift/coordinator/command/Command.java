@@ -26,6 +26,7 @@ public sealed interface Command
         Command.CompleteImport,
         Command.ControlJob,
         Command.CancelAnyJob,
+        Command.CancelOperation,
         Command.SetQuota,
         Command.LimitJob,
         Command.CreateKey,
@@ -91,6 +92,9 @@ public sealed interface Command
    * administrator's key with a scope may send {@link ControlJob}. Outcome: the job's id.
    */
   record CancelAnyJob(CopyJobId jobId, Optional<RegionId> region) implements Command {}
+
+  /** Cancels one of the account's operations. Outcome: the operation's id. */
+  record CancelOperation(CopyJobId operationId) implements Command {}
 
   /**
    * Sets a quota, or removes it if {@code bytes} is empty. Only for administrators. Outcome: the

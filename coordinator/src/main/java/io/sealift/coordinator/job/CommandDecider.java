@@ -37,6 +37,7 @@ import io.sealift.coordinator.rules.CopyRules;
 import io.sealift.coordinator.rules.FieldRules;
 import io.sealift.coordinator.rules.ImportRules;
 import io.sealift.coordinator.rules.KeyRules;
+import io.sealift.coordinator.rules.OperationRules;
 import io.sealift.coordinator.rules.QuotaRules;
 import io.sealift.coordinator.rules.UsableImages;
 import io.sealift.coordinator.state.ClusterState;
@@ -122,6 +123,9 @@ final class CommandDecider {
       return control(own(account).requireJob(control.jobId().value()), control);
     } else if (command instanceof Command.CancelAnyJob cancel) {
       return cancelAny(account, cancel);
+    } else if (command instanceof Command.CancelOperation cancel) {
+      OperationRules.toCancel(state(), account, cancel.operationId()).ifPresent(lifecycle::cancel);
+      return cancel.operationId().value();
     } else if (command instanceof Command.SetQuota quota) {
       return setQuota(account, quota);
     } else if (command instanceof Command.LimitJob limit) {

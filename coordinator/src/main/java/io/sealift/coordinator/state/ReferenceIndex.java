@@ -108,9 +108,11 @@ public final class ReferenceIndex {
     } else if (entity instanceof Snapshot snapshot && isCopied(snapshot.snapshotId())) {
       each.accept(snapshot.keyReference());
     } else if (entity instanceof Operation operation
-        && operation.state() == Operation.State.RUNNING
-        && operation.kind() instanceof Operation.Export export) {
-      List.of(operation.account(), new Exported(export.imageId())).forEach(each);
+        && operation.state() == Operation.State.RUNNING) {
+      each.accept(operation.account());
+      if (operation.kind() instanceof Operation.Export export) {
+        each.accept(new Exported(export.imageId()));
+      }
     } else if (entity instanceof Repair repair) {
       each.accept(repair.jobId());
     } else {
@@ -223,8 +225,8 @@ public final class ReferenceIndex {
         .distinct();
   }
 
-  /** Returns the account's running exports. */
-  public Stream<Operation> exportsOf(AccountId account) {
+  /** Returns the account's running operations. */
+  public Stream<Operation> operationsOf(AccountId account) {
     return referring(Operation.class, account);
   }
 

@@ -102,6 +102,18 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
         .map(found -> json(state, found, now));
   }
 
+  /** Returns the account's running operations, the newest first. */
+  public ListPage.Part<OperationJson> runningOperations(
+      ClusterState state, AccountId account, ListPage page, Instant now) {
+    return page.of(
+        state
+            .references()
+            .operationsOf(account)
+            .sorted(Comparator.comparing(Operation::createdAt).reversed())
+            .toList(),
+        found -> json(state, found, now));
+  }
+
   private OperationJson json(ClusterState state, Operation operation, Instant now) {
     OperationJson json = OperationJson.of(state, operation);
     return operation.state() == Operation.State.RUNNING && !agents.isAlive(operation.region(), now)

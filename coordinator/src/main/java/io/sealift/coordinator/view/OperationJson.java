@@ -1,19 +1,26 @@
 package io.sealift.coordinator.view;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.coordinator.rules.OperationRules;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.KeyId;
+import io.sealift.copy.KeyReference;
+import io.sealift.copy.RegionId;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * An operation as users see it.
  *
+ * @param cancellable whether its owner can cancel it now
+ * @param subject the version of its image, or the name of its key
  * @param keyId the key that the operation creates or changes
  * @param imageId the image that the operation reads
  * @param waitingReason the outage or the agent that a running operation waits for
@@ -24,6 +31,10 @@ public record OperationJson(
     CopyJobId operationId,
     Kind kind,
     Operation.State state,
+    RegionId region,
+    Instant createdAt,
+    boolean cancellable,
+    Optional<String> subject,
     Optional<KeyId> keyId,
     Optional<ImageId> imageId,
     Optional<String> waitingReason,
@@ -80,6 +91,12 @@ public record OperationJson(
         operation.operationId(),
         kind,
         operation.state(),
+        operation.region(),
+        operation.createdAt(),
+        OperationRules.whyNotCancellable(state, operation).isEmpty(),
+        keyId.isPresent()
+            ? keyId.map(id -> KeyAlias.nameOf(state, KeyReference.of(id)))
+            : imageId.flatMap(state::image).map(image -> image.version().toString()),
         keyId,
         imageId,
         state.work().tasksOf(new TargetId(operation.operationId(), operation.region())).stream()
@@ -93,6 +110,18 @@ public record OperationJson(
 
   OperationJson waitingFor(String reason) {
     return new OperationJson(
-        operationId, kind, state, keyId, imageId, Optional.of(reason), failure, result, lines);
+        operationId,
+        kind,
+        state,
+        region,
+        createdAt,
+        cancellable,
+        subject,
+        keyId,
+        imageId,
+        Optional.of(reason),
+        failure,
+        result,
+        lines);
   }
 }

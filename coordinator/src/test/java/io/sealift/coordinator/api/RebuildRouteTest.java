@@ -4,7 +4,9 @@ import static io.sealift.coordinator.api.TestCluster.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.api.ApiFixture.Reply;
+import io.sealift.coordinator.command.Command.CancelOperation;
 import io.sealift.coordinator.command.Command.RebuildRegion;
+import io.sealift.coordinator.job.lifecycle.Rebuilding;
 import io.sealift.coordinator.refusal.Reason;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Operation.Effect;
@@ -73,6 +75,7 @@ final class RebuildRouteTest {
         .isEqualTo(
             """
             {"operationId":"j-rebuild","kind":"REBUILD_DRY_RUN","state":"SUCCEEDED",\
+            "region":"east","createdAt":"2026-03-01T12:00:00Z","cancellable":false,\
             "result":"would add 1","lines":["snapshot s-1 was skipped: it has no manifest"]}\
             """);
     assertThat(api.get("/v1/operations/j-rebuild").status()).isEqualTo(404);
@@ -89,5 +92,30 @@ final class RebuildRouteTest {
     Reply reply = rebuild("{}");
     assertThat(reply.status()).isEqualTo(409);
     assertThat(reply.message()).isEqualTo("region: busy");
+  }
+
+  @Test
+  void onlyItsOwnerListsARunningOne() throws Exception {
+    CopyJobId id = new CopyJobId("j-rebuild");
+    Operation running =
+        Operation.begun(
+            id, new AccountId("admin"), new RegionId("east"), Rebuilding.begun(Effect.ADD), NOW);
+    api.cluster.put(running);
+
+    assertThat(api.send(ApiFixture.ADMIN_KEY, "GET", "/v1/operations?limit=1", "").text())
+        .contains("j-rebuild", "\"cancellable\":true", "has no running agent");
+    assertThat(api.get("/v1/operations").json().path("operations")).isEmpty();
+
+    assertThat(
+            api.send(ApiFixture.ADMIN_KEY, "POST", "/v1/operations/j-rebuild/cancel", "").status())
+        .isEqualTo(200);
+    assertThat(api.engine.sent())
+        .extracting(FakeEngine.Sent::command)
+        .containsExactly(new CancelOperation(id));
+
+    api.cluster.put(running.cancelled(NOW));
+    assertThat(
+            api.send(ApiFixture.ADMIN_KEY, "GET", "/v1/operations", "").json().path("operations"))
+        .isEmpty();
   }
 }

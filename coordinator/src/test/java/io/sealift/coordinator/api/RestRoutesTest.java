@@ -280,7 +280,8 @@ final class RestRoutesTest extends WithApi {
     assertThat(api.get("/v1/operations/j-op").text())
         .isEqualTo(
             """
-            {"operationId":"j-op","kind":"KEY_CREATE","state":"RUNNING","keyId":"key-new",\
+            {"operationId":"j-op","kind":"KEY_CREATE","state":"RUNNING","region":"east",\
+            "createdAt":"2026-03-01T12:00:00Z","cancellable":false,"subject":"key-new","keyId":"key-new",\
             "waitingReason":"region east has no running agent"}\
             """);
     assertThat(api.post("/v1/keys/key-one/schedule-deletion", "{\"days\":7}").status())

@@ -1,33 +1,67 @@
 package io.sealift.coordinator.api.rest;
 
 import io.sealift.coordinator.api.http.Call;
+import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
+import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.view.Archive;
 import io.sealift.coordinator.view.CatalogReader;
 import io.sealift.coordinator.view.ClusterView;
+import io.sealift.coordinator.view.ListPage;
 import io.sealift.coordinator.view.OperationJson;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 
 /** {@code /v1/operations}. */
 public record OperationsResource(
-    ClusterView view, CatalogReader catalog, Archive archive, InstantSource clock) {
+    ClusterView view,
+    CatalogReader catalog,
+    Archive archive,
+    Commands commands,
+    InstantSource clock) {
   private static final String ID = "operationId";
 
+  private record OperationsJson(List<OperationJson> operations, int total) {}
+
   public void addTo(Routes routes) {
-    routes.get("/v1/operations/:operationId", this::getOperation);
+    routes
+        .get("/v1/operations", this::listOperations, ListPage.class)
+        .get("/v1/operations/:operationId", this::getOperation)
+        .post("/v1/operations/:operationId/cancel", this::cancelOperation);
+  }
+
+  /** Returns the account's running operations, the newest first. */
+  private Response listOperations(Call call) {
+    ListPage page = call.query(ListPage.class);
+    ListPage.Part<OperationJson> found =
+        view.read(state -> catalog.runningOperations(state, call.account(), page, clock.instant()));
+    return Response.ok(new OperationsJson(found.shown(), found.total()));
   }
 
   private Response getOperation(Call call) {
+    return Response.ok(operation(call.account(), call.id(ID, CopyJobId::new)));
+  }
+
+  /** Cancels a verification, an export, or a rebuild that has changed nothing yet. */
+  private CompletionStage<Response> cancelOperation(Call call) {
     CopyJobId id = call.id(ID, CopyJobId::new);
-    return view.read(state -> catalog.operation(state, call.account(), id, clock.instant()))
-        .or(() -> archived(call.account(), id))
-        .map(Response::ok)
+    call.requireNoBody();
+    return commands.send(
+        call,
+        new Command.CancelOperation(id),
+        subject -> Response.ok(operation(call.account(), id)));
+  }
+
+  private OperationJson operation(AccountId account, CopyJobId id) {
+    return view.read(state -> catalog.operation(state, account, id, clock.instant()))
+        .or(() -> archived(account, id))
         .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id));
   }
 

@@ -211,11 +211,11 @@ public final class TargetLifecycle {
     return state().work().bytesDone(target, reportedBytes);
   }
 
-  /** Cancels an export. Agents delete the files that they have written so far. */
-  public void cancel(Operation export) {
-    changes.put(export.cancelled(now));
-    dropTasks(new TargetId(export.operationId(), export.region()));
-    changes.direct(export.operationId());
+  /** Cancels an operation. Agents stop it, and delete the unfinished files of an export. */
+  public void cancel(Operation operation) {
+    changes.put(operation.cancelled(now));
+    dropTasks(new TargetId(operation.operationId(), operation.region()));
+    changes.direct(operation.operationId());
   }
 
   /** Stops handing out work. Agents hand back the tasks that they hold. */

@@ -9,6 +9,7 @@ import io.sealift.coordinator.state.FamilyShare;
 import io.sealift.coordinator.state.Hop;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
+import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.ReferenceIndex;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Snapshot;
@@ -43,7 +44,12 @@ public record TargetRights(ClusterState state, CatalogPolicy policy) {
     int unused = endLost(lifecycle, weakened.stream().flatMap(this::affected));
     for (Entity entity : weakened) {
       if (entity instanceof Account account && isDisabled(account.accountId())) {
-        state.references().exportsOf(account.accountId()).toList().forEach(lifecycle::cancel);
+        state
+            .references()
+            .operationsOf(account.accountId())
+            .filter(operation -> operation.kind() instanceof Operation.Export)
+            .toList()
+            .forEach(lifecycle::cancel);
       }
     }
   }

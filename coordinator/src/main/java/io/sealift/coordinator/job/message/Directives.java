@@ -43,8 +43,8 @@ public final class Directives {
   }
 
   /**
-   * Returns the jobs and exports with directives that agents no longer need. Their request tokens
-   * or command outcomes expire with this batch, so they ended long ago.
+   * Returns the jobs and operations with directives that agents no longer need. Their request
+   * tokens or command outcomes expire with this batch, so they ended long ago.
    */
   public static List<CopyJobId> expired(Changes changes) {
     return changes
