@@ -162,6 +162,8 @@
     '/v1/links': () => ({ links: [...[DUBLIN, OSAKA, VIRGINIA].map((name, i) => ({ source: FRANKFURT, target: name, state: 'OPEN', roundTripMicros: 24000 * (1 + 3 * i), bytesPerSecond: (118 - 30 * i) * MIB })),
       { source: VIRGINIA, target: FRANKFURT, state: 'CLOSED', address: 'virginia.example:7420', problem: 'no answer' }] }),
     '/v1/certificates': () => ({ hasAuthority: true, certificates: [] }),
+    '/v1/operations': () => list('operations', [{ operationId: 'j-1', kind: 'VERIFICATION', subject: 'web-frontend:9', cancellable: true }, { operationId: 'j-2', kind: 'KEY_ROTATE', subject: 'prod', cancellable: false }]
+      .map((each) => ({ ...each, state: 'RUNNING', region: ZURICH, createdAt: ago(HOUR), waitingReason: `region ${ZURICH} has no running agent` }))),
     '/v1/agents': () => ({ agents }),
     '/v1/accounts': () => ({ accounts }),
     '/v1/keys': () => list('keys', keys),

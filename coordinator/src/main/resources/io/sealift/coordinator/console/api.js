@@ -133,6 +133,7 @@ export async function settled({ operationId }) {
   for (;;) {
     const operation = await api.get('/v1/operations/' + encodeURIComponent(operationId));
     if (operation.state === 'SUCCEEDED') return operation;
+    if (operation.state === 'CANCELLED') throw new ApiFailure(0, 'CANCELLED', '');
     if (operation.state !== 'RUNNING') {
       throw new ApiFailure(0, 'INTERNAL', operation.failure || '');
     }

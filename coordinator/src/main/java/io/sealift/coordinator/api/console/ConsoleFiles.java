@@ -71,6 +71,7 @@ final class ConsoleFiles {
           "jobs/job.js",
           "jobs/jobs.js",
           "jobs/limits.js",
+          "jobs/operations.js",
           "jobs/past.js",
           "jobs/summary.js",
           "jobs/target.js",

@@ -30,6 +30,9 @@ export function Audit({ view, narrow }) {
       ${before && html`<a href=${to('')}>${t('audit.newest')}</a>`} ${value.next && html`<a href=${to(value.next)}>${t('audit.older')}</a>`}</nav>`}`;
 }
 
+// Ids are longer. Names of this length are shown whole.
+const SHORT = 20;
+
 const columns = () => [
   { id: 'name', label: t('audit.action'), cell: ({ what, count }) => html`<span class="name">${what.action}</span> ${count && html`<span class="badge">${t('audit.count', { n: count })}</span>`}` },
   { id: 'status', label: t('audit.outcome'), cell: ({ outcome, code }) => html`<${State} state=${outcome} text=${t('audit.' + outcome)} /> ${code && html`<code class="soft">${code}</code>`}` },
@@ -37,5 +40,5 @@ const columns = () => [
   { id: 'time', label: t('audit.time'), cell: ({ time: at, recordedBy }) => html`<span title=${recordedBy}><${When} at=${at} /></span>` },
   { id: 'regions', label: t('region'), cell: ({ what }) => (what.regions || []).join(', ') },
   { id: 'resources', label: t('audit.resources'), cell: ({ what, keys = [] }) => html`${what.jobId && html`<${Id} id=${what.jobId} href=${address('jobs', what.jobId)} />`}
-    ${[...(what.resources || []), ...keys.map((key) => key.keyId)].map((id) => html`<${Id} key=${id} id=${id} />`)}` },
+    ${[...(what.resources || []), ...keys.map((key) => key.keyId)].map((id) => (id.length > SHORT ? html`<${Id} key=${id} id=${id} />` : html`<code key=${id} class="soft">${id}</code> `))}` },
 ];

@@ -18,8 +18,13 @@ const MOST_BYTES = 2 ** 41;
 // How many versions are searched for a finished one.
 const NEAR = 10;
 
-/** A name that the API accepts, made from the name of the file. */
-const nameOf = (file) => file.name.replace(/\.[^.]*$/, '').replace(/[^\p{L}\p{N}.:_-]+/gu, '-').replace(/^[^\p{L}]+/u, '').slice(0, 128) || 'image';
+/** The name for a file's image, as the command line makes it. */
+function nameOf(file) {
+  const allowed = file.name.replace(/(?<=.)\.[A-Za-z][A-Za-z0-9]*$/, '').replace(/[^\p{L}\p{N}.:_-]+/gu, '-');
+  return (/^\p{L}./u.test(allowed) ? allowed : 'image-' + allowed).slice(0, 128);
+}
+
+const isName = (name) => /^\p{L}[\p{L}\p{N}.:_-]+$/u.test(name);
 
 // Without `encrypt`, the coordinator takes the key of the rule.
 const OF_RULE = 'rule';
@@ -55,12 +60,13 @@ export function ImportDialog({ dropped, region, name, onClose }) {
   useEffect(() => {
     if (dropped) choose(dropped);
     Promise.all([api.get('/v1/regions'), api.get('/v1/keys'), api.get('/v1/sessions/current')]).then(([{ regions }, { keys }, { scope }]) => {
-      setPlaces({ regions: (scope?.regions.length ? scope.regions : regions.map((each) => each.region)).sort(), keys: ownKeys(keys) });
+      setPlaces({ regions: (scope?.regions.length ? scope.regions : regions.map((each) => each.region)).sort(), keys: ownKeys(keys),
+        down: regions.filter(({ agents }) => agents === 0).map((each) => each.region) });
       if (scope?.images.length === 1) setTyped((given) => given ?? scope.images[0]);
     }, () => setProblem('error.UNREACHABLE'));
   }, []);
   if (!places) return html`<${Dialog} title=${t('import')} onClose=${onClose}><div>${problem ? html`<${Alert}>${t(problem)}<//>` : html`<${Loading} />`}</div><//>`;
-  const to = [target, history.home].find((each) => places.regions.includes(each)) || places.regions[0];
+  const to = [target, history.home].find((each) => places.regions.includes(each)) || places.regions.find((each) => !places.down.includes(each)) || places.regions[0];
   if (!chosen || !crypto.subtle) {
     return html`<${Dialog} title=${t('import')} onClose=${onClose}><div>
       ${problem && html`<${Alert}>${t(problem)}<//>`}
@@ -73,7 +79,7 @@ export function ImportDialog({ dropped, region, name, onClose }) {
   const isLacking = history.newest && !history.newest.regions.some((copy) => copy.region === to && copy.state === 'AVAILABLE');
   // An agreement holds for one name in one region.
   const place = `${to}/${imageName}`;
-  return html`<${Asking} title=${t('import')} go=${t('import.to', { region: to })} ready=${history.name === imageName && (!isLacking || agreed === place)} onClose=${onClose} onDo=${async (form) => {
+  return html`<${Asking} title=${t('import')} go=${t('import.to', { region: to })} ready=${isName(imageName) && history.name === imageName && (!isLacking || agreed === place)} onClose=${onClose} onDo=${async (form) => {
     start(file, disk, { ...wishOf(form), ...(bases[to] && { baseId: bases[to] }) });
     onClose();
   }}>
@@ -82,6 +88,7 @@ export function ImportDialog({ dropped, region, name, onClose }) {
     <${Field} id="import-label" label=${t('import.label')} hint=${t('import.label.hint')}><input id="import-label" name="label" maxlength="128" aria-describedby="import-label-hint" /><//>
     <${Field} id="import-region" label=${t('region')}><select id="import-region" name="region" value=${to} onChange=${(e) => setTarget(e.target.value)}>
       ${places.regions.map((each) => html`<option key=${each} value=${each}>${each}</option>`)}</select><//>
+    ${places.down.includes(to) && html`<${Alert} kind="warn">${t('waitingReason.NO_AGENT')}<//>`}
     ${isLacking && html`<${Alert} kind="warn">${t('import.lacking', { region: to, name: referenceOf(history.family, history.newest) })}<//>
       <p><label><input type="checkbox" checked=${agreed === place} onChange=${(e) => setAgreed(e.target.checked ? place : '')} /> ${t('import.lacking.agree')}</label></p>`}
     <${Field} id="import-key" label=${t('key')} hint=${t('import.sealed')}><select id="import-key" name="key" aria-describedby="import-key-hint"
@@ -125,7 +132,7 @@ function usualKey({ family, newest, isUnknown }, region, keys) {
 /** The name of the image, and whether the disk becomes a new version of it. */
 function Name({ name, history, onName }) {
   const hint = ({ family }) => (family ? t(family.rule ? 'import.next.rule' : 'import.next', { name, n: family.versions[0].version }) : t('import.first'));
-  return html`<${Field} id="import-name" label=${t('import.name')} hint=${history.name === name && !history.isUnknown ? hint(history) : t('copy.name.hint')}>
+  return html`<${Field} id="import-name" label=${t('import.name')} hint=${isName(name) && history.name === name && !history.isUnknown ? hint(history) : t('copy.name.hint')}>
     <input id="import-name" name="name" required minlength="2" maxlength="128" value=${name} aria-describedby="import-name-hint" onInput=${(e) => onName(e.target.value)} /><//>`;
 }
 

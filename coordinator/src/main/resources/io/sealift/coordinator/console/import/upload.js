@@ -2,7 +2,7 @@
 import { api, ApiFailure, isMissing } from '../api.js';
 import { FULL } from '../copy/request.js';
 import { token } from '../format.js';
-import { refuseIf } from './file.js';
+import { refuseIf, UnusableFile } from './file.js';
 import { openAnswer, sealUpload, transferKey } from './frames.js';
 import { join, seal } from './hpke.js';
 
@@ -167,9 +167,15 @@ async function uploadAlone(name, disk, wish, onProgress, signal) {
   // Covers the disk up to the present segment.
   let sum = new Uint8Array();
 
+  // A damaged file can never finish its import.
+  const abandon = async (failure) => {
+    if (failure instanceof UnusableFile) await api.post(`/v1/jobs/${known.jobId}/cancel`, {});
+    throw failure;
+  };
+
   const send = async (segment) => {
     const from = segment * geometry.segmentSizeBytes;
-    const bytes = await disk.read(from, Math.min(geometry.segmentSizeBytes, geometry.sizeBytes - from));
+    const bytes = await disk.read(from, Math.min(geometry.segmentSizeBytes, geometry.sizeBytes - from)).catch(abandon);
     const blocks = dataBlocks(bytes, geometry.blockSizeBytes);
     sum = await digest(join(sum, blocks.length > 0 ? await digest(bytes) : new Uint8Array()));
     refuseIf(known.segment === segment && known.sum !== hex(sum), 'import.changed');

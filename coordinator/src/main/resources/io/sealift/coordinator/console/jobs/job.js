@@ -12,7 +12,7 @@ import { Cancel } from './cancel.js';
 import { Chart } from './chart.js';
 import { Limits } from './limits.js';
 import { Past, Steps } from './past.js';
-import { doneText, titleOf, totalOf, transferText } from './summary.js';
+import { doneText, stateOf, titleOf, totalOf, transferText } from './summary.js';
 import { actionsFor, Targets } from './target.js';
 
 const RETRY = 2000;
@@ -115,7 +115,7 @@ export function Job({ view, session, mayChange }) {
 /** Says when the page does not show the present state. */
 const Line = ({ line }) => html`<span role="status" class="line" data-line=${line}>${line === 'broken' || line === 'resting' ? html`<span class="bad">${t('line.' + line)}</span>` : html`<span class="unseen">${t('line.' + line)}</span>`}</span>`;
 
-const Facts = ({ job, isForeign, line }) => html`<${State} state=${job.state} />
+const Facts = ({ job, isForeign, line }) => html`<${State} state=${stateOf(job)} />
   ${isForeign && html`<span>${t('accounts.account')} ${job.account}</span>`}
   ${!isForeign && job.sourceImageId && html`<span class="lineage">${t('job.source', { region: job.sourceRegion })} <${Link} page="images" id=${job.sourceImageId} named /></span>`}
   <span>${t('job.started')} <${When} at=${job.createdAt} /></span>

@@ -7,7 +7,7 @@ import { Alert, Empty, failureText, Heading, Id, Loading, When } from '../parts/
 import { Choice, RegionChoice } from '../parts/filters.js';
 import { usePolled } from '../parts/polled.js';
 import { Pages, Table } from '../parts/table.js';
-import { Doing, reasonText, titleOf, titleParts, totalOf, transferText } from './summary.js';
+import { Doing, reasonText, stateOf, titleOf, titleParts, totalOf, transferText } from './summary.js';
 
 const SIZE = 50;
 const EVERYBODY = '*';
@@ -30,7 +30,7 @@ export function failureOf(job) {
 const columns = (withAccount) => [
   { id: 'name', label: t('jobs.job'), cell: (job) => html`<${JobName} job=${job} />` },
   ...(withAccount ? [{ id: 'account', isLabelled: true, label: t('accounts.account'), cell: (job) => job.account }] : []),
-  { id: 'status', label: t('images.state'), isWide: true, cell: (job) => html`<${Doing} state=${job.state} progress=${totalOf(job).progress} name=${titleOf(job)} />` },
+  { id: 'status', label: t('images.state'), isWide: true, cell: (job) => html`<${Doing} state=${stateOf(job)} progress=${totalOf(job).progress} name=${titleOf(job)} />` },
   { id: 'transfer', isWide: true, label: t('copy.transfer'), cell: transferText },
   { id: 'source', isRare: true, isLabelled: true, label: t('jobs.source'), cell: (job) => job.sourceRegion || t('kind.' + job.kind) },
   { id: 'created', label: t('job.started'), isLabelled: true, cell: (job) => html`<${When} at=${job.createdAt} />` },

@@ -8,7 +8,8 @@ import { ImportCommand } from '../import/command.js';
 import { ImportButton } from '../import/button.js';
 import { Uploads } from '../import/running.js';
 import { failureOf, JobName } from '../jobs/jobs.js';
-import { Doing, leftText, rateText, reasonText, titleOf, totalOf } from '../jobs/summary.js';
+import { Operations } from '../jobs/operations.js';
+import { Doing, leftText, rateText, reasonText, stateOf, titleOf, totalOf } from '../jobs/summary.js';
 import { Alert, Empty, failureText, Heading, Icon, Loading, When } from '../parts/basics.js';
 import { usePolled } from '../parts/polled.js';
 import { Table } from '../parts/table.js';
@@ -71,6 +72,7 @@ function Content({ running, failures, ruled, images, regions, mayChange, account
     ${running.jobs.length > 0 && html`<section class="section running"><h2>${t('overview.running')}</h2>
       <${Table} caption=${t('overview.running')} columns=${RUNNING()} rows=${running.jobs.slice(0, MOST)} rowKey=${(job) => job.jobId} />
       ${running.total > MOST && html`<p class="hint"><a href=${address('jobs', '', { state: 'RUNNING' })}>${t('more', { n: running.total - MOST })}</a></p>`}</section>`}
+    <${Operations} mayChange=${mayChange} />
     <section class="section"><h2>${t('nav.regions')}</h2><${RegionTable} regions=${regions} isShort /></section>`;
 }
 
@@ -116,7 +118,7 @@ function Attention({ running, accountId, failures, ruled, regions, unsaved }) {
 
 const RUNNING = () => [
   { id: 'name', label: t('jobs.job'), cell: (job) => html`<${JobName} job=${job} />` },
-  { id: 'status', label: t('images.state'), isWide: true, cell: (job) => html`<${Doing} state=${job.state} progress=${totalOf(job).progress} name=${titleOf(job)} />` },
+  { id: 'status', label: t('images.state'), isWide: true, cell: (job) => html`<${Doing} state=${stateOf(job)} progress=${totalOf(job).progress} name=${titleOf(job)} />` },
   { id: 'rate', label: t('job.rate'), align: 'end', cell: (job) => rateText(totalOf(job).rate) },
   { id: 'left', label: t('job.left'), align: 'end', cell: (job) => leftText(totalOf(job).seconds) },
 ];

@@ -60,5 +60,5 @@ export function Images({ view, session, mayChange, narrow }) {
 function Name({ family, isOwn, href }) {
   const name = isOwn ? family.name : `${family.owner}/${family.name}`;
   const facts = [family.rule && t('rule.is'), family.versionCount > family.versions.length && t('versions.count', { n: family.versionCount })].filter(Boolean);
-  return html`<span class="titled"><a class="name cut" title=${name} href=${href}>${name}</a> ${facts.length > 0 && html`<span class="small soft">${facts.join(' · ')}</span>`}</span>`;
+  return html`<span class="titled"><a class="name whole" href=${href}>${name}</a> ${facts.length > 0 && html`<span class="small soft">${facts.join(' · ')}</span>`}</span>`;
 }

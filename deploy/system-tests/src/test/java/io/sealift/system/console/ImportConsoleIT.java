@@ -278,13 +278,17 @@ class ImportConsoleIT {
       })
   void aFileThatWasCutOffIsNotReadAsZeros(String format) throws Exception {
     assumeTrue(InstalledProgram.find("qemu-img").isPresent(), "qemu-img is not installed");
-    Path file = work.resolve("cut." + (format.startsWith("vpc") ? "vhd" : "disk"));
+    Path file = cutOff(format, work.resolve("cut." + (format.startsWith("vpc") ? "vhd" : "disk")));
+
+    assertThatThrownBy(() -> read(file)).hasMessageContaining("import.damaged");
+  }
+
+  private Path cutOff(String format, Path file) throws Exception {
     convert(raw, format, file);
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
       channel.truncate(channel.size() / 2);
     }
-
-    assertThatThrownBy(() -> read(file)).hasMessageContaining("import.damaged");
+    return file;
   }
 
   @ParameterizedTest
@@ -360,5 +364,23 @@ class ImportConsoleIT {
     assertThat(user.page().locator("dialog [role=alert]"))
         .containsText("The file only names other files with the data. Use the command line.");
     user.examine("import-drop");
+  }
+
+  @Test
+  void aBadNameIsRefusedAtOnceAndACutFileLeavesNoJob() throws Exception {
+    assumeTrue(InstalledProgram.find("qemu-img").isPresent(), "qemu-img is not installed");
+    ConsoleUser user = users.come().open("#/images").signedIn(cluster.administratorKey());
+    chosen(user, cutOff("qcow2", work.resolve("100.qcow2")));
+    Locator name = user.page().locator("#import-name");
+    assertThat(name).hasValue("image-100");
+    name.fill("my disk");
+    assertThat(user.button("Import to north")).isDisabled();
+    name.fill("cut-off");
+
+    user.button("Import to north").click();
+
+    assertThat(user.page().locator("[role=alert]")).containsText("not imported", user.inTime());
+    assertThat(cluster.client().get("/v1/jobs").at("/jobs/0/state").asText())
+        .isEqualTo("CANCELLED");
   }
 }

@@ -1,0 +1,55 @@
+package io.sealift.system.console;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static io.sealift.system.cluster.TestCluster.NORTH;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.system.cluster.ClusterClient;
+import io.sealift.system.cluster.TestCluster;
+import io.sealift.system.cluster.TestDisk;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Operations that wait for a region without an agent. */
+@InBrowser
+class OperationConsoleIT {
+  private final TestCluster cluster;
+  private final String imageId;
+  @RegisterExtension final ConsoleUsers users;
+
+  OperationConsoleIT(@TempDir Path work) throws Exception {
+    this.cluster = TestCluster.start(work.resolve("cluster"));
+    this.users = new ConsoleUsers(cluster::endpoint);
+    this.imageId =
+        cluster
+            .client()
+            .importImage(NORTH, "web", new TestDisk(5, 1, 2).write(work.resolve("web.raw")));
+  }
+
+  @AfterAll
+  void stop() {
+    cluster.close();
+  }
+
+  @Test
+  void aCancelledVerificationStaysCancelledWhenTheAgentReturns() throws Exception {
+    ClusterClient client = cluster.client();
+    String verify = "/v1/images/%s/verify".formatted(imageId);
+    cluster.stopAgent(NORTH, 1);
+    String id = client.post(verify).path("operationId").asText();
+    ConsoleUser user = users.come().open("#/overview").signedIn(cluster.administratorKey());
+    assertThat(user.row(id)).containsText("Verify web:1");
+
+    user.row(id).locator("button").click();
+    user.button("Cancel operation").click();
+
+    assertThat(user.row(id)).hasCount(0);
+    cluster.startAgent(NORTH, 1);
+    assertThat(client.awaitOperation(client.post(verify)).path("state").asText())
+        .isEqualTo("SUCCEEDED");
+    assertThat(client.get("/v1/operations/" + id).path("state").asText()).isEqualTo("CANCELLED");
+  }
+}
