@@ -75,7 +75,8 @@ class_path() {
   local IFS=: jars=("$library"/{sealift,picocli,jackson,slf4j,logback,jna}-*.jar)
   local ciphers=("$library"/*-native-ciphers.jar "$library"/bcprov-*.jar)
   case "${1-}" in
-    image | disk | job | snapshot | key | status | region | agent | account | resource-group | context | login | version)
+    image | disk | job | operation | snapshot | key | status | region | agent | account | resource-group | \
+      context | login | version)
       # These compare and compress blocks, and unpack files.
       case "${2-}" in import | export | serve | create) jars+=("$library"/{caffeine,hash4j,zstd-jni}-*.jar) ;; esac
       case "${2-}" in serve) jars+=("$library"/{vertx,netty}-*.jar) ;; esac

@@ -75,7 +75,10 @@ public final class TemporaryFile implements AutoCloseable {
   public static void requireSpace(Path file) throws IOException {
     long free = file.toFile().getUsableSpace();
     if (free < FREE_BYTES) {
-      throw new IOException("No space left: %d MiB must stay free".formatted(FREE_BYTES >> 20));
+      Path name = Files.isSymbolicLink(file) ? Files.readSymbolicLink(file) : file;
+      throw new IOException(
+          "No space left in %s: %d MiB must stay free after the file is written"
+              .formatted(name.toAbsolutePath().getParent(), FREE_BYTES >> 20));
     }
   }
 

@@ -75,6 +75,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -183,8 +184,7 @@ final class AgentServices implements AutoCloseable {
             telemetry.registry());
     AgentGauges.register(telemetry.registry(), this::space, certificate, selfTest, clock);
     RegionAgentSettings.Ports ports = settings.ports();
-    this.blockEndpoint =
-        endpoint(blockServer.listen(settings.bindHost(), ports.block()), ports.advertisedBlock());
+    this.blockEndpoint = endpoint(blockServer::listen, ports.block(), ports.advertisedBlock());
     this.controlServer =
         new ControlServer(
             vertx,
@@ -193,8 +193,7 @@ final class AgentServices implements AutoCloseable {
             transfers,
             blockEndpoint);
     this.controlEndpoint =
-        endpoint(
-            controlServer.listen(settings.bindHost(), ports.control()), ports.advertisedControl());
+        endpoint(controlServer::listen, ports.control(), ports.advertisedControl());
     this.management = management(telemetry, ready);
   }
 
@@ -250,9 +249,10 @@ final class AgentServices implements AutoCloseable {
     };
   }
 
-  private Endpoint endpoint(Future<Integer> listening, Optional<Integer> advertised) {
-    return new Endpoint(
-        settings.advertisedHost(), advertised.orElse(Futures.await(listening, "open a port")));
+  private Endpoint endpoint(
+      BiFunction<String, Integer, Future<Integer>> listen, int port, Optional<Integer> advertised) {
+    int open = Futures.await(listen.apply(settings.bindHost(), port), "open port " + port);
+    return new Endpoint(settings.advertisedHost(), advertised.orElse(open));
   }
 
   /**

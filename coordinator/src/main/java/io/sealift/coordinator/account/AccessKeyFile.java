@@ -19,6 +19,8 @@ public final class AccessKeyFile {
 
   private static final Pattern VALUE = Pattern.compile("[A-Za-z0-9+/=._-]{8,128}");
 
+  private static final String ADVICE = "correct the file, or delete it to get a new access key";
+
   private AccessKeyFile() {}
 
   /** Reads the key from the file. Creates the file with a new key if it does not exist. */
@@ -34,8 +36,8 @@ public final class AccessKeyFile {
       if (!(name.equals(ID) || name.equals(SECRET))
           || values.put(name, line.substring(equals + 1)) != null) {
         throw new IOException(
-            "cannot use %s: its lines must be %s=… and %s=…, once each"
-                .formatted(file, ID, SECRET));
+            "cannot use %s: its lines must be %s=… and %s=…, once each; %s"
+                .formatted(file, ID, SECRET, ADVICE));
       }
     }
     return new AccessKey(value(file, values, ID), value(file, values, SECRET));
@@ -51,8 +53,8 @@ public final class AccessKeyFile {
     String value = values.getOrDefault(name, "");
     if (!VALUE.matcher(value).matches()) {
       throw new IOException(
-          "cannot use %s: %s must have 8 to 128 letters, digits or + / = . _ -"
-              .formatted(file, name));
+          "cannot use %s: %s must have 8 to 128 letters, digits or + / = . _ -; %s"
+              .formatted(file, name, ADVICE));
     }
     return value;
   }

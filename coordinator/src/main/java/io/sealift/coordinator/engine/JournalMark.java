@@ -3,6 +3,7 @@ package io.sealift.coordinator.engine;
 import io.sealift.copy.Generation;
 import io.sealift.file.AtomicFile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -34,10 +35,11 @@ public final class JournalMark {
     if (!Files.exists(file)) {
       return new JournalMark(file, Generation.NONE);
     }
-    String text = Files.readString(file).strip();
+    String text = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
     if (!text.matches("\\d{1,18}")) {
       throw new IOException(
-          "cannot use %s: it does not contain a generation of the journal".formatted(file));
+          "cannot use %s: it does not contain a generation of the journal; delete it, and try again"
+              .formatted(file));
     }
     return new JournalMark(file, new Generation(Long.parseLong(text)));
   }

@@ -76,7 +76,6 @@ public record FamilyQuery(
         .anyMatch(
             version ->
                 version.label().filter(search::finds).isPresent()
-                    || (search.part().contains(":") && search.finds(version.id().toString()))
                     || family
                         .images(version.id())
                         .anyMatch(

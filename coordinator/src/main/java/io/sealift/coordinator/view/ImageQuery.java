@@ -68,6 +68,7 @@ public record ImageQuery(
   static boolean isFound(Image image, TextSearch search) {
     return search.finds(image.attributes().name())
         || search.finds(image.version().family().name())
+        || (search.part().contains(":") && search.finds(image.version().toString()))
         || search.finds(image.imageId().value())
         || image.attributes().tags().entrySet().stream()
             .anyMatch(tag -> search.finds(tag.getKey() + "=" + tag.getValue()));

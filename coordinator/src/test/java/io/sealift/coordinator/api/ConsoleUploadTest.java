@@ -108,6 +108,11 @@ final class ConsoleUploadTest extends WithApi {
             KeyProtection.DEFAULT,
             NOW),
         NOW);
+    // On a busy machine, a JVM's first handshake outlasts the coordinator's timeout.
+    for (int tries = 1; !api.exchange(announcement()).startsWith("HTTP/1.1 200"); tries++) {
+      assertThat(tries).isLessThan(5);
+    }
+    announced.clear();
   }
 
   @AfterEach

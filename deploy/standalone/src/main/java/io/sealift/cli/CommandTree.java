@@ -63,7 +63,7 @@ final class CommandTree {
 
   private static final List<CommandHelp.Group> GROUPS =
       List.of(
-          heading("Images", "image", "disk", "job", "snapshot", "key"),
+          heading("Images", "image", "disk", "job", "operation", "snapshot", "key"),
           heading(
               "Clusters", "demo", "up", "server", "join", "login", "context", "status", "console"),
           heading("Administration", "region", "agent", "account", "resource-group"),
@@ -119,6 +119,7 @@ final class CommandTree {
     program.add("image", objects::image);
     program.add("disk", objects::disk);
     program.add("job", objects::job);
+    program.add("operation", objects::operation);
     program.add("snapshot", objects::snapshot);
     program.add("key", objects::key);
     program.add("status", () -> new StatusCommand(environment));

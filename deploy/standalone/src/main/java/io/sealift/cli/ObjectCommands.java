@@ -14,6 +14,7 @@ import io.sealift.cli.command.job.JobAction;
 import io.sealift.cli.command.job.JobLimit;
 import io.sealift.cli.command.job.JobShow;
 import io.sealift.cli.command.job.JobWatch;
+import io.sealift.cli.command.job.OperationCancel;
 import io.sealift.cli.command.key.KeyAction;
 import io.sealift.cli.command.key.KeyCreate;
 import io.sealift.cli.command.key.KeyName;
@@ -102,6 +103,17 @@ record ObjectCommands(Map<String, String> environment, InputStream input) {
     job.add("retry", () -> jobAction("retry", "Retry failed targets."));
     job.add("limit", () -> new JobLimit(environment));
     return job;
+  }
+
+  CommandGroup operation() {
+    CommandGroup operation =
+        new CommandGroup("operation", "See and cancel work other than copies.");
+    operation.add(
+        "list",
+        () ->
+            list(Listing.OPERATIONS, "List unfinished key changes, checks, exports and rebuilds."));
+    operation.add("cancel", () -> new OperationCancel(environment));
+    return operation;
   }
 
   CommandGroup snapshot() {

@@ -62,7 +62,11 @@ public record ClusterFiles(Path root) {
       return List.of();
     }
     try (Stream<Path> regions = Files.list(regions())) {
-      return regions.map(region -> String.valueOf(region.getFileName())).sorted().toList();
+      return regions
+          .map(region -> String.valueOf(region.getFileName()))
+          .filter(name -> !name.equals("lost+found"))
+          .sorted()
+          .toList();
     }
   }
 

@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.ThreadLocalRandom;
@@ -80,15 +81,28 @@ public final class FreePort {
     return port;
   }
 
+  /** Refuses a port that a user chose, if no server can listen there. 0 means any port. */
+  static void require(int port) throws IOException {
+    try {
+      bound(port, true).close();
+    } catch (BindException e) {
+      throw new IOException(
+          "cannot listen on port %d: %s; choose another with --port"
+              .formatted(port, e.getMessage()),
+          e);
+    }
+  }
+
   static void note(Path file, int port) throws IOException {
     AtomicFile.writePrivate(file, Integer.toString(port));
   }
 
-  private static int read(Path file) throws IOException {
+  /** Returns the port in the file, or 0 if it has none. */
+  static int read(Path file) throws IOException {
     if (!Files.exists(file)) {
       return 0;
     }
-    String text = Files.readString(file).strip();
+    String text = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
     return text.matches("[0-9]{1,5}") && Integer.parseInt(text) < (1 << 16)
         ? Integer.parseInt(text)
         : 0;

@@ -2,6 +2,7 @@ package io.sealift.standalone;
 
 import io.sealift.file.AtomicFile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -35,7 +36,13 @@ public final class PasswordSecurity implements BrokerSecurity {
     if (!Files.exists(file)) {
       AtomicFile.createPrivate(file, randomPassword());
     }
-    return new PasswordSecurity(Files.readString(file));
+    String password = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
+    if (!password.matches("[A-Za-z0-9_-]{%d}".formatted(PASSWORD_BYTES / 3 * 4))) {
+      throw new IOException(
+          "%s is damaged: write the password from the cluster's kafka.properties into it"
+              .formatted(file));
+    }
+    return new PasswordSecurity(password);
   }
 
   private static String randomPassword() {

@@ -62,6 +62,7 @@ public final class StandaloneCluster implements AutoCloseable {
     try {
       directory = opened(ClusterDirectory.open(settings.directory()));
       onLocked.run();
+      FreePort.require(settings.port());
       directory.settle(settings.regions());
       for (Map.Entry<RegionId, StoreChange> change : changes.entrySet()) {
         SavedRegion saved = directory.files().saved(change.getKey());
@@ -149,7 +150,7 @@ public final class StandaloneCluster implements AutoCloseable {
   private Coordinator startCoordinator(ClusterSettings settings, ClusterDirectory directory)
       throws IOException, InterruptedException, TimeoutException {
     Path data = directory.coordinator();
-    int port = settings.port() == 0 ? FreePort.remembered(data.resolve("port")) : settings.port();
+    int port = settings.port() == 0 ? apiPort(data.resolve("port")) : settings.port();
     int metricsPort = FreePort.remembered(data.resolve("metrics-port"));
     Telemetry telemetry = opened(new Telemetry());
     return Coordinator.start(
@@ -168,6 +169,17 @@ public final class StandaloneCluster implements AutoCloseable {
                 audit(settings.directory(), "coordinator"),
                 new MetricsAddress(HOST, metricsPort == port ? 0 : metricsPort)),
         telemetry);
+  }
+
+  private int apiPort(Path file) throws IOException {
+    int before = FreePort.read(file);
+    int port = FreePort.remembered(file);
+    if (before != 0 && port != before) {
+      notices.accept(
+          "another program has port %d, so the cluster now uses %d: restart running commands such as image serve, and log in again"
+              .formatted(before, port));
+    }
+    return port;
   }
 
   private void startAgents(ClusterSettings settings, ClusterDirectory directory)

@@ -195,7 +195,8 @@ class BackupCommandTest {
     Files.copy(keys.resolve("password"), password);
     Files.writeString(
         site.resolve("region-agent.properties"),
-        "agent.region = south\nkeys.password.file = " + password);
+        "agent.region = south\nkeys.password.file = %s\nkafka.client.ssl.keystore.location = %s"
+            .formatted(password, site.resolve("tls/agent/kafka.pem")));
     Path link = Files.createSymbolicLink(home.resolve("link"), site);
     assertThat(run(PASSPHRASE, "backup", "--machine=vm", "--dir=" + link).exitCode()).isZero();
     Path moved = Files.move(site, home.resolve("moved"));

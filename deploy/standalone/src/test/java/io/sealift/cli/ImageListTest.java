@@ -95,12 +95,12 @@ class ImageListTest {
 
     assertThat(list()).contains("eve/web  1 (latest)");
     assertThat(
-            Stream.of("--json", "--name=eve/web", "--name=web", "--name=bob/web")
+            Stream.of("--json", "eve/web", "web", "bob/web")
                 .filter(
                     option ->
                         CliRun.of(coordinator.environment(), "image", "list", option)
                             .out()
                             .contains("eve/web")))
-        .containsExactly("--json", "--name=eve/web");
+        .containsExactly("--json", "eve/web");
   }
 }

@@ -34,6 +34,7 @@ class LoginTest {
     coordinator.replies.put(
         "GET /v1/jobs", new FakeCoordinator.Reply(200, "{\"jobs\":[],\"total\":3}"));
     coordinator.replies.put("GET /v1/links", new FakeCoordinator.Reply(200, "{}"));
+    coordinator.replies.put("GET /v1/operations", new FakeCoordinator.Reply(200, "{}"));
   }
 
   @AfterEach
@@ -164,5 +165,14 @@ class LoginTest {
     arguments[1] = coordinator.endpoint();
     System.arraycopy(options, 0, arguments, 2, options.length);
     return CliRun.withInput(environment, input, arguments);
+  }
+
+  @Test
+  void aLoginSaysThatAnotherClusterComesFirst() {
+    environment = Map.of("HOME", home.toString(), "SEALIFT_DIR", "trial");
+    String line = "still use SEALIFT_DIR, unless you add --context berlin";
+
+    assertThat(login(SECRET, "--access-key", "AKtest", "--context", "berlin").out()).contains(line);
+    assertThat(CliRun.of(environment, "context", "use", "berlin").out()).contains(line);
   }
 }

@@ -81,9 +81,25 @@ class ObjectNamesTest {
   @Test
   void theBeginningOfAnIdIsEnough() {
     images(ORIGINAL);
-    noImage("m-111");
+    noImage("m-11111111");
 
-    assertThat(run("image show m-111 --json").json().path("region").asText()).isEqualTo("north");
+    assertThat(run("image show m-11111111 --json").json().path("region").asText())
+        .isEqualTo("north");
+  }
+
+  @Test
+  void aMissingNameIsNotTakenForTheBeginningOfAnId() {
+    reply("GET /v1/keys", "{\"keys\":[{\"keyId\":\"key-11111111111111111111\"}]}");
+
+    assertThat(run("key disable key-1").err()).contains("no key \"key-1\"");
+    assertThat(coordinator.seen).allMatch(request -> request.method().equals("GET"));
+  }
+
+  @Test
+  void wideNamesKeepTheColumnsOfATable() {
+    reply("GET /v1/keys", "{\"keys\":[{\"name\":\"本番用\",\"region\":\"a\"}]}");
+
+    assertThat(run("key list").out()).contains("NAME    REGION", "本番用  a ");
   }
 
   @Test

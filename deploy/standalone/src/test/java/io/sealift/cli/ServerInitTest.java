@@ -212,4 +212,18 @@ class ServerInitTest {
           .isEqualTo(Set.of("broker-1", "coordinator").contains(role));
     }
   }
+
+  @Test
+  void aMovedSiteIsRefusedButAPasswordMayBeElsewhere() throws IOException {
+    setUp();
+    Path agent = server().resolve("region-agent.properties");
+    Files.writeString(
+        agent, Files.readString(agent).replace(server() + "/key-ring", home + "/key-ring"));
+    assertThat(repeat().exitCode()).isZero();
+    Path moved = Files.move(server(), home.resolve("moved"));
+
+    assertThat(run("server init --host localhost --region north --dir " + moved).err())
+        .contains("run this with --dir " + server());
+    assertThat(server()).doesNotExist();
+  }
 }

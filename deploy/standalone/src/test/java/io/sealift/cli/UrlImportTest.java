@@ -122,7 +122,7 @@ class UrlImportTest extends WithTransfers {
           URL --no-checksum --checksum x         | exclude each other
           URL --checksum md5:00                  | must be sha256:
           URL --no-checksum --data-disk URL      | must be a local path
-          URL URL                                | Unmatched argument
+          URL URL                                | unexpected argument
           URL --size=URL                         | --size
           ftp://me:secret@host/a.raw             | only https:// and http://
           https://me:12/secret@host/a.raw        | ambiguous

@@ -129,6 +129,7 @@ class VersionCommandsTest {
   void statusWarnsOfAVersionThatNeedsItsUser() {
     reply("GET /v1/sessions/current", "{'accountId':'ci','role':'OPERATOR'}");
     reply("GET /v1/links", "{}");
+    reply("GET /v1/operations", "{}");
     reply("GET /v1/jobs", "{'jobs':[],'total':0}");
     reply(
         "GET /v1/families",
@@ -225,7 +226,7 @@ class VersionCommandsTest {
     reply("GET /v1/families", "{'families':[]}");
 
     assertThat(run("image list web").err()).contains("no image is named \"web\"");
-    assertThat(run("image list web --name db").exitCode()).isEqualTo(2);
+    assertThat(run("image list web db").exitCode()).isEqualTo(2);
   }
 
   @Test
@@ -248,5 +249,26 @@ class VersionCommandsTest {
     run("image copy %s --to all=service,c=default --dry-run".formatted(id));
 
     assertThat(lastBody()).contains("'targets':[{'region':'c'", "{'region':'b','encrypt':true}]");
+  }
+
+  @Test
+  void aWaitingOperationIsListedAndCancelled() {
+    reply(
+        "GET /v1/operations",
+        "{'operations':[{'operationId':'j-1','kind':'VERIFICATION','subject':'web:2','region':'shop','waitingReason':'no"
+            + " agent'}]}");
+
+    assertThat(run("operation list").out()).contains("verification  web:2  shop    waiting");
+    assertThat(run("operation cancel j-1").out()).isEqualTo("cancelled j-1\n");
+    assertThat(coordinator.cancelled).containsExactly("j-1");
+  }
+
+  @Test
+  void aJobWithOnlyPausedTargetsLeftIsListedAsPaused() {
+    reply(
+        "GET /v1/jobs",
+        "{'jobs':[{'state':'RUNNING','targets':[{'state':'PAUSED'},{'state':'AVAILABLE'}]}]}");
+
+    assertThat(run("job list").out()).contains("paused").doesNotContain("running");
   }
 }

@@ -5,14 +5,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sealift.cli.backup.series.Owners;
+import io.sealift.config.ByteSize;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.RegionId;
 import io.sealift.signature.AccessKey;
 import java.io.IOException;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -127,5 +131,35 @@ class ClusterDirectoryTest {
     assertThat(AgentId.of(new RegionId("r".repeat(40)), 8).value())
         .hasSizeLessThanOrEqualTo(40)
         .endsWith("-8");
+  }
+
+  @Test
+  void aFirstStartOnATakenPortCreatesNoRegion() throws IOException {
+    Path root = parent.resolve("d");
+    try (ServerSocket taken = new ServerSocket(0)) {
+      ClusterSettings settings =
+          new ClusterSettings(
+              root, List.of(A), taken.getLocalPort(), Optional.empty(), 1, new ByteSize(1));
+
+      assertThatThrownBy(() -> StandaloneCluster.start(settings, Map.of(), () -> {}, notice -> {}))
+          .hasMessageContaining("choose another with --port");
+    }
+    assertThat(new ClusterFiles(root).regionNames()).isEmpty();
+  }
+
+  @Test
+  void theRegionsMayHaveTheirOwnFileSystem() throws IOException {
+    Files.createDirectories(parent.resolve("regions/lost+found"));
+
+    assertThat(new ClusterFiles(parent).regionNames()).isEmpty();
+  }
+
+  @Test
+  void aDamagedPortIsReplacedAndADamagedPasswordIsNamed() throws IOException {
+    Path file = Files.write(parent.resolve("damaged"), new byte[] {-1, -2});
+
+    assertThatThrownBy(() -> PasswordSecurity.of(file))
+        .hasMessageStartingWith(file + " is damaged");
+    assertThat(FreePort.remembered(file)).isPositive();
   }
 }

@@ -19,7 +19,7 @@ public final class Futures {
   /**
    * Waits for the future and returns its result.
    *
-   * @param what the action, for error messages such as "cannot open a port"
+   * @param what the action, for error messages such as "cannot open port 9103"
    * @throws IllegalStateException if the future fails or takes longer, or if the thread is
    *     interrupted
    */

@@ -150,7 +150,12 @@ public record Releases(Changes changes, VersionLedger ledger, FamilyVersions fam
           "a rollback withdraws the latest version, and %s is not the latest%s"
               .formatted(
                   version.id(),
-                  family.latest().map(latest -> "; that is " + latest.id()).orElse("")));
+                  family
+                      .latest()
+                      .map(
+                          latest ->
+                              "; to go back one version, run sealift image rollback " + latest.id())
+                      .orElse("")));
     }
     // A newer one is not released yet, for example after a restore. It must stay so.
     if (version.number() == latest()) {

@@ -15,8 +15,8 @@ public final class ObjectArgument {
       index = "0",
       paramLabel = "NAME",
       description =
-          "Its name, its id, or the beginning of its id. For an image, web is the latest version,"
-              + " web:7 a fixed one, and ACCOUNT/web a shared one.")
+          "Its name, its id, or the id's first 12 characters. For an image, web is the latest"
+              + " version, web:7 a fixed one, and ACCOUNT/web a shared one.")
   private String name = "";
 
   @Option(

@@ -43,6 +43,7 @@ public record ObjectFinder(RestClient client) {
     JOB("jobs", "jobId", "j-", "", "");
 
     private static final int RANDOM_CHARACTERS = 20;
+    private static final int LEAST_RANDOM_CHARACTERS = 8;
 
     private final String collection;
     private final String idField;
@@ -78,9 +79,18 @@ public record ObjectFinder(RestClient client) {
       return collection.substring(0, collection.length() - 1);
     }
 
-    /** Whether the text may be an id, or its beginning. */
+    /** Whether the text has the prefix and the characters of an id. */
     public boolean hasIdForm(String text) {
       return text.matches(prefix + "[a-z0-9]{1,32}");
+    }
+
+    /**
+     * Whether the text may stand for an id that begins with it. A short text such as {@code m-db}
+     * may be the name of a deleted object, and must not find another one. Jobs have no names.
+     */
+    public boolean mayBeginId(String text) {
+      return hasIdForm(text)
+          && (this == JOB || text.length() >= prefix.length() + LEAST_RANDOM_CHARACTERS);
     }
 
     /** Whether the text is as long as an id, and has its form. */
@@ -274,7 +284,7 @@ public record ObjectFinder(RestClient client) {
 
   private List<JsonNode> beginningWith(Kind kind, String given, Optional<String> region)
       throws IOException, InterruptedException {
-    if (!kind.hasIdForm(given)) {
+    if (!kind.mayBeginId(given)) {
       return List.of();
     }
     Map<String, String> query = new TreeMap<>();

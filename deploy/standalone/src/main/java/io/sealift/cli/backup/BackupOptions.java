@@ -150,7 +150,7 @@ final class BackupOptions implements ProgramName.SiteOption {
       throws IOException, CommandFailure {
     SettingsPart settings = new SettingsPart(layout, machine());
     if (!layout.isPackage()) {
-      settings.requireAtHome();
+      layout.requireAtHome();
     }
     return new RoleProcesses(Optional.of(settings), List.of(), environment, kafka);
   }

@@ -74,7 +74,7 @@ record JournalPart(
     }
     saved.put(
         REGIONS, bytes(regions.stream().map(RegionId::value).collect(Collectors.joining("\n"))));
-    Generation seen = JournalMark.open(files.journalMark()).newest();
+    Generation seen = seen();
     try (KafkaAccess.Connection connection = kafka.open(KafkaAccess.Use.BACK_UP)) {
       JournalTopic journal = new JournalTopic(connection.settings());
       JournalTopic.Extent extent =
@@ -107,6 +107,8 @@ record JournalPart(
       throws IOException, InterruptedException, CommandFailure {
     Backup backup = run.chosen(series);
     BackupContents contents = series.read(backup, run.passphrase());
+    // A damaged file must end the restore before Kafka's data is set aside.
+    Generation seen = seen();
     JournalRestore records =
         new JournalRestore(
             backup.file().toString(),
@@ -145,7 +147,7 @@ record JournalPart(
       restoreSecrets(contents, run);
       // If the restore fails from here on, coordinators and backups refuse the journal.
       JournalMark.open(files.journalMark())
-          .saw(Collections.max(List.of(seen(), records.summary().generation())).next());
+          .saw(Collections.max(List.of(seen, records.summary().generation())).next());
       // Before the journal, because a repeated restore would keep the journal and lack its key.
       Account.StoredAccessKey key = newAdministratorKey();
       try {

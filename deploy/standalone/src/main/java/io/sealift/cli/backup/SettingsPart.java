@@ -12,10 +12,8 @@ import io.sealift.cli.setup.Role;
 import io.sealift.cli.setup.SystemServices;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
-import io.sealift.cli.terminal.ShellWord;
 import io.sealift.signature.Hashes;
 import java.io.IOException;
-import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -24,18 +22,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The settings and certificates of a machine's roles, with the authority if it is here. */
 record SettingsPart(MachineLayout layout, String machine) implements Part {
   static final String PREFIX = "settings-";
-
-  /** Where the set-up puts the key ring's password, below the directory of the settings. */
-  private static final Pattern OWN_PASSWORD = Pattern.compile("(/.+)/key-ring/password");
 
   @Override
   public String name() {
@@ -96,7 +88,7 @@ record SettingsPart(MachineLayout layout, String machine) implements Part {
    */
   private void requireOwn(BackupContents saved) throws IOException, CommandFailure {
     if (Role.configuredIn(directory()).isEmpty()) {
-      requireHome(
+      layout.requireHome(
           saved.text(String.valueOf(Role.AGENT.fileIn(directory()).getFileName())),
           "the settings of the backup " + name());
       return;
@@ -110,40 +102,6 @@ record SettingsPart(MachineLayout layout, String machine) implements Part {
                   + " --machine. If it is of this machine, first move the settings and certificates"
                   + " away")
               .formatted(name(), directory()));
-    }
-  }
-
-  /** Refuses a copy of a site's directory, or one that was moved. */
-  void requireAtHome() throws IOException, CommandFailure {
-    Path agent = Role.configuredIn(directory()).get(Role.AGENT);
-    if (agent != null) {
-      requireHome(Files.readString(agent), "the settings in " + directory());
-    }
-  }
-
-  /**
-   * Settings have absolute paths. Elsewhere, they would lead to the files of the first directory.
-   */
-  private void requireHome(String agentSettings, String subject)
-      throws IOException, CommandFailure {
-    Properties settings = new Properties();
-    settings.load(new StringReader(agentSettings));
-    Matcher password = OWN_PASSWORD.matcher(settings.getProperty("keys.password.file", ""));
-    if (!password.matches()) {
-      return;
-    }
-    Path home = Path.of(password.group(1));
-    boolean bothExist = Files.exists(home) && Files.exists(directory());
-    if (bothExist ? !Files.isSameFile(home, directory()) : !home.equals(directory())) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
-          "%s name the files of %s: run this %s"
-              .formatted(
-                  subject,
-                  home,
-                  home.equals(MachineLayout.PACKAGE.settings())
-                      ? "without --dir"
-                      : "with --dir " + ShellWord.quoted(home.toString())));
     }
   }
 

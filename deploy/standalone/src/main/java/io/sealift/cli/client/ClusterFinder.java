@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -157,15 +158,38 @@ public final class ClusterFinder {
    * @throws CommandFailure if it is not one of the {@link OwnDirectories}
    */
   public Optional<Path> nearestDirectory() throws CommandFailure {
+    Optional<Path> found = nearest();
+    if (found.isPresent()) {
+      new OwnDirectories(environment).requireOwnOrNew(found.get());
+    }
+    return found;
+  }
+
+  private Optional<Path> nearest() {
     for (@Nullable Path at = workingDirectory; at != null; at = at.getParent()) {
       Path directory = at.resolve(DEFAULT_DIRECTORY);
       if (OwnDirectories.isMarked(directory)
           || Files.exists(directory.resolve(ClientSettings.FILE))) {
-        new OwnDirectories(environment).requireOwnOrNew(directory);
+
         return Optional.of(directory);
       }
     }
     return Optional.empty();
+  }
+
+  /**
+   * Returns a line if commands here would not use this saved cluster, although it is the current
+   * one.
+   */
+  public Optional<String> overriding(String context) {
+    return Stream.of(ClientSettings.DIRECTORY, ClientSettings.ENDPOINT)
+        .filter(name -> !environment.getOrDefault(name, "").isBlank())
+        .findFirst()
+        .or(() -> nearest().map(Path::toString))
+        .map(
+            source ->
+                "Here, commands still use %s, unless you add --context %s."
+                    .formatted(source, context));
   }
 
   private Variables implied() throws CommandFailure, InterruptedException {
@@ -192,12 +216,18 @@ public final class ClusterFinder {
     return new Variables(new HashMap<>(contexts.variables(name)), "context " + name);
   }
 
-  private void awaitStart(Path directory) throws InterruptedException {
+  private void awaitStart(Path directory) throws InterruptedException, CommandFailure {
     ClusterSignal starting = ClusterSignal.starting(directory);
     if (starting.isSet()) {
       notes.accept("waiting for the cluster in %s to start".formatted(directory));
       Retries retries = new Retries(Backoff.NEARBY, START_PATIENCE);
-      while (starting.isSet() && !retries.isOver()) {
+      while (starting.isSet()) {
+        if (retries.isOver()) {
+          throw new CommandFailure(
+              ExitCode.FAILED,
+              "the cluster in %s is still starting after %d minutes; see the output of sealift up"
+                  .formatted(directory, START_PATIENCE.toMinutes()));
+        }
         retries.pause();
       }
     }

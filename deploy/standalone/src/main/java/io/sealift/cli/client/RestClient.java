@@ -290,6 +290,9 @@ public final class RestClient {
     if (String.valueOf(e.getMessage()).matches("No (subject alternative|name matching).*")) {
       return e.getMessage() + "; use the server's name in its certificate, as given with --host";
     }
+    if (String.valueOf(e.getMessage()).contains("unrecognized SSL message")) {
+      return "it has no TLS; the address of a trial cluster begins with http://";
+    }
     return e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
   }
 

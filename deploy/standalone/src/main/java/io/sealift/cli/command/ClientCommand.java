@@ -12,6 +12,7 @@ import io.sealift.cli.terminal.ProgressBars;
 import io.sealift.cli.terminal.ProgressDisplay;
 import io.sealift.cli.terminal.ProgressLines;
 import io.sealift.cli.terminal.ShellWord;
+import io.sealift.cli.terminal.TerminalWidth;
 import io.sealift.cli.terminal.TimeLimit;
 import io.sealift.cli.terminal.Waits;
 import io.sealift.protocol.ForeignText;
@@ -102,6 +103,11 @@ public abstract class ClientCommand implements Callable<Integer> {
   /** Notes what to tell the user if the command ends early, for example by Ctrl-C. */
   protected final void onEarlyEnd(String line) {
     advice = line;
+  }
+
+  /** The width for a result's tables. A pipe or a file has no limit. */
+  protected final int resultColumns() {
+    return printsResultOnTerminal() ? new TerminalWidth().getAsInt() : Integer.MAX_VALUE;
   }
 
   /** How long the command may take; without a limit by default. */

@@ -57,9 +57,11 @@ public final class CommandFailures
   private static String message(CommandLine.ParameterException problem) {
     CommandLine command = problem.getCommandLine();
     if (problem instanceof CommandLine.UnmatchedArgumentException unmatched
-        && !unmatched.isUnknownOption()
-        && !command.getSubcommands().isEmpty()) {
-      return "unknown command \"%s\"".formatted(unmatched.getUnmatched().get(0));
+        && !unmatched.isUnknownOption()) {
+      String word = firstLine(unmatched.getUnmatched().get(0));
+      return command.getSubcommands().isEmpty()
+          ? "unexpected argument \"%s\"; write a list with commas and no spaces".formatted(word)
+          : "unknown command \"%s\"".formatted(word);
     }
     return firstLine(String.valueOf(problem.getMessage()));
   }

@@ -35,10 +35,12 @@ public final class Operations {
     return operation.path("state").asText().equals("SUCCEEDED");
   }
 
-  /** The failure that ends the command when its operation failed. */
+  /** The failure that ends the command when its operation did not succeed. */
   public static CommandFailure failure(JsonNode operation) {
-    return new CommandFailure(
-        ExitCode.FAILED, operation.path("failure").asText("the operation failed"));
+    return operation.path("state").asText().equals("CANCELLED")
+        ? new CommandFailure(ExitCode.CANCELLED, "the operation was cancelled")
+        : new CommandFailure(
+            ExitCode.FAILED, operation.path("failure").asText("the operation failed"));
   }
 
   /** Returns the operation once it has ended. Prints the reasons for its waits. */
@@ -46,8 +48,7 @@ public final class Operations {
       ClientCommand command, RestClient client, JsonNode accepted, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     String id = PathSteps.require("operation", accepted.path("operationId").asText());
-    command.onEarlyEnd(
-        "the operation cannot be cancelled: it continues as soon as its region has an agent");
+    command.onEarlyEnd("the operation is not cancelled: it continues; see: sealift operation list");
     RestClient patient = client.withPatience(JobWatcher.PATIENCE);
     Retries retries = new Retries(Backoff.POLL);
     Set<String> reasons = new HashSet<>();

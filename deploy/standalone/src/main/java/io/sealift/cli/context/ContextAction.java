@@ -1,5 +1,6 @@
 package io.sealift.cli.context;
 
+import io.sealift.cli.client.ClusterFinder;
 import io.sealift.cli.client.SavedContexts;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
@@ -50,6 +51,9 @@ public final class ContextAction implements Callable<Integer> {
     }
     printout.result(StrictJson.mapper().createObjectNode().put("context", name));
     printout.line(action.done.formatted(name));
+    if (action == Action.USE) {
+      new ClusterFinder(environment).overriding(name).ifPresent(printout::line);
+    }
     return ExitCode.DONE.value();
   }
 }

@@ -110,6 +110,7 @@ public final class LoginCommand implements Callable<Integer> {
             .put("role", session.path("role").asText()));
     printout.line(
         "Logged in to %s as %s. Saved as context '%s'.".formatted(endpoint, account, name));
+    new ClusterFinder(environment).overriding(name).ifPresent(printout::line);
     if (session.has("scope")) {
       printout.line("This access key can only %s.".formatted(Wording.scope(session.get("scope"))));
     }

@@ -72,6 +72,9 @@ public final class StatusCommand extends ClientCommand {
       result.put(
           "runningJobs",
           hurried.get("/v1/jobs", Map.of("state", "RUNNING", "limit", "1")).path("total").asInt());
+      result.put(
+          "runningOperations",
+          hurried.get("/v1/operations", Map.of("limit", "1")).path("total").asInt());
     }
     if (session.path("role").asText().equals("ADMINISTRATOR")) {
       result.set("restore", hurried.get("/v1/restore", Map.of()));
@@ -145,6 +148,12 @@ public final class StatusCommand extends ClientCommand {
               : "Jobs      %d running or paused; see: %s job list"
                   .formatted(jobs, spec().root().name()));
     }
+    int operations = status.path("runningOperations").asInt();
+    if (operations > 0) {
+      printout.line(
+          "Pending   %s; see: sealift operation list"
+              .formatted(Counted.of(operations, "operation")));
+    }
   }
 
   private void printStuckVersions(JsonNode families, Printout printout) {
@@ -152,7 +161,7 @@ public final class StatusCommand extends ClientCommand {
       for (JsonNode version : family.path("versions")) {
         if (version.path("needsUser").asBoolean()) {
           printout.line(
-              "Warning: the replication of %1$s:%2$s needs you. See why: %3$s image list --name %1$s"
+              "Warning: the replication of %1$s:%2$s needs you. See why: %3$s image list %1$s"
                   .formatted(
                       family.path("name").asText(),
                       version.path("version").asText(),

@@ -23,6 +23,9 @@ public final class Address {
   /** A password with a slash, or a port and a path with an at sign. */
   private static final String UNCLEAR = "://[^/?#@:]*:[^/?#@]*/[^?#]*@";
 
+  /** The secret that {@code image serve} creates. It opens all served images. */
+  private static final Pattern SERVED = Pattern.compile("(://[^/?#]*/)[0-9a-f]{32}(?=/)");
+
   private static final int MAX_PORT = 65_535;
 
   private final URI target;
@@ -31,7 +34,7 @@ public final class Address {
 
   private Address(URI target, String shown, Optional<String> credentials) {
     this.target = target;
-    this.shown = shown;
+    this.shown = withoutServedSecret(shown);
     this.credentials = credentials;
   }
 
@@ -73,12 +76,12 @@ public final class Address {
     }
   }
 
-  /** Replaces the credentials and the query of a URL in an argument by placeholders. */
+  /** Replaces the secrets of a URL in an argument by placeholders. */
   public static String withoutSecrets(String argument) {
     if (NbdAddress.hasForm(argument.replaceFirst("^--[a-z-]+=", ""))) {
       return argument;
     }
-    return argument
+    return withoutServedSecret(argument)
         .replaceFirst(UNCLEAR + "|://[^/?#]*@", "://USER:PASSWORD@")
         .replaceFirst("(?s)(://[^?#]*)[?#].*", "$1?QUERY");
   }
@@ -93,6 +96,10 @@ public final class Address {
       }
     }
     return safe;
+  }
+
+  private static String withoutServedSecret(String url) {
+    return SERVED.matcher(url).replaceFirst("$1SECRET");
   }
 
   /** Browsers and servers leave these characters unescaped, but {@link URI} refuses them. */
@@ -157,7 +164,7 @@ public final class Address {
     return credentials.map(Urls::basic);
   }
 
-  /** The URL without credentials, query and fragment. */
+  /** The URL without its secrets and its fragment. */
   @Override
   public String toString() {
     return shown;

@@ -13,7 +13,8 @@ import picocli.CommandLine.Spec;
     name = "completion",
     description = {
       "Print a completion script for your shell.",
-      "Add this line to ~/.bashrc: source <(${ROOT-COMMAND-NAME} completion bash)"
+      "Add this line to ~/.bashrc: source <(${ROOT-COMMAND-NAME} completion bash)",
+      "If the program is not on your PATH, write its absolute path there."
     })
 public final class CompletionCommand implements Callable<Integer> {
   private static final String PROGRAM = "sealift";
@@ -44,7 +45,10 @@ public final class CompletionCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    String script = AutoComplete.bash(PROGRAM, spec.root().commandLine());
+    // Picocli completes no files for texts, but the argument of an import is a file or a URL.
+    String script =
+        AutoComplete.bash(PROGRAM, spec.root().commandLine())
+            .replace("compopt +o default", "compopt -o default");
     spec.commandLine().getOut().print(script.replace(ENTRY, ENTRY + WITHOUT_HELP));
     spec.commandLine().getOut().flush();
     return ExitCode.DONE.value();

@@ -68,7 +68,7 @@ final class Examples {
               List.of(
                   "image serve web --region south",
                   "image serve --region south --socket south.sock",
-                  "image serve --listen :443 --certificate site.pem --private-key site.key")),
+                  "image serve --listen :443 --certificate tls.pem --private-key tls.key")),
           Map.entry("image list", List.of("image list --region south")),
           Map.entry("image repair", List.of("image repair web --region south --from north")),
           Map.entry("job", List.of("job list", "job watch JOB", "job cancel JOB")),

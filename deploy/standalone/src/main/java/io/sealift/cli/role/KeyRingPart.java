@@ -115,8 +115,15 @@ public record KeyRingPart(
     BackupSeries.Written written =
         series.write(
             new BackupContents(name(), marks, holds, ring.files()), rest -> {}, passphrase, now);
-    ring.noteBackup(place, written.backup().at());
-    Owners.inheritAll(keys.directory());
+    try {
+      ring.noteBackup(place, written.backup().at());
+      Owners.inheritAll(keys.directory());
+    } catch (IOException e) {
+      throw new IOException(
+          "saved %s, but cannot note that in %s: %s"
+              .formatted(written.backup().file(), place, e.getMessage()),
+          e);
+    }
     return written;
   }
 

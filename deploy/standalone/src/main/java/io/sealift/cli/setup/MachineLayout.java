@@ -2,16 +2,23 @@ package io.sealift.cli.setup;
 
 import io.sealift.authority.RoleCertificate;
 import io.sealift.cli.backup.series.Owners;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.ShellWord;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
 import io.sealift.standalone.StoreChange;
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Collection;
 import java.util.List;
+import java.util.Properties;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -27,6 +34,9 @@ public record MachineLayout(Path settings, Path data) {
 
   /** The directory of this machine's agent among the certificates. */
   static final String AGENT = "agent";
+
+  /** The set-up has no option to move this file, so its path shows where a site was set up. */
+  private static final Pattern OWN_CERTIFICATE = Pattern.compile("(/.+)/tls/" + AGENT + "/[^/]+");
 
   /** Everything in one directory. */
   public static MachineLayout in(Path directory) {
@@ -110,6 +120,40 @@ public record MachineLayout(Path settings, Path data) {
       Owners.giveToServices(file, false);
     } else {
       Owners.inherit(file);
+    }
+  }
+
+  /** Refuses a copy of a site's directory, or one that was moved. */
+  public void requireAtHome() throws IOException, CommandFailure {
+    Path agent = Role.configuredIn(settings).get(Role.AGENT);
+    if (agent != null) {
+      requireHome(Files.readString(agent), "the settings in " + settings);
+    }
+  }
+
+  /**
+   * Settings have absolute paths. Elsewhere, they would lead to the files of the first directory.
+   */
+  public void requireHome(String agentSettings, String subject) throws IOException, CommandFailure {
+    Properties agent = new Properties();
+    agent.load(new StringReader(agentSettings));
+    Matcher certificate =
+        OWN_CERTIFICATE.matcher(agent.getProperty("kafka.client.ssl.keystore.location", ""));
+    if (!certificate.matches()) {
+      return;
+    }
+    Path home = Path.of(certificate.group(1));
+    boolean bothExist = Files.exists(home) && Files.exists(settings);
+    if (bothExist ? !Files.isSameFile(home, settings) : !home.equals(settings)) {
+      throw new CommandFailure(
+          ExitCode.REFUSED,
+          "%s name the files of %s: run this %s"
+              .formatted(
+                  subject,
+                  home,
+                  home.equals(PACKAGE.settings())
+                      ? "without --dir"
+                      : "with --dir " + ShellWord.quoted(home.toString())));
     }
   }
 }

@@ -6,6 +6,7 @@ import io.sealift.authority.CertificateDirectory;
 import io.sealift.authority.RoleCertificate;
 import io.sealift.cli.backup.series.Owners;
 import io.sealift.cli.client.ClientSettings;
+import io.sealift.cli.client.ClusterFinder;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.client.SavedContexts;
 import io.sealift.cli.init.HostOptions;
@@ -280,6 +281,9 @@ public final class ServerInit implements Callable<Integer> {
     }
     printout.line("Console:     %s/console/".formatted(url(roles)));
     printout.line("Add a site:  %s region add NAME".formatted(program));
+    new ClusterFinder(environment)
+        .overriding(SavedContexts.of(environment).nameFor(login))
+        .ifPresent(printout::line);
     printout.result(result);
   }
 

@@ -71,7 +71,12 @@ final class SetupOptions {
           ExitCode.USAGE,
           "--dir: %s has a trial cluster; name another directory".formatted(directory));
     }
-    return directory == null ? MachineLayout.PACKAGE : MachineLayout.in(directory);
+    if (directory == null) {
+      return MachineLayout.PACKAGE;
+    }
+    MachineLayout layout = MachineLayout.in(directory);
+    layout.requireAtHome();
+    return layout;
   }
 
   /** The settings that the options give, by name. */

@@ -21,6 +21,7 @@ public record Details(Instant now) {
   private static final String KEY_NAME = "keyName";
   private static final Set<String> CONSTANTS =
       Set.of("status", "state", "mode", "kind", "origin", "role", "keyRing");
+  private static final Set<String> REASONS = Set.of("failure", "waitingReason");
   private static final DateTimeFormatter DATE =
       DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm 'UTC'").withZone(ZoneOffset.UTC);
 
@@ -74,9 +75,17 @@ public record Details(Instant now) {
   }
 
   private String text(String field, JsonNode value) {
+    if (REASONS.contains(field) && value.isObject()) {
+      return "%s (%s). %s"
+          .formatted(
+              value.path("message").asText(),
+              value.path("code").asText(),
+              value.path("advice").asText())
+          .strip();
+    }
     if (value.isObject()) {
       List<String> parts = new ArrayList<>();
-      value.properties().forEach(part -> parts.add(objectPart(part)));
+      value.properties().forEach(part -> parts.add(part.getKey() + "=" + part.getValue().asText()));
       return String.join(", ", parts);
     }
     if (value.isArray()) {
@@ -91,12 +100,6 @@ public record Details(Instant now) {
       return value.asText() + "%";
     }
     return value.isNumber() ? amount(field, value.asLong()) : time(field, value.asText());
-  }
-
-  /** A part of an object without a list: a tag, or a part of a failure. */
-  private static String objectPart(Map.Entry<String, JsonNode> part) {
-    boolean speaks = Set.of("code", "message", "advice").contains(part.getKey());
-    return (speaks ? "" : part.getKey() + "=") + part.getValue().asText();
   }
 
   private static String amount(String field, long value) {

@@ -6,8 +6,6 @@ import io.sealift.protocol.ForeignText;
 import io.sealift.protocol.StrictJson;
 import java.io.PrintWriter;
 import java.util.List;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -17,11 +15,6 @@ import picocli.CommandLine.Spec;
  * a mixin, it gives the command the option that chooses.
  */
 public final class Printout {
-  /** A longer name widens only its own row of a table. */
-  private static final int WIDEST_NAME = 40;
-
-  private static final int GAP = 2;
-
   @Option(names = "--json", description = "Print one JSON object and nothing else.")
   private boolean asJson;
 
@@ -60,37 +53,12 @@ public final class Printout {
 
   /** Prints a table with a header, except with {@code --json}. */
   public void table(List<String> head, List<List<String>> rows) {
-    int[] widths = widths(head, rows);
-    for (List<String> row : all(head, rows)) {
-      StringBuilder line = new StringBuilder();
-      for (int column = 0; column < widths.length; column++) {
-        String cell = ForeignText.printable(row.get(column));
-        line.append(cell).append(" ".repeat(Math.max(0, widths[column] - cell.length()) + GAP));
-      }
-      data(line.toString().stripTrailing());
-    }
+    table(new TerminalTable(head, rows), Integer.MAX_VALUE);
   }
 
-  /** Returns the width of a table in characters. Only rows with very long names are wider. */
-  public static int width(List<String> head, List<List<String>> rows) {
-    return IntStream.of(widths(head, rows)).sum() + GAP * (head.size() - 1);
-  }
-
-  private static List<List<String>> all(List<String> head, List<List<String>> rows) {
-    return Stream.concat(Stream.of(head), rows.stream()).toList();
-  }
-
-  private static int[] widths(List<String> head, List<List<String>> rows) {
-    int[] widths = new int[head.size()];
-    for (List<String> row : all(head, rows)) {
-      for (int column = 0; column < widths.length; column++) {
-        int width = ForeignText.printable(row.get(column)).length();
-        if (width <= WIDEST_NAME || !List.of("NAME", "IMAGE").contains(head.get(column))) {
-          widths[column] = Math.max(widths[column], width);
-        }
-      }
-    }
-    return widths;
+  /** The same for a terminal of this width. */
+  public void table(TerminalTable table, int columns) {
+    table.lines(columns).forEach(this::data);
   }
 
   private static String text(JsonNode object) {

@@ -21,7 +21,7 @@ public record ProgramName(String calledAs, List<String> cluster, boolean isSite)
       Pattern.compile("(?<=[:;] |'|[Rr]un |[ (]or | (?:with|of) |&& )sealift(?= [a-z])");
 
   private static final String CLIENT_COMMANDS =
-      "(?:image|disk|job|snapshot|key|region|agent|account|resource-group)"
+      "(?:image|disk|job|operation|snapshot|key|region|agent|account|resource-group)"
           + " [a-z-]+|status|console|rebuild|confirm-restore";
 
   /** These work on the files of a cluster, so they have {@code --dir} but no {@code --context}. */

@@ -17,6 +17,17 @@ public final class TerminalWidth implements IntSupplier {
   private static final long VALID_NANOS = Duration.ofSeconds(1).toNanos();
   private static final Pattern ROWS_AND_COLUMNS = Pattern.compile("[0-9]+ ([1-9][0-9]{0,4})");
 
+  /** The main ranges of East Asian scripts and emoji that are wide by Unicode's annex 11. */
+  private static final int[][] WIDE = {
+    {0x1100, 0x115F},
+    {0x2E80, 0xA4CF},
+    {0xAC00, 0xD7A3},
+    {0xF900, 0xFAFF},
+    {0xFF01, 0xFF60},
+    {0x1F300, 0x1FAFF},
+    {0x20000, 0x3FFFD}
+  };
+
   private int columns;
   private long readAt;
 
@@ -27,6 +38,27 @@ public final class TerminalWidth implements IntSupplier {
       readAt = System.nanoTime();
     }
     return columns;
+  }
+
+  /** Returns the columns that a text takes on a terminal. */
+  static int of(String text) {
+    int width = 0;
+    for (int at = 0; at < text.length(); at = text.offsetByCodePoints(at, 1)) {
+      width += of(text.codePointAt(at));
+    }
+    return width;
+  }
+
+  private static int of(int character) {
+    if (Character.getType(character) == Character.NON_SPACING_MARK) {
+      return 0;
+    }
+    for (int[] range : WIDE) {
+      if (character >= range[0] && character <= range[1]) {
+        return 2;
+      }
+    }
+    return 1;
   }
 
   private static int read() {

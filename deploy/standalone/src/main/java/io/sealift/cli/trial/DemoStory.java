@@ -80,7 +80,7 @@ final class DemoStory {
         "Week 2: %s of the disk have changed. One command does the rest"
             .formatted(Amounts.bytes(DemoImage.change(second))));
     importDisk(second, format.map(stated -> ImageFormat.RAW), "--wait");
-    JsonNode newest = line.ask("image", "list", "--name", NAME).at("/families/0/versions/0");
+    JsonNode newest = line.ask("image", "list", NAME).at("/families/0/versions/0");
     line.show("image", "list");
     export(WEST, exported, 2, new RawDisk(second, first.sizeBytes()));
 

@@ -58,6 +58,6 @@ class DetailsTest {
             "  - Region     south",
             "    Size       2.0 KiB",
             "    Time left  1 min 5 s",
-            "    Failure    NO_SPACE, full");
+            "    Failure    full (NO_SPACE).");
   }
 }

@@ -49,6 +49,7 @@ record AccountAttacks(Scene scene) {
       POST /v1/imports/{import}/upload
       POST /v1/imports/{import}/complete {"disks":[]}
       GET /v1/operations/{operation}
+      POST /v1/operations/{operation}/cancel
       DELETE /v1/resource-groups/{group}
       DELETE /v1/images/{image}
       DELETE /v1/snapshots/{snapshot}

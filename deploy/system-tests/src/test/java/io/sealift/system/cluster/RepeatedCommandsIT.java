@@ -88,9 +88,7 @@ class RepeatedCommandsIT {
   }
 
   private List<String> versions(String name) {
-    return json("image list --name %s", name)
-        .at("/families/0/versions")
-        .findValuesAsText("version");
+    return json("image list %s", name).at("/families/0/versions").findValuesAsText("version");
   }
 
   @Test
@@ -167,7 +165,7 @@ class RepeatedCommandsIT {
     assertThat(joined.path("targets").findValuesAsText("jobId")).containsExactly(slow);
     assertThat(json("image copy copied --to south,west --wait").findValuesAsText("present"))
         .containsExactly("true", "true");
-    assertThat(json("image list --name copied").path("images").findValuesAsText("region"))
+    assertThat(json("image list copied").path("images").findValuesAsText("region"))
         .containsExactlyInAnyOrder(NORTH, SOUTH, WEST);
   }
 

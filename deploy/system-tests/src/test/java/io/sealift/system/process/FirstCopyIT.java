@@ -37,7 +37,7 @@ class FirstCopyIT {
         }
       }
       Terminal terminal = new Terminal(directory, directory.resolve(".sealift"));
-      JsonNode images = terminal.here("image", "list", "--name", "web").path("images");
+      JsonNode images = terminal.here("image", "list", "web").path("images");
       assertThat(images.findValuesAsText("region"))
           .containsExactlyInAnyOrder("north", "south", "west");
       assertThat(images.findValuesAsText("status")).containsOnly("AVAILABLE");

@@ -10,6 +10,7 @@ import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
+import io.sealift.cli.terminal.TerminalTable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,7 +67,9 @@ public final class ListCommand extends ClientCommand {
       Regions.requireKnown(client, query.get(REGION));
     }
     printout.result(answer);
-    printout.table(columns.stream().map(Listing.Column::head).toList(), rows);
+    printout.table(
+        new TerminalTable(columns.stream().map(Listing.Column::head).toList(), rows),
+        resultColumns());
     return ExitCode.DONE;
   }
 

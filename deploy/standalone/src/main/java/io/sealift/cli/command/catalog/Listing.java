@@ -8,7 +8,9 @@ import io.sealift.cli.terminal.Amounts;
 import io.sealift.cli.terminal.Wording;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -57,10 +59,24 @@ public record Listing(String field, List<Filter> filters, List<Column> columns) 
               LIMIT),
           List.of(
               new Column("IMAGE", Listing::subject),
-              new Column("STATE", job -> Wording.constant(job.path("state").asText())),
+              new Column("STATE", Listing::state),
               new Column("TO", Listing::targets),
               CREATED,
               field("ID", "jobId")));
+
+  /** Running operations. */
+  public static final Listing OPERATIONS =
+      new Listing(
+          "operations",
+          List.of(LIMIT),
+          List.of(
+              constant("KIND", "kind"),
+              field("NAME", "subject"),
+              IN_REGION,
+              new Column(
+                  "STATE", operation -> operation.has("waitingReason") ? "waiting" : "running"),
+              CREATED,
+              field("ID", "operationId")));
 
   /** Stored bytes and quotas. */
   public static final Listing USAGE =
@@ -164,6 +180,15 @@ public record Listing(String field, List<Filter> filters, List<Column> columns) 
   /** The image of a job. A repair says so, because it may have started by itself. */
   private static String subject(JsonNode job) {
     return Wording.version(job) + (job.path("kind").asText().equals("REPAIR") ? " (repair)" : "");
+  }
+
+  /** The API calls a job running also if all its unfinished targets are paused. */
+  private static String state(JsonNode job) {
+    Set<String> states = new HashSet<>(job.path("targets").findValuesAsText("state"));
+    states.removeAll(Set.of("AVAILABLE", "FAILED", "CANCELLED"));
+    return states.equals(Set.of("PAUSED"))
+        ? "paused"
+        : Wording.constant(job.path("state").asText());
   }
 
   private static String age(JsonNode node) {

@@ -68,6 +68,11 @@ public final class CopyCommand extends FollowingCommand {
                   target.path("region").asText(),
                   target.path("imageId").asText(target.path("snapshotIds").path(0).asText()),
                   target.path("present").asBoolean() ? " (up to date)" : ""));
+      if (target.has("jobId")) {
+        note(
+            "%s: a job already runs, and keeps its own options; to change its rate: sealift job limit %s --max-rate RATE"
+                .formatted(target.path("region").asText(), target.path("jobId").asText()));
+      }
     }
     Optional.ofNullable(result.path("targets").path(0).get("version"))
         .ifPresent(version -> result.set("version", version));

@@ -247,8 +247,7 @@ public final class ImageImport extends FollowingCommand {
   private void awaitRelease(RestClient client, ObjectNode result)
       throws IOException, InterruptedException, CommandFailure {
     String name = result.path("family").asText();
-    onEarlyEnd(
-        "the rule goes on; see: %s image list --name %s".formatted(spec().root().name(), name));
+    onEarlyEnd("the rule goes on; see: %s image list %s".formatted(spec().root().name(), name));
     JsonNode version;
     try (ProgressDisplay display = progress()) {
       version =

@@ -17,7 +17,10 @@ import picocli.CommandLine.Parameters;
 /** {@code key name}: names a key that has no name. */
 @Command(name = "name", description = "Give a name to a key that has none, as after a rebuild.")
 public final class KeyName extends ClientCommand {
-  @Parameters(index = "0", paramLabel = "KEY", description = "Its id, or the beginning of its id.")
+  @Parameters(
+      index = "0",
+      paramLabel = "KEY",
+      description = "Its id, or the id's first 12 characters.")
   private String key = "";
 
   @Parameters(

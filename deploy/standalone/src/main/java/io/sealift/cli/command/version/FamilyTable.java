@@ -3,6 +3,7 @@ package io.sealift.cli.command.version;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.cli.terminal.Amounts;
 import io.sealift.cli.terminal.Printout;
+import io.sealift.cli.terminal.TerminalTable;
 import io.sealift.cli.terminal.Wording;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -26,12 +27,6 @@ final class FamilyTable {
 
   /** Keeps the short form of a Git commit. */
   private static final int LEAST_LABEL = 9;
-
-  private record Table(List<String> head, List<List<String>> lines) {
-    int width() {
-      return Printout.width(head, lines);
-    }
-  }
 
   /** One version, with its copies in the shown regions. */
   private record Row(String name, JsonNode version, Map<String, JsonNode> copies) {}
@@ -69,15 +64,15 @@ final class FamilyTable {
     List<String> regions =
         rows.stream().flatMap(row -> row.copies().keySet().stream()).distinct().sorted().toList();
     int leastLabel = Math.min(LEAST_LABEL, longestLabel());
-    Table each = table(regions, now, leastLabel);
+    TerminalTable each = table(regions, now, leastLabel);
     List<String> shown =
         regions.size() > MOST_COLUMNS
                 || each.width() > Math.max(columns, table(List.of(), now, leastLabel).width())
             ? List.of()
             : regions;
     int spare = Math.max(0, columns - table(shown, now, leastLabel).width());
-    Table table = table(shown, now, leastLabel + Math.min(spare, longestLabel()));
-    printout.table(table.head(), table.lines());
+    TerminalTable table = table(shown, now, leastLabel + Math.min(spare, longestLabel()));
+    printout.table(table, columns);
     List<String> notes = new ArrayList<>();
     families.stream()
         .filter(family -> family.has("rule"))
@@ -105,7 +100,7 @@ final class FamilyTable {
   }
 
   /** Without regions, one column sums them up. */
-  private Table table(List<String> regions, Instant now, int labelLength) {
+  private TerminalTable table(List<String> regions, Instant now, int labelLength) {
     List<String> head = new ArrayList<>(List.of("NAME", "VERSION", "CREATED", "SIZE"));
     head.addAll(regions.isEmpty() && !rows.isEmpty() ? List.of("REGIONS") : regions);
     head.addAll(labelLength > 0 ? List.of("LABEL") : List.of());
@@ -131,7 +126,7 @@ final class FamilyTable {
       }
       lines.add(line);
     }
-    return new Table(head, lines);
+    return new TerminalTable(head, lines);
   }
 
   private static String version(JsonNode version) {

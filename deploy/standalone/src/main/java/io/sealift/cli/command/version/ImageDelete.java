@@ -28,7 +28,6 @@ import picocli.CommandLine.Option;
           + " --all-versions."
     })
 public final class ImageDelete extends ClientCommand {
-  private static final int SHORTEST_ID = 10;
 
   @Mixin private ObjectArgument image = new ObjectArgument();
 
@@ -51,10 +50,7 @@ public final class ImageDelete extends ClientCommand {
   @Override
   protected ExitCode run(RestClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    // A short text may be the name of an image that is already deleted.
-    if (!allVersions
-        && image.name().length() >= SHORTEST_ID
-        && ObjectFinder.Kind.IMAGE.hasIdForm(image.name())) {
+    if (!allVersions && ObjectFinder.Kind.IMAGE.mayBeginId(image.name())) {
       String id = image.id(client, ObjectFinder.Kind.IMAGE);
       if (id.startsWith(image.name())) {
         printout.result(client.delete("/v1/images/" + id, query()));

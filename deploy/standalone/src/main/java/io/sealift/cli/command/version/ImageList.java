@@ -8,7 +8,6 @@ import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
-import io.sealift.cli.terminal.TerminalWidth;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.time.Instant;
@@ -40,14 +39,11 @@ public final class ImageList extends ClientCommand {
       description = "Only in this region.")
   private @Nullable String region;
 
-  @Option(
-      names = {"-n", "--name"},
+  @Parameters(
+      arity = "0..1",
       paramLabel = "NAME",
       description = "Only with this name: web, or OWNER/web.")
   private @Nullable String name;
-
-  @Parameters(arity = "0..1", paramLabel = "NAME", description = "The same as --name.")
-  private @Nullable String argument;
 
   @Option(
       names = {"-s", "--search"},
@@ -72,12 +68,6 @@ public final class ImageList extends ClientCommand {
   @Override
   protected ExitCode run(RestClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    if (argument != null) {
-      if (name != null) {
-        throw new CommandFailure(ExitCode.USAGE, "NAME and --name: use only one of them");
-      }
-      name = argument;
-    }
     Map<String, String> query = new TreeMap<>();
     Optional.ofNullable(name)
         .ifPresent(value -> query.put("name", value.substring(value.indexOf('/') + 1)));
@@ -93,10 +83,7 @@ public final class ImageList extends ClientCommand {
       printout.result(list(client, "images", query).set("families", families));
     } else {
       new FamilyTable(families.valueStream().toList(), Optional.ofNullable(region))
-          .print(
-              printout,
-              Instant.now(),
-              printsResultOnTerminal() ? new TerminalWidth().getAsInt() : Integer.MAX_VALUE);
+          .print(printout, Instant.now(), resultColumns());
       if (families.isEmpty() && name != null) {
         note(
             "no image is named \"%s\"%s"

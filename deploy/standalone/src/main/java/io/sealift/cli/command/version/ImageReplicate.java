@@ -157,7 +157,7 @@ public final class ImageReplicate extends ClientCommand {
     if (dryRun) {
       printout.line("Dry run: nothing was changed.");
     } else if (!plan.path("copies").isEmpty()) {
-      suggest("follow it", "image list --name " + plan.at("/family/name").asText());
+      suggest("follow it", "image list " + plan.at("/family/name").asText());
     }
     return ExitCode.DONE;
   }
