@@ -237,9 +237,9 @@ public record ImageReference(
   private Optional<String> coming(Image found) {
     return family
         .newestFirst()
-        .findFirst()
-        .filter(newest -> number.isEmpty() && newest.number() > found.version().number())
+        .takeWhile(newest -> number.isEmpty() && newest.number() > found.version().number())
         .filter(newest -> ON_ITS_WAY.contains(newest.standing()))
+        .findFirst()
         .map(
             newest ->
                 "%s is newer, but not released yet; this is %s"

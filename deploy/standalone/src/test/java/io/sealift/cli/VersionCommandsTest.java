@@ -267,7 +267,7 @@ class VersionCommandsTest {
   void aJobWithOnlyPausedTargetsLeftIsListedAsPaused() {
     reply(
         "GET /v1/jobs",
-        "{'jobs':[{'state':'RUNNING','targets':[{'state':'PAUSED'},{'state':'AVAILABLE'}]}]}");
+        "{'jobs':[{'state':'RUNNING','targets':[{'state':'PAUSED'},{'state':'CREATE_FAILED'}]}]}");
 
     assertThat(run("job list").out()).contains("paused").doesNotContain("running");
   }

@@ -53,7 +53,7 @@ export const Doing = ({ state, progress, name }) => html`${state === 'CREATING' 
 
 /** The API calls a job running also if all its unfinished targets are paused. */
 export function stateOf({ state, targets }) {
-  const open = targets.filter((target) => !['AVAILABLE', 'FAILED', 'CANCELLED'].includes(target.state));
+  const open = targets.filter((target) => !['AVAILABLE', 'CREATE_FAILED', 'CANCELLED'].includes(target.state));
   return open.length > 0 && open.every((target) => target.state === 'PAUSED') ? 'PAUSED' : state;
 }
 

@@ -185,7 +185,7 @@ public record Listing(String field, List<Filter> filters, List<Column> columns) 
   /** The API calls a job running also if all its unfinished targets are paused. */
   private static String state(JsonNode job) {
     Set<String> states = new HashSet<>(job.path("targets").findValuesAsText("state"));
-    states.removeAll(Set.of("AVAILABLE", "FAILED", "CANCELLED"));
+    states.removeAll(Set.of("AVAILABLE", "CREATE_FAILED", "CANCELLED"));
     return states.equals(Set.of("PAUSED"))
         ? "paused"
         : Wording.constant(job.path("state").asText());
