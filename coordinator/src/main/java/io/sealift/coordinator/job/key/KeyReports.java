@@ -15,6 +15,7 @@ import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.KeyState;
 import io.sealift.protocol.ReportMessage.KeyChanged;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /**
@@ -139,10 +140,16 @@ public record KeyReports(
     KeyReference reference = KeyReference.of(key.keyId());
     int ended = rights.endLost(lifecycle, reference);
     long closed = state().counts().finishedImages(reference);
-    return "%s stopped, %s cannot be used until the key is enabled"
+    return "%s stopped, %s cannot be used %s"
         .formatted(
             Counted.of(ended, "running copy was", "running copies were"),
-            Counted.of(closed, "image"));
+            Counted.of(closed, "image"),
+            key.deletionAt()
+                .map(
+                    at ->
+                        "and will be lost at %s; to undo this, run sealift key cancel-deletion %s"
+                            .formatted(at.truncatedTo(ChronoUnit.SECONDS), key.keyId()))
+                .orElse("until the key is enabled"));
   }
 
   private ClusterState state() {

@@ -38,8 +38,13 @@ public record JobControl(
     if (willing.isEmpty() && !already) {
       throw RefusedException.conflict(
           "jobId",
-          "job %s has no target to %s now"
-              .formatted(job.jobId(), control.action().name().toLowerCase(Locale.ROOT)));
+          "job %s has no target to %s now%s"
+              .formatted(
+                  job.jobId(),
+                  control.action().name().toLowerCase(Locale.ROOT),
+                  job.state() == CopyJob.State.CANCELLED
+                      ? "; it was cancelled, so start a new one"
+                      : ""));
     }
     if (control.action() == Command.Action.RETRY) {
       requireRetriable(job, willing);

@@ -278,7 +278,7 @@ public final class RestClient {
         && CertificateProblem.of(failure).isEmpty();
   }
 
-  private static String reason(IOException e) {
+  private String reason(IOException e) {
     Optional<String> refused = CertificateProblem.of(e);
     if (refused.isPresent()) {
       return "its certificate " + refused.get();
@@ -292,6 +292,10 @@ public final class RestClient {
     }
     if (String.valueOf(e.getMessage()).contains("unrecognized SSL message")) {
       return "it has no TLS; the address of a trial cluster begins with http://";
+    }
+    if (String.valueOf(e.getMessage()).contains("end of file from server")
+        && settings.endpoint().getScheme().equals("http")) {
+      return e.getMessage() + "; the address of an installed cluster begins with https://";
     }
     return e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
   }

@@ -63,7 +63,11 @@ public final class CommandFailures
           ? "unexpected argument \"%s\"; write a list with commas and no spaces".formatted(word)
           : "unknown command \"%s\"".formatted(word);
     }
-    return firstLine(String.valueOf(problem.getMessage()));
+    boolean isEarlyOption =
+        problem instanceof CommandLine.UnmatchedArgumentException
+            && !command.getSubcommands().isEmpty();
+    return firstLine(String.valueOf(problem.getMessage()))
+        + (isEarlyOption ? "; options follow the command" : "");
   }
 
   // Picocli suggests something for every word, but people seldom mistype the first letter.

@@ -2,6 +2,7 @@ package io.sealift.cli.command.job;
 
 import io.sealift.cli.argument.ByteCount;
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
 
 /** Reads a rate as {@link ByteCount} does. {@code none} is 0 for the API. */
 final class RateArgument implements ITypeConverter<Long> {
@@ -9,6 +10,9 @@ final class RateArgument implements ITypeConverter<Long> {
 
   @Override
   public Long convert(String text) {
+    if (text.equals("0")) {
+      throw new TypeConversionException("must be more than 0, or none for no limit");
+    }
     return text.equals(NONE) ? Long.valueOf(0) : new ByteCount().convert(text);
   }
 }
