@@ -92,6 +92,7 @@ public final class Directories {
 
   /**
    * Whether the file exists, and belongs to another user than this process. A link counts itself.
+   * Unlike {@link #isOwn}, it writes nothing. So it is safe in a directory that others can change.
    */
   public static boolean isForeign(Path file) throws IOException {
     Path self = Path.of("/proc/self");

@@ -16,8 +16,11 @@ public final class ForeignText {
   /** The reason for refusing a field with such characters. */
   public static final String REFUSAL = "must not have control or bidirectional characters";
 
+  /** It includes the four Hangul fillers, which are letters that show nothing. */
   private static final Pattern STEERING =
-      Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}&&[^\\u200c\\u200d]]");
+      Pattern.compile(
+          "[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}\\u115f\\u1160\\u3164\\uffa0&&[^\\u200c\\u200d]]");
+
   private static final String CUT = "…";
 
   private ForeignText() {}

@@ -62,6 +62,7 @@ class ForeignTextTest {
         "\u2029",
         "\u202e",
         "\u2066",
+        "\u3164",
         "\ufeff",
         "\ud800",
         "\udb40\udc41"

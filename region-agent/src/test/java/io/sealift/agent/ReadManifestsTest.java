@@ -2,16 +2,19 @@ package io.sealift.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.copy.FailureCode;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.CommittedSnapshot;
 import io.sealift.protocol.CopyMode;
+import io.sealift.protocol.DirectiveMessage.JobDirectives;
 import io.sealift.protocol.FoundSnapshot;
 import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.ManifestProblem;
 import io.sealift.protocol.ReportMessage;
+import io.sealift.protocol.ReportMessage.AttemptFailed;
 import io.sealift.protocol.ReportMessage.ManifestPage;
 import io.sealift.protocol.ReportMessage.ManifestsRead;
 import io.sealift.protocol.ReportMessage.SegmentSealed;
@@ -19,6 +22,8 @@ import io.sealift.protocol.ReportMessage.TargetCommitted;
 import io.sealift.protocol.SegmentReceipt;
 import io.sealift.protocol.SnapshotPlan;
 import io.sealift.protocol.SourceSnapshot;
+import io.sealift.protocol.TargetDirective;
+import io.sealift.protocol.TaskHead;
 import io.sealift.protocol.TaskMessage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -83,6 +88,23 @@ class ReadManifestsTest {
     return read(region, Optional.empty()).stream()
         .flatMap(page -> page.snapshots().stream())
         .toList();
+  }
+
+  @Test
+  void aCancelledRebuildReadsNothing() throws Exception {
+    TestRegion region = cluster.north;
+    TaskHead head = cluster.head(region);
+    TargetDirective cancel = new TargetDirective(TargetDirective.State.CANCELLED, Optional.empty());
+    region
+        .services
+        .directives()
+        .apply(new JobDirectives(head.jobId(), Map.of(region.region, cancel)));
+
+    AttemptFailed failed =
+        TestCluster.expect(
+            region.run(new TaskMessage.ReadManifests(head, Optional.empty())), AttemptFailed.class);
+
+    assertThat(failed.code()).isEqualTo(FailureCode.CANCELLED);
   }
 
   private String problem(TestRegion region, String snapshot) throws Exception {

@@ -93,7 +93,10 @@ public sealed interface Command
    */
   record CancelAnyJob(CopyJobId jobId, Optional<RegionId> region) implements Command {}
 
-  /** Cancels one of the account's operations. Outcome: the operation's id. */
+  /**
+   * Cancels one of the account's operations, or any for an administrator. Outcome: the operation's
+   * id.
+   */
   record CancelOperation(CopyJobId operationId) implements Command {}
 
   /**

@@ -325,6 +325,7 @@ final class CommandDecider {
   private String verify(AccountId account, Command.VerifyImage verify) {
     Image image = own(account).requireImage(Optional.empty(), verify.imageId().value());
     UsableImages.requireReadable(state(), image);
+    OperationRules.requireRoomForVerification(state(), account);
     return operate(
         account, image.region(), new Operation.Verification(image.imageId(), image.snapshots()));
   }

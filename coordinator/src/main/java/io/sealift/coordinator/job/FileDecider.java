@@ -65,7 +65,7 @@ record FileDecider(
                 ExportRules.check(state(), account, wanted.request()),
                 now)
             .causedBy(changes.cause());
-    changes.put(operation);
+    lifecycle.operate(operation);
     return operation.operationId().value();
   }
 

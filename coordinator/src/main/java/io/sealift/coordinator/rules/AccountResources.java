@@ -28,14 +28,16 @@ public record AccountResources(ClusterState state, AccountId account) {
   private static final String DEFAULT_GROUP = "default";
 
   public void requireAdministrator() {
-    boolean administers =
-        state
-            .account(account)
-            .filter(found -> found.role() == Account.Role.ADMINISTRATOR)
-            .isPresent();
-    if (!administers) {
+    if (!isAdministrator()) {
       throw new RefusedException(Reason.NOT_ADMINISTRATOR, "account");
     }
+  }
+
+  boolean isAdministrator() {
+    return state
+        .account(account)
+        .filter(found -> found.role() == Account.Role.ADMINISTRATOR)
+        .isPresent();
   }
 
   public Optional<Image> image(String id) {

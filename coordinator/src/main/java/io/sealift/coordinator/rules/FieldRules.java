@@ -83,7 +83,7 @@ public final class FieldRules {
     if (isUrl(value)) {
       throw new RefusedException(malformed, field, "must not contain 'http://' or 'https://'");
     }
-    if (!NAME_CHARACTERS.matcher(value).matches()) {
+    if (!NAME_CHARACTERS.matcher(value).matches() || !ForeignText.isPrintable(value)) {
       throw new RefusedException(
           malformed,
           field,

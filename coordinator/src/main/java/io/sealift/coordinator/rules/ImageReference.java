@@ -15,7 +15,6 @@ import io.sealift.copy.RegionId;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -33,8 +32,6 @@ public record ImageReference(
 
   private static final Pattern FORM = Pattern.compile("(?:([^/]+)/)?([^/]+?)(?::([0-9]+|latest))?");
   private static final Pattern ID = Pattern.compile(ImageId.PREFIX + "[a-z0-9]{20}");
-  private static final Set<Version.Standing> ON_ITS_WAY =
-      Set.of(Version.Standing.WAITING, Version.Standing.CANDIDATE, Version.Standing.READY);
   private static final String FIELD = "imageId";
   private static final int MAX_DIGITS = 9;
   private static final int NAMED_VERSIONS = 12;
@@ -238,7 +235,8 @@ public record ImageReference(
     return family
         .newestFirst()
         .takeWhile(newest -> number.isEmpty() && newest.number() > found.version().number())
-        .filter(newest -> ON_ITS_WAY.contains(newest.standing()))
+        .filter(newest -> newest.standing().isOpen())
+        .filter(newest -> !family.images(newest.id()).allMatch(FamilyVersions::isVacant))
         .findFirst()
         .map(
             newest ->

@@ -65,9 +65,13 @@ public final class KeyRules {
               + " service, and not start with key- or acs");
     }
     KeyAlias alias = new KeyAlias(region, account, KeyAlias.PREFIX + name, key);
-    if (state.find(alias.key()).isPresent()) {
-      throw new RefusedException(
-          Reason.ALIAS_EXISTS, "name", "key %s in region %s".formatted(name, region));
+    Optional<KeyAlias> taken = state.find(KeyAlias.class, alias.key());
+    String words = "key %s in region %s".formatted(name, region);
+    if (taken.isPresent()) {
+      throw state.key(taken.get().keyId()).isPresent()
+          ? new RefusedException(Reason.ALIAS_EXISTS, "name", words)
+          : RefusedException.conflict(
+              "name", words + " is still being created; see sealift operation list");
     }
     return alias;
   }

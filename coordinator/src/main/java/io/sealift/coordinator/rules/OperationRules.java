@@ -8,23 +8,44 @@ import io.sealift.coordinator.state.Restore;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/** Decides which operations their owner can cancel. */
+/** Decides how many operations an account may have, and which ones can be cancelled. */
 public final class OperationRules {
   private static final String FIELD = "operationId";
 
+  /** Three images in each of 30 regions fit. Other work in the queue waits behind them. */
+  private static final int MAX_VERIFICATIONS = 100;
+
   private OperationRules() {}
 
+  /** Refuses a verification if the account already has too many unfinished ones. */
+  public static void requireRoomForVerification(ClusterState state, AccountId account) {
+    Stream<Operation> running =
+        state
+            .references()
+            .operationsOf(account)
+            .filter(operation -> operation.kind() instanceof Operation.Verification);
+    if (running.count() >= MAX_VERIFICATIONS) {
+      throw RefusedException.conflict(
+          "imageId",
+          "the account has %d unfinished verifications, which is the limit; see sealift operation list"
+              .formatted(MAX_VERIFICATIONS));
+    }
+  }
+
   /**
-   * Returns the account's operation, or empty if it is already cancelled.
+   * Returns the operation, or empty if it is already cancelled. An administrator can cancel those
+   * of all accounts.
    *
    * @throws RefusedException if the account has no such operation, or cannot cancel it
    */
   public static Optional<Operation> toCancel(ClusterState state, AccountId account, CopyJobId id) {
+    boolean isAdministrator = new AccountResources(state, account).isAdministrator();
     Operation operation =
         state
             .operation(id)
-            .filter(found -> found.account().equals(account))
+            .filter(found -> isAdministrator || found.account().equals(account))
             .orElseThrow(() -> RefusedException.notFound(FIELD, "there is no operation " + id));
     if (operation.state() == Operation.State.CANCELLED) {
       return Optional.empty();

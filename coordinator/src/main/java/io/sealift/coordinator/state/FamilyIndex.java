@@ -102,6 +102,11 @@ public final class FamilyIndex {
     return Optional.ofNullable(byJob.get(job));
   }
 
+  /** Whether the job is a rule's last try, and was cancelled. The rule then waits for a user. */
+  public boolean awaitsRetry(CopyJob job) {
+    return job.state() == CopyJob.State.CANCELLED && byJob.containsKey(job.jobId());
+  }
+
   /** Returns the numbers that have an image, the highest first. */
   public Stream<Integer> numbers(FamilyId family) {
     return Groups.descending(numbers, family);

@@ -60,6 +60,11 @@ public record Operation(
         Optional.empty());
   }
 
+  /** Whether it is an export or a verification. These take long, and wait in a queue. */
+  public boolean readsImage() {
+    return kind instanceof Export || kind instanceof Verification;
+  }
+
   public Operation with(Kind further) {
     return new Operation(
         operationId, account, region, further, state, result, failure, createdAt, endedAt, trace);

@@ -53,7 +53,12 @@ public record Version(
     RELEASED,
     /** A newer version took its turn, or a rollback passed it. */
     SKIPPED,
-    WITHDRAWN
+    WITHDRAWN;
+
+    /** Whether the rule may still release the version. */
+    public boolean isOpen() {
+      return this == WAITING || this == CANDIDATE || this == READY;
+    }
   }
 
   /**

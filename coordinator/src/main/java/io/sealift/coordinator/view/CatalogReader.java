@@ -116,8 +116,14 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
 
   private OperationJson json(ClusterState state, Operation operation, Instant now) {
     OperationJson json = OperationJson.of(state, operation);
-    return operation.state() == Operation.State.RUNNING && !agents.isAlive(operation.region(), now)
-        ? json.waitingFor(WaitingReasons.noAgent(operation.region()))
+    if (operation.state() != Operation.State.RUNNING) {
+      return json;
+    }
+    if (!agents.isAlive(operation.region(), now)) {
+      return json.waitingFor(WaitingReasons.noAgent(operation.region()));
+    }
+    return state.wholeImages().isQueued(operation.operationId())
+        ? json.waitingFor("other imports, exports or verifications in the region come first")
         : json;
   }
 

@@ -246,9 +246,20 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
     return step instanceof RuleCopies.Start
         ? Optional.of(
             copies.hasAgent().test(region)
-                ? "waits for its turn"
+                ? behindPaused(copies.family(), region).orElse("waits for its turn")
                 : "the region has no running agent")
         : Optional.empty();
+  }
+
+  /** A region takes one version at a time, so a paused copy holds up the others. */
+  private static Optional<String> behindPaused(FamilyVersions family, RegionId region) {
+    return family
+        .newestFirst()
+        .flatMap(version -> version.copyTo(region).stream())
+        .flatMap(copy -> family.state().target(new TargetId(copy.jobId(), region)).stream())
+        .filter(target -> target.state() instanceof TargetState.Paused)
+        .map(target -> "waits for a paused copy; to continue: sealift job resume " + target.jobId())
+        .findFirst();
   }
 
   private VersionCopy copy(

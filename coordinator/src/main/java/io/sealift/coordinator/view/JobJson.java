@@ -13,6 +13,8 @@ import java.util.Optional;
 /**
  * A job as users see it. The targets are in the order of the request.
  *
+ * @param paused true if the job is running, but all its unfinished targets are paused
+ * @param restartable true for a rule's cancelled copy, which a retry starts again as a new job
  * @param name the image's name; absent for images without one, and for copies of snapshots
  * @param priority 0 to 9; higher runs first
  * @param archived true if the job ended long ago, so that it cannot be retried
@@ -23,6 +25,8 @@ public record JobJson(
     AccountId account,
     CopyJob.Kind kind,
     CopyJob.State state,
+    Optional<Boolean> paused,
+    Optional<Boolean> restartable,
     Optional<String> name,
     Optional<Integer> version,
     Optional<RegionId> sourceRegion,
@@ -39,6 +43,8 @@ public record JobJson(
         account,
         kind,
         state,
+        paused,
+        restartable,
         name,
         version,
         sourceRegion,

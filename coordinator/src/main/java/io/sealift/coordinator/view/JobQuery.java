@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 /**
  * Selects jobs and a page.
  *
- * @param state {@code ARCHIVED} selects the jobs that ended long ago. Without it, they are not
- *     listed
+ * @param state {@code PAUSED} selects a part of the running jobs. {@code ARCHIVED} selects the jobs
+ *     that ended long ago. Without it, they are not listed
  * @param region selects jobs that copy from or to this region
  * @param search a part of the id
  * @param account selects the jobs of another account; only for administrators
@@ -39,6 +39,7 @@ public record JobQuery(
   /** A job's state, or the archive. */
   public enum State {
     RUNNING,
+    PAUSED,
     SUCCEEDED,
     PARTIALLY_SUCCEEDED,
     FAILED,
@@ -69,18 +70,25 @@ public record JobQuery(
     return allAccounts.orElse(false) ? Optional.empty() : Optional.of(account.orElse(caller));
   }
 
+  boolean wantsPaused() {
+    return state.equals(Optional.of(State.PAUSED));
+  }
+
   boolean wantsArchive() {
     return isArchive(state);
   }
 
   /**
    * Returns the matching jobs, newest first. Only a region or a search visits all of the account's.
+   * For paused ones, it returns all running ones.
    */
   List<CopyJob> select(JobIndex index, AccountId caller) {
     List<CopyJob.State> states =
-        Stream.of(CopyJob.State.values())
-            .filter(each -> state.isEmpty() || state.get().name().equals(each.name()))
-            .toList();
+        wantsPaused()
+            ? List.of(CopyJob.State.RUNNING)
+            : Stream.of(CopyJob.State.values())
+                .filter(each -> state.isEmpty() || state.get().name().equals(each.name()))
+                .toList();
     List<CopyJob> jobs =
         owner(caller).map(id -> index.newest(id, states)).orElseGet(() -> index.newest(states));
     return region.isEmpty() && search.isEmpty() ? jobs : jobs.stream().filter(this::wants).toList();

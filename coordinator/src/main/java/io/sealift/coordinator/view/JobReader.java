@@ -55,7 +55,16 @@ public final class JobReader {
   public ListPage.Part<JobJson> jobs(
       ClusterState state, AccountId account, JobQuery query, Instant now) {
     List<CopyJob> found = query.select(state.jobs(), account);
+    if (query.wantsPaused()) {
+      found = found.stream().filter(job -> isPaused(state, job)).toList();
+    }
     return query.page().of(found, job -> json(state, job, now));
+  }
+
+  private static boolean isPaused(ClusterState state, CopyJob job) {
+    List<TargetState> open =
+        state.targets(job).stream().map(TargetCopy::state).filter(each -> !each.isEnd()).toList();
+    return !open.isEmpty() && open.stream().allMatch(TargetState.Paused.class::isInstance);
   }
 
   public Optional<JobJson> job(ClusterState state, AccountId account, CopyJobId id, Instant now) {
@@ -74,6 +83,8 @@ public final class JobReader {
         job.account(),
         job.kind(),
         job.state(),
+        Optional.of(true).filter(paused -> isPaused(state, job)),
+        Optional.of(true).filter(restartable -> state.families().awaitsRetry(job)),
         version.map(id -> id.family().name()),
         version.map(VersionId::number),
         job.sourceRegion(),

@@ -23,7 +23,7 @@ import java.util.Optional;
  * @param subject the version of its image, or the name of its key
  * @param keyId the key that the operation creates or changes
  * @param imageId the image that the operation reads
- * @param waitingReason the outage or the agent that a running operation waits for
+ * @param waitingReason the outage, agent or other work that a running operation waits for
  * @param lines the report of a rebuild or of the replacement of a store or key ring
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)

@@ -383,11 +383,13 @@ final class FamilyRoutesTest extends WithApi {
     String copy =
         "{'requestToken':'t','region':'east','imageId':'m-aliceweb3east','targets':[{'region':'west'}]}";
     String job = post("jobs", copy).json().path("jobId").asText();
+    assertThat(api.get("/v1/jobs?state=PAUSED").text()).doesNotContain(job);
     assertThat(web().findValues("paused")).isEmpty();
 
     ok(post("jobs/" + job + "/pause", "{}"));
 
     assertThat(web().at("/versions/0/regions/1/paused").asBoolean()).isTrue();
+    assertThat(api.get("/v1/jobs?state=PAUSED").text()).contains(job, "\"paused\":true");
   }
 
   @ParameterizedTest

@@ -105,6 +105,9 @@ final class RebuildRouteTest {
     assertThat(api.send(ApiFixture.ADMIN_KEY, "GET", "/v1/operations?limit=1", "").text())
         .contains("j-rebuild", "\"cancellable\":true", "has no running agent");
     assertThat(api.get("/v1/operations").json().path("operations")).isEmpty();
+    assertThat(api.send(ApiFixture.ADMIN_KEY, "GET", "/v1/jobs/j-rebuild", "").message())
+        .contains("is an operation, not a job");
+    assertThat(api.get("/v1/jobs/j-rebuild").message()).endsWith("there is no j-rebuild");
 
     assertThat(
             api.send(ApiFixture.ADMIN_KEY, "POST", "/v1/operations/j-rebuild/cancel", "").status())

@@ -20,6 +20,7 @@ import io.sealift.protocol.ReportMessage;
 import io.sealift.protocol.TaskHead;
 import io.sealift.protocol.TaskMessage;
 import io.sealift.protocol.TaskMessage.KeyAction;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -83,6 +84,36 @@ class KeyReportTest {
             "key %s, version 1, is disabled; 1 running copy was stopped, 0 images cannot be"
                     .formatted(key)
                 + " used until the key is enabled");
+  }
+
+  @Test
+  void theEndOfAScheduledDeletionTellsHowToUndoIt() {
+    String key = cluster.key(ACME, SOUTH).value();
+    CopyJobId operation =
+        cluster.accepted(
+            ACME, new Command.ChangeKey(key, KeyAction.SCHEDULE_DELETION, Optional.of(7)));
+    Instant deletion = cluster.now.plus(Duration.ofDays(7));
+
+    cluster.report(
+        new ReportMessage.KeyChanged(
+            cluster.take(TaskMessage.ChangeKey.class).head(),
+            cluster.attempt(),
+            new AgentId("south-1"),
+            new KeyDescription(
+                new KeyId(key),
+                SOUTH,
+                Optional.of(ACME),
+                KeyState.PENDING_DELETION,
+                1,
+                "",
+                cluster.now,
+                Optional.of(deletion),
+                Optional.empty(),
+                1)));
+
+    assertThat(cluster.operation(operation).result().orElseThrow())
+        .contains("will be lost at " + deletion)
+        .endsWith("sealift key cancel-deletion " + key);
   }
 
   @Test

@@ -160,7 +160,8 @@ class LifecycleTest {
 
     assertThat(cluster.again(target).state()).isInstanceOf(TargetState.Cancelled.class);
     assertThat(control(target, Action.CANCEL).refusal()).isEmpty(); // It is so already.
-    assertThat(control(target, Action.RESUME).refusal()).isPresent();
+    assertThat(control(target, Action.RESUME).refusal().orElseThrow().message())
+        .endsWith("it was cancelled, so start a new one");
   }
 
   @Test

@@ -337,7 +337,8 @@ class RebuildTest {
         .isEqualTo("FORBIDDEN account: only an administrator may do this");
     begin(NORTH, Effect.TELL);
     assertThat(cluster.refusal(ROOT, rebuild))
-        .startsWith("CONFLICT region: another rebuild of region north-1 is still running, or wait");
+        .startsWith(
+            "CONFLICT region: another rebuild of region north-1 has not ended; wait, or run");
   }
 
   @Test

@@ -121,16 +121,6 @@ class ReplicationTest {
   }
 
   @Test
-  void aBareNameSaysThatANewerVersionIsOnItsWay() {
-    web.set(TestRule.to(SOUTH));
-    web.slow.add(SOUTH);
-    web.imported();
-    ImageReference bare = ImageReference.require(cluster.state, ACME, "web");
-    assertThat(bare.notice(bare.in(SOUTH)))
-        .contains("web:2 is newer, but not released yet; this is web:1");
-  }
-
-  @Test
   void anOptionalRegionThatMissedTenVersionsGetsTheLatestWithItsFirstCopy() {
     web.set(TestRule.to(SOUTH).optional(WEST));
     web.stop(WEST);
@@ -263,6 +253,8 @@ class ReplicationTest {
 
     web.pass(Duration.ofHours(2));
     assertThat(web.waitingReason(1, SOUTH)).endsWith("sealift job retry " + job);
+    assertThat(web.refusal(new Command.ControlJob(job, empty(), Command.Action.RESUME)))
+        .endsWith("sealift job retry " + job);
     web.run(new Command.ControlJob(job, empty(), Command.Action.RETRY));
 
     assertThat(web.availableIn(SOUTH)).containsExactly(1);

@@ -166,6 +166,7 @@ class ScrubTest {
   @Test
   void aVerifyThatStartedBeforeTheDamageWasFoundHealsNothing() {
     Image image = cluster.image(0);
+    cluster.agents(image.region(), 4, 4); // Two verifications need four slots.
     cluster.accepted(ACME, new Command.VerifyImage(image.imageId()));
     VerifySnapshots early = cluster.take(VerifySnapshots.class);
     cluster.pass(Duration.ofSeconds(1));

@@ -82,16 +82,16 @@ class SilenceTest {
   @Test
   void aTaskThatLaterOnesHaveOvertakenIsPublishedAgainInABusyRegion() {
     ImageId image = cluster.image(0).imageId();
-    cluster.listen(Duration.ofSeconds(10), NORTH, 1, 0);
+    cluster.listen(Duration.ofSeconds(10), NORTH, 4, 0);
     verification(image);
     TaskMessage lost = cluster.take(TaskMessage.VerifySnapshots.class);
-    cluster.listen(Duration.ofSeconds(30), NORTH, 1, 0);
+    cluster.listen(Duration.ofSeconds(30), NORTH, 4, 0);
     verification(image);
     TaskMessage later = cluster.take(TaskMessage.VerifySnapshots.class);
     assertThat(cluster.tasks).isEmpty();
 
     cluster.running(later, 0);
-    cluster.listen(Duration.ofSeconds(1), NORTH, 1, 0);
+    cluster.listen(Duration.ofSeconds(1), NORTH, 4, 0);
 
     assertThat(cluster.tasks)
         .singleElement()
@@ -128,17 +128,17 @@ class SilenceTest {
   @Test
   void aLateReportOfAFailedAttemptPublishesNoOtherTaskAgain() {
     ImageId image = cluster.image(0).imageId();
-    cluster.listen(Duration.ofSeconds(10), NORTH, 1, 0);
+    cluster.listen(Duration.ofSeconds(10), NORTH, 4, 0);
     verification(image);
     TaskMessage failing = cluster.take(TaskMessage.VerifySnapshots.class);
-    cluster.listen(Duration.ofSeconds(1), NORTH, 1, 0);
+    cluster.listen(Duration.ofSeconds(1), NORTH, 4, 0);
     verification(image);
     TaskMessage waiting = cluster.take(TaskMessage.VerifySnapshots.class);
-    cluster.listen(Duration.ofSeconds(10), NORTH, 1, 0);
+    cluster.listen(Duration.ofSeconds(10), NORTH, 4, 0);
 
     cluster.fail(failing, FailureCode.STORE_FAILED);
     cluster.running(failing, 0);
-    cluster.listen(Duration.ofSeconds(1), NORTH, 1, 0);
+    cluster.listen(Duration.ofSeconds(1), NORTH, 4, 0);
 
     assertThat(cluster.tasks)
         .noneMatch(task -> task.head().taskId().equals(waiting.head().taskId()));

@@ -5,8 +5,10 @@ import static io.sealift.coordinator.job.TestCluster.NORTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.TestAgents;
+import io.sealift.coordinator.command.AccountCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.job.lifecycle.Rebuilding;
+import io.sealift.coordinator.job.message.Directives;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.state.Account;
@@ -19,9 +21,11 @@ import io.sealift.copy.CopyJobId;
 import io.sealift.protocol.ReportMessage;
 import io.sealift.protocol.TaskMessage;
 import io.sealift.protocol.TaskMessage.KeyAction;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class WaitingOperationTest {
@@ -91,7 +95,7 @@ class WaitingOperationTest {
 
   @Test
   void onlyItsOwnerCancelsAVerificationAndMayRepeatThat() {
-    CopyJobId id = cluster.accepted(ACME, new Command.VerifyImage(cluster.image(0).imageId()));
+    CopyJobId id = verify(cluster.image(0));
     Command cancel = new Command.CancelOperation(id);
     assertThat(cluster.refusal(TestCluster.BOLD, cancel)).startsWith("NOT_FOUND");
 
@@ -112,5 +116,81 @@ class WaitingOperationTest {
     cluster.work();
 
     assertThat(cluster.refusal(ACME, cancel)).endsWith("it has ended");
+  }
+
+  @Test
+  void anAdministratorCancelsTheOperationOfAnotherAccount() {
+    CopyJobId id = verify(cluster.image(0));
+    Account administrator = TestAccounts.account(TestCluster.BOLD, Account.Role.ADMINISTRATOR);
+    cluster.state.apply(administrator.key(), administrator);
+
+    cluster.done(TestCluster.BOLD, new Command.CancelOperation(id));
+
+    assertThat(cluster.operation(id).state()).isEqualTo(Operation.State.CANCELLED);
+  }
+
+  /** Its task may wait in Kafka for a day, and an agent runs a task without a directive. */
+  @Test
+  void agentsKnowOfACancelUntilTheOperationIsArchived() {
+    CopyJobId id = verify(cluster.image(0));
+    cluster.done(ACME, new Command.CancelOperation(id));
+
+    cluster.pass(Duration.ofDays(2));
+    assertThat(Directives.expired(cluster.last)).doesNotContain(id);
+
+    cluster.pass(Duration.ofDays(30));
+    assertThat(Directives.expired(cluster.last)).contains(id);
+  }
+
+  @Test
+  void verificationsTakeTurnsAndLeaveSlotsForOtherWork() {
+    Image image = cluster.image(0);
+    cluster.agents(NORTH, 2, 2);
+    agents.heard(TestAgents.withVault("one", NORTH, Optional.empty(), NOW), NOW);
+    CopyJobId first = verify(image);
+    CopyJobId second = verify(image);
+
+    assertThat(cluster.all(TaskMessage.VerifySnapshots.class)).hasSize(1);
+    assertThat(waitingReason(first)).isEmpty();
+    assertThat(waitingReason(second).orElseThrow()).endsWith("come first");
+
+    cluster.work();
+
+    assertThat(cluster.operation(second).state()).isEqualTo(Operation.State.SUCCEEDED);
+  }
+
+  @Test
+  void theVerificationsOfAnAccountHaveALimitAndEndWithItsLastKey() {
+    Account account = TestAccounts.account(ACME, Account.Role.OPERATOR);
+    Account administrator = TestAccounts.account(TestCluster.BOLD, Account.Role.ADMINISTRATOR);
+    List.of(account, administrator).forEach(each -> cluster.state.apply(each.key(), each));
+    Image image = cluster.image(0);
+    IntStream.range(0, 100).forEach(i -> verify(image));
+    assertThat(cluster.refusal(ACME, new Command.VerifyImage(image.imageId())))
+        .contains("100 unfinished verifications");
+
+    cluster.done(
+        TestCluster.BOLD,
+        new AccountCommand.ChangeAccessKey(
+            ACME.value(), "ak-" + ACME, AccountCommand.KeyChange.DISABLE));
+
+    assertThat(cluster.state.references().operationsOf(ACME)).isEmpty();
+  }
+
+  @Test
+  void aKeyThatIsBeingCreatedKeepsItsName() {
+    Command create =
+        new Command.CreateKey(
+            NORTH.value(), Optional.empty(), Optional.empty(), Optional.of("prod"));
+    cluster.accepted(ACME, create);
+    assertThat(cluster.refusal(ACME, create)).contains("is still being created");
+
+    cluster.work();
+
+    assertThat(cluster.refusal(ACME, create)).endsWith("already exists");
+  }
+
+  private CopyJobId verify(Image image) {
+    return cluster.accepted(ACME, new Command.VerifyImage(image.imageId()));
   }
 }

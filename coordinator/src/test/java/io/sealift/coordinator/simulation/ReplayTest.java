@@ -154,7 +154,9 @@ class ReplayTest {
 
   private static void assertSameQueues(ClusterState live, ClusterState replayed, String where) {
     assertThat(queues(replayed)).as(where).isEqualTo(queues(live));
-    assertThat(replayed.files().uploading()).as(where).isEqualTo(live.files().uploading());
+    assertThat(replayed.wholeImages().uploading())
+        .as(where)
+        .isEqualTo(live.wholeImages().uploading());
     for (var region : Cluster.Size.USUAL.regions()) {
       assertThat(queues(replayed, region)).as(where).isEqualTo(queues(live, region));
     }
@@ -206,8 +208,8 @@ class ReplayTest {
         state.segmentQueue().next(region, 0, Integer.MAX_VALUE),
         state.segmentQueue().next(region, Integer.MAX_VALUE, 0),
         state.segmentQueue().limitedJobs(region),
-        state.files().next(region),
-        state.files().working(region),
+        state.wholeImages().next(region),
+        state.wholeImages().working(region),
         state.garbage().waiting(region),
         state.garbage().count(region),
         state.snapshots().isEmpty(region));

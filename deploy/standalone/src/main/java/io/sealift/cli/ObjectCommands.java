@@ -111,7 +111,9 @@ record ObjectCommands(Map<String, String> environment, InputStream input) {
     operation.add(
         "list",
         () ->
-            list(Listing.OPERATIONS, "List unfinished key changes, checks, exports and rebuilds."));
+            list(
+                Listing.OPERATIONS,
+                "List unfinished key changes, verifications, exports and rebuilds."));
     operation.add("cancel", () -> new OperationCancel(environment));
     return operation;
   }

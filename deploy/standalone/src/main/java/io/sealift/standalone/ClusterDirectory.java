@@ -10,11 +10,14 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.UserPrincipal;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -52,8 +55,7 @@ public final class ClusterDirectory implements AutoCloseable {
     if (!Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
       Directories.createPrivate(directory);
     }
-    if (Directories.isForeign(directory)
-        || (Files.exists(directory) && Directories.isForeign(directory.toRealPath()))) {
+    if (isForeign(directory) || (Files.exists(directory) && isForeign(directory.toRealPath()))) {
       throw new IOException(
           "cannot use %s: it belongs to another user; run this as that user, or name a new directory"
               .formatted(directory));
@@ -66,6 +68,13 @@ public final class ClusterDirectory implements AutoCloseable {
                         .formatted(directory.toAbsolutePath().normalize())));
   }
 
+  /** Some file systems, such as NFS, give all of a user's new files to another user. */
+  private static boolean isForeign(Path directory) throws IOException {
+    Path parent = Directories.of(directory);
+    return Directories.isForeign(directory)
+        && !(Files.isWritable(parent) && Directories.isOwn(directory, parent));
+  }
+
   /** Creates the directory if it does not exist, and locks it. Empty if a cluster runs there. */
   public static Optional<ClusterDirectory> tryOpen(Path directory) throws IOException {
     Path root = directory.toAbsolutePath().normalize();
@@ -76,6 +85,7 @@ public final class ClusterDirectory implements AutoCloseable {
                 .formatted(root, root));
       }
       Directories.createPrivate(root);
+      requireNothingPlanted(root);
     } catch (FileAlreadyExistsException e) {
       throw new IOException("cannot use %s: it is not a directory".formatted(root), e);
     }
@@ -94,11 +104,34 @@ public final class ClusterDirectory implements AutoCloseable {
    * changed then. Stores do not count, because they may be mounted before the first start.
    */
   private static boolean holdsOtherFiles(Path root) throws IOException {
-    if (Files.exists(root.resolve(LOCK))) {
+    if (Files.exists(root.resolve(LOCK)) && !isPlanted(root.resolve(LOCK), root)) {
       return false;
     }
     try (Stream<Path> files = Files.list(root)) {
       return files.anyMatch(file -> !file.equals(new ClusterFiles(root).regions()));
+    }
+  }
+
+  /** The directory is private by now, but other users may have written to it before. */
+  private static void requireNothingPlanted(Path root) throws IOException {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(root)) {
+      for (Path file : files) {
+        if (isPlanted(file, root)) {
+          throw new IOException(
+              "cannot use %s: %s belongs to another user; name a new directory"
+                  .formatted(root, file.getFileName()));
+        }
+      }
+    }
+  }
+
+  /** Root is trusted. */
+  private static boolean isPlanted(Path file, Path root) throws IOException {
+    try {
+      UserPrincipal owner = Files.getOwner(file, LinkOption.NOFOLLOW_LINKS);
+      return !owner.equals(Files.getOwner(root)) && !owner.getName().equals("root");
+    } catch (NoSuchFileException e) {
+      return false; // A running cluster has renamed it.
     }
   }
 

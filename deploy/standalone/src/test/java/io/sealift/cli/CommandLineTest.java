@@ -99,6 +99,15 @@ class CommandLineTest {
         .doesNotContain("did you mean");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "--json image list, options follow the command",
+    "job limit j-1 --max-rate 0, must be more than 0; none removes the limit"
+  })
+  void aWrongOptionIsAnsweredWithTheRightWay(String line, String advice) {
+    assertThat(CliRun.of(Map.of(), line.split(" ", -1)).err()).contains(advice);
+  }
+
   private static void collect(CommandLine line, List<CommandLine> leaves) {
     if (line.getSubcommands().isEmpty()) {
       leaves.add(line);

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a name, an id or the beginning of an id means, and what refusals name. */
 class ObjectNamesTest {
@@ -85,6 +86,24 @@ class ObjectNamesTest {
 
     assertThat(run("image show m-11111111 --json").json().path("region").asText())
         .isEqualTo("north");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"image show m-11111111", "image unshare m-11111111 other"})
+  void aNameDoesNotHideTheBeginningOfAnId(String line) {
+    images(COPY, ORIGINAL);
+    reply("GET /v1/families", "{\"families\":[{\"name\":\"m-11111111\"}]}");
+
+    assertThat(run(line).err()).contains("also the beginning of the id m-11111111111111111111");
+    assertThat(coordinator.seen).allMatch(request -> request.method().equals("GET"));
+  }
+
+  @Test
+  void theBeginningOfAnOperationsIdIsEnough() {
+    reply("GET /v1/operations", "{\"operations\":[{\"operationId\":\"j-123\"}]}");
+    reply("POST /v1/operations/j-123/cancel", "{}");
+
+    assertThat(run("operation cancel j-12").out()).contains("cancelled j-123");
   }
 
   @Test

@@ -223,7 +223,7 @@ class ServerInitTest {
     Path moved = Files.move(server(), home.resolve("moved"));
 
     assertThat(run("server init --host localhost --region north --dir " + moved).err())
-        .contains("run this with --dir " + server());
+        .contains(server() + ": move the directory back there");
     assertThat(server()).doesNotExist();
   }
 }

@@ -265,10 +265,19 @@ class VersionCommandsTest {
 
   @Test
   void aJobWithOnlyPausedTargetsLeftIsListedAsPaused() {
-    reply(
-        "GET /v1/jobs",
-        "{'jobs':[{'state':'RUNNING','targets':[{'state':'PAUSED'},{'state':'CREATE_FAILED'}]}]}");
+    reply("GET /v1/jobs", "{'jobs':[{'state':'RUNNING','paused':true}]}");
 
     assertThat(run("job list").out()).contains("paused").doesNotContain("running");
+  }
+
+  @Test
+  void aRetryNamesTheNewJobOfARule() {
+    reply("GET /v1/jobs/j-old", "{'jobId':'j-old','state':'CANCELLED'}");
+    reply("POST /v1/jobs/j-old/retry", "{'jobId':'j-new'}");
+
+    assertThat(run("job retry j-old").out()).contains("a new job: j-new");
+
+    reply("POST /v1/jobs/j-old/cancel", "{'jobId':'j-old'}");
+    assertThat(run("job cancel j-old").out()).contains("had already ended");
   }
 }

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.sealift.cli.backup.series.Owners;
 import io.sealift.config.ByteSize;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.RegionId;
+import io.sealift.file.Owners;
 import io.sealift.signature.AccessKey;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -19,6 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ClusterDirectoryTest {
   private static final RegionId A = new RegionId("a");
@@ -161,5 +163,16 @@ class ClusterDirectoryTest {
     assertThatThrownBy(() -> PasswordSecurity.of(file))
         .hasMessageStartingWith(file + " is damaged");
     assertThat(FreePort.remembered(file)).isPositive();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"lock", "regions"})
+  void aDirectoryWithAnotherUsersFileIsRefused(String name) throws IOException {
+    assumeTrue(Files.getOwner(parent).getName().equals("root"), "needs root");
+    Path shared = Files.createDirectory(parent.resolve("shared"));
+    Files.setPosixFilePermissions(shared, PosixFilePermissions.fromString("rwxrwxrwx"));
+    Files.setAttribute(Files.createFile(shared.resolve(name)), "unix:uid", 64_055);
+
+    assertThatThrownBy(() -> ClusterDirectory.open(shared)).hasMessageEndingWith("a new directory");
   }
 }

@@ -68,6 +68,7 @@ public record AttemptRunner(
     }
     return task instanceof TaskMessage.CommitTarget
             || task instanceof TaskMessage.VerifySnapshots
+            || task instanceof TaskMessage.ReadManifests
             || task instanceof TaskMessage.WriteFiles
         ? StopPolicy.CANCEL
         : StopPolicy.NEVER;

@@ -129,7 +129,8 @@ public record FamiliesResource(
 
   /**
    * @param copies all images of the same version
-   * @param notice says that the region is behind, or that the version is withdrawn
+   * @param notice says that the region is behind, that a newer version is on its way, or that the
+   *     version is withdrawn
    */
   @JsonInclude(JsonInclude.Include.NON_ABSENT)
   private record ImageFound(ImageJson image, List<ImageJson> copies, Optional<String> notice) {}

@@ -224,6 +224,12 @@ public record JobsResource(
    * one.
    */
   private AccountId owner(Call call, CopyJobId id) {
+    if (view.read(state -> state.operation(id))
+        .filter(operation -> operation.account().equals(call.account()))
+        .isPresent()) {
+      throw RefusedException.notFound(
+          ID, id + " is an operation, not a job; see sealift operation list");
+    }
     AccountId owner =
         call.isAdministrator()
             ? view.read(state -> state.job(id).map(CopyJob::account)).orElse(call.account())

@@ -49,14 +49,18 @@ public record OperationsResource(
     return Response.ok(operation(call.account(), call.id(ID, CopyJobId::new)));
   }
 
-  /** Cancels a verification, an export, or a rebuild that has changed nothing yet. */
+  /**
+   * Cancels a verification, an export, or a rebuild that has changed nothing yet. An administrator
+   * can cancel those of all accounts.
+   */
   private CompletionStage<Response> cancelOperation(Call call) {
     CopyJobId id = call.id(ID, CopyJobId::new);
     call.requireNoBody();
+    // The answer is read only after the engine has allowed the cancel.
+    AccountId owner =
+        view.read(state -> state.operation(id).map(Operation::account)).orElse(call.account());
     return commands.send(
-        call,
-        new Command.CancelOperation(id),
-        subject -> Response.ok(operation(call.account(), id)));
+        call, new Command.CancelOperation(id), subject -> Response.ok(operation(owner, id)));
   }
 
   private OperationJson operation(AccountId account, CopyJobId id) {

@@ -40,11 +40,7 @@ public record JobControl(
           "jobId",
           "job %s has no target to %s now%s"
               .formatted(
-                  job.jobId(),
-                  control.action().name().toLowerCase(Locale.ROOT),
-                  job.state() == CopyJob.State.CANCELLED
-                      ? "; it was cancelled, so start a new one"
-                      : ""));
+                  job.jobId(), control.action().name().toLowerCase(Locale.ROOT), advice(job)));
     }
     if (control.action() == Command.Action.RETRY) {
       requireRetriable(job, willing);
@@ -74,6 +70,13 @@ public record JobControl(
             .orElse(job);
     changes.ensure(current);
     return current;
+  }
+
+  private String advice(CopyJob job) {
+    if (changes.state().families().awaitsRetry(job)) {
+      return "; it was cancelled, so run sealift job retry " + job.jobId();
+    }
+    return job.state() == CopyJob.State.CANCELLED ? "; it was cancelled, so start a new one" : "";
   }
 
   private List<TargetCopy> chosen(CopyJob job, Optional<RegionId> region) {

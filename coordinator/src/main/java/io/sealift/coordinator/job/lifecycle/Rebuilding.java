@@ -20,6 +20,7 @@ import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Decides when a region's catalogue may be rebuilt from its store, and which work must wait for the
@@ -40,10 +41,12 @@ public final class Rebuilding {
           "region %s is being compared with its store after a restore, which includes a rebuild"
               .formatted(region));
     }
-    if (state.work().isRebuilding(region)) {
+    Optional<Operation> other = state.work().rebuild(region);
+    if (other.isPresent()) {
       throw RefusedException.conflict(
           "region",
-          "another rebuild of region %s is still running, or waits for an agent".formatted(region));
+          "another rebuild of region %s has not ended; wait, or run sealift operation cancel %s"
+              .formatted(region, other.get().operationId()));
     }
     return region;
   }

@@ -298,10 +298,12 @@ public final class TargetLifecycle {
     return moved;
   }
 
-  /** Journals a new operation, and hands it to its region's agents. */
+  /** Journals a new operation. Its region's agents get it at once, unless it waits in the queue. */
   public void operate(Operation operation) {
     changes.put(operation);
-    start(new TargetId(operation.operationId(), operation.region()), new CopyTask.Operate());
+    if (!operation.readsImage()) {
+      start(new TargetId(operation.operationId(), operation.region()), new CopyTask.Operate());
+    }
   }
 
   public void start(TargetId id, CopyTask.Work work) {

@@ -5,7 +5,6 @@ import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.batch.EngineTime;
 import io.sealift.coordinator.state.AcceptedRequest;
 import io.sealift.coordinator.state.ClusterState;
-import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RateLimit;
@@ -43,8 +42,8 @@ public final class Directives {
   }
 
   /**
-   * Returns the jobs and operations with directives that agents no longer need. Their request
-   * tokens or command outcomes expire with this batch, so they ended long ago.
+   * Returns the jobs and operations with directives that agents no longer need. This batch removes
+   * a job's request token or archives the operation, so no task is left in Kafka.
    */
   public static List<CopyJobId> expired(Changes changes) {
     return changes
@@ -54,19 +53,13 @@ public final class Directives {
               if (removed instanceof AcceptedRequest request) {
                 return Stream.of(request.jobId());
               }
-              return removed instanceof CommandOutcome outcome
-                  ? cancelled(changes.state(), outcome)
+              return removed instanceof Operation operation
+                      && operation.state() == Operation.State.CANCELLED
+                  ? Stream.of(operation.operationId())
                   : Stream.empty();
             })
         .distinct()
         .toList();
-  }
-
-  private static Stream<CopyJobId> cancelled(ClusterState state, CommandOutcome outcome) {
-    return outcome.subject().stream()
-        .flatMap(id -> state.operation(id).stream())
-        .filter(operation -> operation.state() == Operation.State.CANCELLED)
-        .map(Operation::operationId);
   }
 
   private static Optional<DirectiveMessage.JobDirectives> ofOperation(

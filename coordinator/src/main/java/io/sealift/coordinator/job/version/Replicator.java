@@ -197,7 +197,7 @@ public record Replicator(
     return state()
         .families()
         .copiedBy(job.jobId())
-        .filter(version -> job.state() == CopyJob.State.CANCELLED)
+        .filter(version -> state().families().awaitsRetry(job))
         .map(version -> Version.of(state(), version))
         .map(
             version -> {

@@ -103,8 +103,7 @@ public record VersionDecider(
               version.pinned(),
               Optional.empty(),
               List.of());
-      boolean isOpen =
-          plain.has(Standing.WAITING) || plain.has(Standing.CANDIDATE) || plain.has(Standing.READY);
+      boolean isOpen = plain.standing().isOpen();
       if (isOpen && family.isFinished(plain)) {
         releases(family).requireConfirmed();
         lifecycle.versions().move(plain, Standing.RELEASED);

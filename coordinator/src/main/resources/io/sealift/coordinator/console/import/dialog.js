@@ -12,6 +12,7 @@ import { referenceOf } from '../versions/facts.js';
 import { ImportCommand } from './command.js';
 import { openDisk } from './disk.js';
 import { start } from './running.js';
+import { interrupted } from './upload.js';
 
 // Larger disks have larger segments than a page should keep in memory.
 const MOST_BYTES = 2 ** 41;
@@ -20,15 +21,17 @@ const NEAR = 10;
 
 /** The name for a file's image, as the command line makes it. */
 function nameOf(file) {
-  const allowed = file.name.replace(/(?<=.)\.[A-Za-z][A-Za-z0-9]*$/, '').replace(/[^\p{L}\p{N}.:_-]+/gu, '-');
-  return (/^\p{L}./u.test(allowed) ? allowed : 'image-' + allowed).slice(0, 128);
+  const allowed = file.name.replace(/(?<=.)\.[A-Za-z][A-Za-z0-9]*$/, '').replace(/[^\p{L}\p{N}._-]+/gu, '-');
+  return (/^(?!aliyun)\p{L}./u.test(allowed) ? allowed : 'image-' + allowed).slice(0, 128);
 }
 
-const isName = (name) => /^\p{L}[\p{L}\p{N}.:_-]+$/u.test(name);
+// As FieldRules.name and ImageReference.requireNewName: no reserved beginning, no id, and no version at the end.
+const isName = (name) => /^\p{L}[\p{L}\p{N}.:_-]+$/u.test(name) && !/^(acs:|aliyun)|^m-[a-z0-9]{20}$|:([0-9]+|latest)$/.test(name);
 
 // Without `encrypt`, the coordinator takes the key of the rule.
 const OF_RULE = 'rule';
 const keyWish = (key) => (key === OF_RULE ? {} : { encrypt: false, ...keyFields(key) });
+const keyOf = ({ keyId, encrypt }) => keyId ?? (encrypt === undefined ? OF_RULE : encrypt ? SERVICE : '');
 
 const wishOf = (form) => ({ region: form.get('region'), name: form.get('name'), label: form.get('label').trim() || undefined, ...keyWish(form.get('key')) });
 
@@ -51,6 +54,12 @@ export function ImportDialog({ dropped, region, name, onClose }) {
     setProblem('');
     try {
       const disk = await openDisk(file);
+      const begun = await interrupted(file);
+      if (begun && (typed ?? begun.name) === begun.name) {
+        setTyped(begun.name);
+        setTarget(begun.region);
+        setChosenKeys({ [begun.region]: keyOf(begun) });
+      }
       if (disk.sizeBytes > MOST_BYTES) setProblem('import.large');
       else setChosen({ file, disk });
     } catch (e) {

@@ -30,10 +30,10 @@ async function partitionedBytes(file) {
 
 async function openRaw(file) {
   const head = String.fromCharCode(...(await bytesOf(file, 0, 512)));
-  refuseIf(OTHERS.some(([place, bytes]) => head.startsWith(bytes, place)), 'import.unsupported');
+  refuseIf(OTHERS.some(([place, bytes]) => head.startsWith(bytes, place)), 'import.other');
   // Without its start or its end, a file of another format looks like a raw disk.
   refuseIf(/\.(qcow2|vmdk|vhdx?|vdi|ova|gz|xz|zst|bz2)$/i.test(file.name));
-  refuseIf((await partitionedBytes(file)) > file.size);
+  refuseIf(file.size === 0 || (await partitionedBytes(file)) > file.size);
   return { format: 'raw', sizeBytes: file.size, locate: async (offset) => ({ at: offset, length: file.size - offset }) };
 }
 
@@ -45,6 +45,8 @@ async function openRaw(file) {
  */
 export async function openDisk(file) {
   const disk = (await openQcow2(file)) || (await openVmdk(file)) || (await openVhd(file)) || (await openRaw(file));
+  // A guest can write the header of another format into its raw disk.
+  refuseIf(disk.format !== 'raw' && /\.(raw|img)$/i.test(file.name), 'import.named');
   const read = async (offset, length) => {
     const target = new Uint8Array(length);
     const end = Math.min(length, disk.sizeBytes - offset);

@@ -26,8 +26,10 @@ const encoded = (bytes) => btoa(String.fromCharCode(...bytes));
 const decoded = (base64) => Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
 
 // What this browser knows of unfinished imports, so that they continue after the page was loaded again.
+const allKept = () => JSON.parse(localStorage.getItem(KEPT) || '{}');
+
 function kept(key, changed) {
-  const all = JSON.parse(localStorage.getItem(KEPT) || '{}');
+  const all = allKept();
   if (changed === undefined) return all[key];
   localStorage.setItem(KEPT, JSON.stringify({ ...all, [key]: changed || undefined }));
   return changed;
@@ -100,6 +102,14 @@ async function sendBlocks(offer, segment, mayCompare, onShare, signal) {
   return sizeOf(wanted, segment.bytes, segment.size);
 }
 
+const nameOf = (file, wish) => [wish.region, wish.name, wish.keyId ?? wish.encrypt, file.name, file.size, file.lastModified].join('/');
+
+/** The wish of this file's interrupted import, if it can still continue. */
+export async function interrupted(file) {
+  const [, known] = Object.entries(allKept()).findLast(([name, { wish }]) => wish && name === nameOf(file, wish)) || [];
+  return known && (await isRunning(known.jobId).catch(() => false)) ? known.wish : undefined;
+}
+
 /**
  * Imports a disk. An import of the same file that was interrupted continues.
  *
@@ -111,7 +121,7 @@ async function sendBlocks(offer, segment, mayCompare, onShare, signal) {
  *     sent. With `isSame`, the version existed before and has this content
  */
 export function upload(file, disk, wish, onProgress, signal) {
-  const name = [wish.region, wish.name, wish.keyId ?? wish.encrypt, file.name, file.size, file.lastModified].join('/');
+  const name = nameOf(file, wish);
   return navigator.locks.request(`import ${name}`, { ifAvailable: true }, (lock) => {
     refuseIf(!lock, 'import.twice');
     return uploadAlone(name, disk, wish, onProgress, signal);
@@ -155,10 +165,10 @@ async function uploadAlone(name, disk, wish, onProgress, signal) {
   if (known && !(await isRunning(known.jobId))) known = undefined;
   if (!known) {
     const request = { requestToken: token(), ...wish, disks: [{ sizeBytes: disk.sizeBytes }] };
-    known = kept(name, { ...(await api.post('/v1/imports', request)), baseId: wish.baseId, label: wish.label });
+    known = kept(name, { ...(await api.post('/v1/imports', request)), wish });
   }
-  refuseIf(wish.baseId && wish.baseId !== known.baseId, 'import.otherBase');
-  refuseIf(wish.label && wish.label !== known.label, 'import.otherLabel');
+  refuseIf(wish.baseId && wish.baseId !== known.wish.baseId, 'import.otherBase');
+  refuseIf(wish.label && wish.label !== known.wish.label, 'import.otherLabel');
   let offer = await ready(known.jobId, 'upload', signal);
   const { geometry, snapshotId, baseSnapshotId } = offer.disks[0];
   const withData = [];

@@ -5,6 +5,9 @@ const SECTOR = 512;
 const MAGIC = 0x564d444b;
 const COMPRESSED = 1 << 16;
 const ENTRIES = 512;
+// As in VmdkInspection.java. A compressed grain is unpacked in memory.
+const LEAST_GRAIN = 8 * SECTOR;
+const MOST_GRAIN = 4096 * SECTOR;
 // Programs look for the parent in these bytes.
 const DESCRIPTOR_BYTES = 20 * SECTOR;
 const AT_END = 0xffffffffffffffffn;
@@ -25,7 +28,7 @@ export async function openVmdk(file) {
   const isCompressed = (head.getUint32(8, true) & COMPRESSED) !== 0;
   const sizeBytes = number(12) * SECTOR;
   const grain = number(20) * SECTOR;
-  refuseIf(!grain || head.getUint32(44, true) !== ENTRIES);
+  refuseIf(grain < LEAST_GRAIN || grain > MOST_GRAIN || head.getUint32(44, true) !== ENTRIES);
   const directory = await viewOf(file, number(56) * SECTOR, Math.ceil(sizeBytes / grain / ENTRIES) * 4);
   const table = tables((place) => viewOf(file, place * SECTOR, ENTRIES * 4));
 

@@ -1,6 +1,6 @@
 // The page of one job. The server sends each change as an event.
 import { html, useEffect, useState } from '../html.js';
-import { address } from '../address.js';
+import { address, go } from '../address.js';
 import { api, isMissing } from '../api.js';
 import { duration, rate } from '../format.js';
 import { t } from '../i18n.js';
@@ -95,7 +95,9 @@ export function Job({ view, session, mayChange }) {
       return;
     }
     setRefusal(null);
-    await api.post(`${path}/${action}`, region ? { region } : {}).then(again, setRefusal);
+    // A rule starts its cancelled copy again as a new job.
+    const follow = ({ jobId }) => (jobId === job.jobId ? again() : go(address('jobs', jobId)));
+    await api.post(`${path}/${action}`, region ? { region } : {}).then(follow, setRefusal);
   };
   const limit = async (limits) => {
     await api.post(path + '/limit', limits);
@@ -125,7 +127,7 @@ const Facts = ({ job, isForeign, line }) => html`<${State} state=${stateOf(job)}
   <${Id} id=${job.jobId} /><${Line} line=${line} />`;
 
 function Controls({ job, isForeign, onControl, onLimits }) {
-  const possible = actionsFor(job.targets, job.kind);
+  const possible = job.restartable ? ['retry'] : actionsFor(job.targets, job.kind);
   const button = (action) => !isForeign && possible.includes(action) && html`<button type="button" onClick=${() => onControl(action)}>${t('do.' + action)}</button>`;
   return html`<div class="row controls">${button('resume')} ${button('pause')} ${button('retry')}
     ${!isForeign && job.state === 'RUNNING' && html`<button type="button" onClick=${onLimits}>${t('limits')}</button>`}

@@ -1,8 +1,8 @@
 // The account's unfinished work other than copies. Shows nothing if there is none.
 import { html, useState } from '../html.js';
 import { api } from '../api.js';
-import { t } from '../i18n.js';
-import { Alert, failureText, State, When } from '../parts/basics.js';
+import { knows, t } from '../i18n.js';
+import { Alert, Detail, failureText, State, When } from '../parts/basics.js';
 import { Asking } from '../parts/dialog.js';
 import { usePolled } from '../parts/polled.js';
 import { Table } from '../parts/table.js';
@@ -10,14 +10,14 @@ import { Table } from '../parts/table.js';
 const MOST = 10;
 const PAUSE = 5000;
 
-const titleOf = ({ kind, subject = '' }) => t('operation.' + (kind.startsWith('KEY_') ? 'KEY' : kind), { name: subject });
+const titleOf = ({ kind, subject = '' }) => t(knows('operation.' + kind) ? 'operation.' + kind : 'operation.KEY', { name: subject });
 
 const columns = (onCancel) => [
   { id: 'name', label: t('operations.operation'), cell: (operation) => html`<span class="name">${titleOf(operation)}</span>` },
   { id: 'region', label: t('region'), isLabelled: true, cell: ({ region }) => region },
-  { id: 'status', label: t('images.state'), cell: ({ waitingReason }) => html`<span title=${waitingReason}><${State} state=${waitingReason ? 'WAITING' : 'RUNNING'} /></span>` },
+  { id: 'status', label: t('images.state'), cell: ({ waitingReason }) => html`<${State} state=${waitingReason ? 'WAITING' : 'RUNNING'} />` },
   { id: 'created', label: t('job.started'), isLabelled: true, cell: ({ createdAt }) => html`<${When} at=${createdAt} />` },
-  { id: 'actions', label: t('actions'), cell: (operation) => onCancel && operation.cancellable && html`<button type="button" onClick=${() => onCancel(operation)}>${t('dismiss')}</button>` },
+  { id: 'cancel', head: html`<span class="unseen">${t('actions')}</span>`, align: 'end', cell: (operation) => onCancel && operation.cancellable && html`<button type="button" onClick=${() => onCancel(operation)}>${t('dismiss')}</button>` },
 ];
 
 export function Operations({ mayChange }) {
@@ -30,7 +30,8 @@ export function Operations({ mayChange }) {
   };
   return html`${value?.total > 0 && html`<section class="section"><h2>${t('operations')}</h2>
       ${failure && html`<${Alert}>${failureText(failure)}<//>`}
-      <${Table} caption=${t('operations')} columns=${columns(mayChange && setChosen)} rows=${value.operations} rowKey=${({ operationId }) => operationId} />
+      <${Table} caption=${t('operations')} columns=${columns(mayChange && setChosen)} rows=${value.operations} rowKey=${({ operationId }) => operationId}
+        below=${({ waitingReason }) => waitingReason && html`<span class="soft small"><${Detail} text=${waitingReason} /></span>`} />
       ${value.total > MOST && html`<p class="hint">${t('more', { n: value.total - MOST })}</p>`}</section>`}
     ${chosen && html`<${Asking} title=${t('operations.ask')} go=${t('operations.cancel')} stay=${t('close')} ready onClose=${() => setChosen(null)} onDo=${cancel}>
       <p>${titleOf(chosen)} (${chosen.region})</p><//>`}`;

@@ -51,11 +51,7 @@ export const Doing = ({ state, progress, name }) => html`${state === 'CREATING' 
   ? html`<span class="unseen">${t('state.' + state)}</span><${Progress} value=${progress} label=${t('progress.of', { name })} />`
   : html`<${State} state=${state} />`}`;
 
-/** The API calls a job running also if all its unfinished targets are paused. */
-export function stateOf({ state, targets }) {
-  const open = targets.filter((target) => !['AVAILABLE', 'CREATE_FAILED', 'CANCELLED'].includes(target.state));
-  return open.length > 0 && open.every((target) => target.state === 'PAUSED') ? 'PAUSED' : state;
-}
+export const stateOf = ({ state, paused }) => (paused ? 'PAUSED' : state);
 
 /** Why a target failed or waits, and what to do about it. */
 export const reasonText = (kind, { code, advice }) => (knows(`${kind}.${code}`) ? t(`${kind}.${code}`) : advice);

@@ -40,7 +40,9 @@ public record ObjectFinder(RestClient client) {
     /** A customer key. Its names are aliases; an account has few keys, so all are read. */
     KEY("keys", "keyId", "key-", "", ""),
     /** A job, which has no name. */
-    JOB("jobs", "jobId", "j-", "", "");
+    JOB("jobs", "jobId", "j-", "", ""),
+    /** An operation, which has no name. Only running ones are found by a part of their id. */
+    OPERATION("operations", "operationId", "j-", "", "");
 
     private static final int RANDOM_CHARACTERS = 20;
     private static final int LEAST_RANDOM_CHARACTERS = 8;
@@ -74,6 +76,10 @@ public record ObjectFinder(RestClient client) {
       return idField;
     }
 
+    private boolean hasNames() {
+      return this != JOB && this != OPERATION;
+    }
+
     /** The word for one object. */
     String noun() {
       return collection.substring(0, collection.length() - 1);
@@ -86,11 +92,11 @@ public record ObjectFinder(RestClient client) {
 
     /**
      * Whether the text may stand for an id that begins with it. A short text such as {@code m-db}
-     * may be the name of a deleted object, and must not find another one. Jobs have no names.
+     * may be the name of a deleted object, and must not find another one.
      */
     public boolean mayBeginId(String text) {
       return hasIdForm(text)
-          && (this == JOB || text.length() >= prefix.length() + LEAST_RANDOM_CHARACTERS);
+          && (!hasNames() || text.length() >= prefix.length() + LEAST_RANDOM_CHARACTERS);
     }
 
     /** Whether the text is as long as an id, and has its form. */
@@ -197,6 +203,9 @@ public record ObjectFinder(RestClient client) {
       return byId.get();
     }
     List<JsonNode> named = choice.apply(kind, named(kind, given, region));
+    if (!named.isEmpty()) {
+      requireNoIdBeginsWith(kind, given);
+    }
     List<JsonNode> found = named.isEmpty() ? beginningWith(kind, given, region) : named;
     if (found.isEmpty()) {
       throw notFound(kind, given, region);
@@ -205,6 +214,21 @@ public record ObjectFinder(RestClient client) {
       throw new CommandFailure(ExitCode.USAGE, candidates(kind, given, found));
     }
     return found.get(0);
+  }
+
+  /**
+   * Refuses a name that is also the beginning of an id. A key with few rights could choose such a
+   * name, and so change the meaning of its owner's commands.
+   */
+  public void requireNoIdBeginsWith(Kind kind, String name)
+      throws IOException, InterruptedException, CommandFailure {
+    List<JsonNode> found = beginningWith(kind, name, Optional.empty());
+    if (!found.isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "\"%s\" is a name, and also the beginning of the id %s; use a whole id"
+              .formatted(name, found.get(0).path(kind.idField).asText()));
+    }
   }
 
   private static CommandFailure notFound(Kind kind, String given, Optional<String> region) {
@@ -243,7 +267,7 @@ public record ObjectFinder(RestClient client) {
 
   private List<JsonNode> named(Kind kind, String name, Optional<String> region)
       throws IOException, InterruptedException {
-    if (kind == Kind.JOB) {
+    if (!kind.hasNames()) {
       return List.of();
     }
     if (kind == Kind.IMAGE) {
@@ -289,7 +313,7 @@ public record ObjectFinder(RestClient client) {
     }
     Map<String, String> query = new TreeMap<>();
     region.ifPresent(id -> query.put("region", id));
-    if (kind != Kind.KEY) {
+    if (kind != Kind.KEY && kind != Kind.OPERATION) {
       query.put("search", given);
     }
     return list(kind, query, object -> object.path(kind.idField).asText().startsWith(given));

@@ -1,8 +1,8 @@
 package io.sealift.cli.backup;
 
-import io.sealift.cli.backup.series.Owners;
 import io.sealift.cli.init.KafkaOptions;
 import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.file.Owners;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.standalone.ClusterDirectory;
 import io.sealift.standalone.ClusterFiles;

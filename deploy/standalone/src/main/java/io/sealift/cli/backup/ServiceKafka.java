@@ -1,11 +1,11 @@
 package io.sealift.cli.backup;
 
-import io.sealift.cli.backup.series.Owners;
 import io.sealift.cli.init.KafkaOptions;
 import io.sealift.cli.role.KafkaCommand;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.config.ConfigValues;
 import io.sealift.file.Directories;
+import io.sealift.file.Owners;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.standalone.EmbeddedKafka;
 import io.sealift.standalone.FreePort;

@@ -170,7 +170,6 @@ public final class ClusterFinder {
       Path directory = at.resolve(DEFAULT_DIRECTORY);
       if (OwnDirectories.isMarked(directory)
           || Files.exists(directory.resolve(ClientSettings.FILE))) {
-
         return Optional.of(directory);
       }
     }
@@ -237,8 +236,9 @@ public final class ClusterFinder {
     awaitStart(directory);
     Path file = directory.resolve(ClientSettings.FILE);
     try {
-      if (Files.size(file) > MAX_FILE_BYTES) {
-        throw new CommandFailure(ExitCode.USAGE, "cannot read %s: too large".formatted(file));
+      if (Files.size(file) > MAX_FILE_BYTES || !Files.isRegularFile(file)) {
+        throw new CommandFailure(
+            ExitCode.USAGE, "cannot read %s: too large, or not a regular file".formatted(file));
       }
       return new Variables(
           read(Files.readString(file)), "directory " + directory, Optional.of(directory));

@@ -59,6 +59,9 @@ public abstract class ClientCommand implements Callable<Integer> {
 
   @Override
   public final Integer call() throws IOException, InterruptedException, CommandFailure {
+    if (printsResultOnTerminal()) {
+      printout.fitTo(new TerminalWidth());
+    }
     TimeLimit limit = new TimeLimit(timeout());
     try (GracefulStop stop = GracefulStop.ofThisThread()) {
       try (limit) {
@@ -103,11 +106,6 @@ public abstract class ClientCommand implements Callable<Integer> {
   /** Notes what to tell the user if the command ends early, for example by Ctrl-C. */
   protected final void onEarlyEnd(String line) {
     advice = line;
-  }
-
-  /** The width for a result's tables. A pipe or a file has no limit. */
-  protected final int resultColumns() {
-    return printsResultOnTerminal() ? new TerminalWidth().getAsInt() : Integer.MAX_VALUE;
   }
 
   /** How long the command may take; without a limit by default. */

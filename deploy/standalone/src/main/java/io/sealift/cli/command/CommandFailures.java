@@ -60,7 +60,8 @@ public final class CommandFailures
         && !unmatched.isUnknownOption()) {
       String word = firstLine(unmatched.getUnmatched().get(0));
       return command.getSubcommands().isEmpty()
-          ? "unexpected argument \"%s\"; write a list with commas and no spaces".formatted(word)
+          ? "unexpected argument \"%s\"%s"
+              .formatted(word, takesList(command) ? "; write a list with commas and no spaces" : "")
           : "unknown command \"%s\"".formatted(word);
     }
     boolean isEarlyOption =
@@ -68,6 +69,11 @@ public final class CommandFailures
             && !command.getSubcommands().isEmpty();
     return firstLine(String.valueOf(problem.getMessage()))
         + (isEarlyOption ? "; options follow the command" : "");
+  }
+
+  private static boolean takesList(CommandLine command) {
+    return command.getCommandSpec().args().stream()
+        .anyMatch(argument -> !argument.splitRegex().isEmpty());
   }
 
   // Picocli suggests something for every word, but people seldom mistype the first letter.

@@ -1,6 +1,7 @@
 package io.sealift.cli.download;
 
 import io.sealift.cli.client.Urls;
+import io.sealift.cli.serve.UrlSecret;
 import io.sealift.disk.nbd.NbdAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -23,8 +24,10 @@ public final class Address {
   /** A password with a slash, or a port and a path with an at sign. */
   private static final String UNCLEAR = "://[^/?#@:]*:[^/?#@]*/[^?#]*@";
 
-  /** The secret that {@code image serve} creates. It opens all served images. */
-  private static final Pattern SERVED = Pattern.compile("(://[^/?#]*/)[0-9a-f]{32}(?=/)");
+  /** A URL of {@code image serve} continues with a version or an image after its secret. */
+  private static final Pattern SERVED =
+      Pattern.compile(
+          "(://[^/?#]*/)%s(?=/((latest|[0-9]+|m-[a-z0-9]+)/|$))".formatted(UrlSecret.FORM));
 
   private static final int MAX_PORT = 65_535;
 

@@ -69,9 +69,9 @@ public final class Download implements AutoCloseable {
     this.maxBytes = maxBytes;
     this.notes = notes;
     // A signed URL has a new query each time. Only a checksum can tell that the file is the same.
+    String url = address.target().toString();
     this.entry =
-        directory.entry(
-            expected.isPresent() ? address.toString() : "unchecked " + address.target());
+        directory.entry(expected.isPresent() ? url.split("\\?", 2)[0] : "unchecked " + url);
   }
 
   /** Where the file is after {@link #fetch}. Its name ends like the URL's path. */

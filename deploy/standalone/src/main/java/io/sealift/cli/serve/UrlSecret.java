@@ -22,9 +22,11 @@ import java.util.regex.Pattern;
  * never logged. Immutable.
  */
 public final class UrlSecret {
+  /** The form of all secrets, also of those that users put into a file. */
+  public static final Pattern FORM = Pattern.compile("[0-9a-f]{32,128}");
+
   private static final int RANDOM_BYTES = 16;
   private static final int MAX_FILE_BYTES = 256;
-  private static final Pattern FORM = Pattern.compile("[A-Za-z0-9_-]{22,128}");
 
   private final String text;
 
@@ -47,7 +49,7 @@ public final class UrlSecret {
     String text = fits ? Files.readString(file, ISO_8859_1).strip() : "";
     if (!FORM.matcher(text).matches()) {
       throw new IOException(
-          "%s: must be a file with 22 to 128 random letters and digits; name a new file to get them"
+          "%s: must be a file with 32 to 128 random hexadecimal digits; name a new file to get them"
               .formatted(file));
     }
     if (Files.getPosixFilePermissions(file).stream()

@@ -1,12 +1,12 @@
 package io.sealift.cli.setup;
 
 import io.sealift.authority.RoleCertificate;
-import io.sealift.cli.backup.series.Owners;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.ShellWord;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
+import io.sealift.file.Owners;
 import io.sealift.standalone.StoreChange;
 import java.io.IOException;
 import java.io.StringReader;
@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -126,34 +127,49 @@ public record MachineLayout(Path settings, Path data) {
   /** Refuses a copy of a site's directory, or one that was moved. */
   public void requireAtHome() throws IOException, CommandFailure {
     Path agent = Role.configuredIn(settings).get(Role.AGENT);
-    if (agent != null) {
-      requireHome(Files.readString(agent), "the settings in " + settings);
+    if (agent == null) {
+      return;
     }
+    String text = Files.readString(agent);
+    Optional<Path> moved = otherHome(text).filter(Files::notExists);
+    if (moved.isPresent()) {
+      throw new CommandFailure(
+          ExitCode.REFUSED,
+          "the settings in %s name the files of %s: move the directory back there"
+              .formatted(settings, moved.get()));
+    }
+    requireHome(text, "the settings in " + settings);
   }
 
   /**
    * Settings have absolute paths. Elsewhere, they would lead to the files of the first directory.
    */
   public void requireHome(String agentSettings, String subject) throws IOException, CommandFailure {
-    Properties agent = new Properties();
-    agent.load(new StringReader(agentSettings));
-    Matcher certificate =
-        OWN_CERTIFICATE.matcher(agent.getProperty("kafka.client.ssl.keystore.location", ""));
-    if (!certificate.matches()) {
-      return;
-    }
-    Path home = Path.of(certificate.group(1));
-    boolean bothExist = Files.exists(home) && Files.exists(settings);
-    if (bothExist ? !Files.isSameFile(home, settings) : !home.equals(settings)) {
+    Optional<Path> home = otherHome(agentSettings);
+    if (home.isPresent()) {
       throw new CommandFailure(
           ExitCode.REFUSED,
           "%s name the files of %s: run this %s"
               .formatted(
                   subject,
-                  home,
-                  home.equals(PACKAGE.settings())
+                  home.get(),
+                  home.get().equals(PACKAGE.settings())
                       ? "without --dir"
-                      : "with --dir " + ShellWord.quoted(home.toString())));
+                      : "with --dir " + ShellWord.quoted(home.get().toString())));
     }
+  }
+
+  private Optional<Path> otherHome(String agentSettings) throws IOException {
+    Properties agent = new Properties();
+    agent.load(new StringReader(agentSettings));
+    Matcher certificate =
+        OWN_CERTIFICATE.matcher(agent.getProperty("kafka.client.ssl.keystore.location", ""));
+    if (!certificate.matches()) {
+      return Optional.empty();
+    }
+    Path home = Path.of(certificate.group(1));
+    boolean bothExist = Files.exists(home) && Files.exists(settings);
+    boolean isHere = bothExist ? Files.isSameFile(home, settings) : home.equals(settings);
+    return isHere ? Optional.empty() : Optional.of(home);
   }
 }

@@ -1,8 +1,8 @@
 package io.sealift.cli.setup;
 
-import io.sealift.cli.backup.series.Owners;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
+import io.sealift.file.Owners;
 import io.sealift.standalone.ClusterFiles;
 import io.sealift.standalone.StoreAndKeySettings;
 import java.io.IOException;

@@ -1,13 +1,13 @@
 package io.sealift.cli.setup;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.cli.backup.series.Owners;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.ShellWord;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
+import io.sealift.file.Owners;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
 import java.io.IOException;

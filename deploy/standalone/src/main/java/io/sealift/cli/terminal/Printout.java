@@ -6,6 +6,7 @@ import io.sealift.protocol.ForeignText;
 import io.sealift.protocol.StrictJson;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.function.IntSupplier;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -20,6 +21,18 @@ public final class Printout {
 
   @Spec(Spec.Target.MIXEE)
   private CommandSpec command = CommandSpec.create();
+
+  private IntSupplier columns = () -> Integer.MAX_VALUE;
+
+  /** Makes tables fit this width. It is asked for only when a table is printed. */
+  public void fitTo(IntSupplier width) {
+    columns = width;
+  }
+
+  /** The width for tables. A pipe or a file has no limit. */
+  public int columns() {
+    return columns.getAsInt();
+  }
 
   /** Whether the user asked for one JSON object and nothing else. */
   public boolean asJson() {
@@ -53,12 +66,12 @@ public final class Printout {
 
   /** Prints a table with a header, except with {@code --json}. */
   public void table(List<String> head, List<List<String>> rows) {
-    table(new TerminalTable(head, rows), Integer.MAX_VALUE);
+    table(new TerminalTable(head, rows));
   }
 
-  /** The same for a terminal of this width. */
-  public void table(TerminalTable table, int columns) {
-    table.lines(columns).forEach(this::data);
+  /** Prints a table, except with {@code --json}. */
+  public void table(TerminalTable table) {
+    table.lines(columns()).forEach(this::data);
   }
 
   private static String text(JsonNode object) {

@@ -61,8 +61,11 @@ final class ProgressBar {
   String line(int nameWidth, int columns, long now) {
     String start =
         "%s%s  "
-            .formatted(cut(name, nameWidth), " ".repeat(Math.max(0, nameWidth - name.length())));
-    return cut(start + (isMoving() ? moving(columns - start.length(), now) : resting()), columns);
+            .formatted(
+                TerminalWidth.shortened(name, nameWidth),
+                " ".repeat(Math.max(0, nameWidth - name.length())));
+    return TerminalWidth.shortened(
+        start + (isMoving() ? moving(columns - start.length(), now) : resting()), columns);
   }
 
   private boolean isMoving() {
@@ -127,9 +130,5 @@ final class ProgressBar {
     }
     double secondsPerByte = (now - markAt) / 1e9 / (bytesDone - markBytes);
     return ", " + Amounts.duration(Math.round((bytesTotal - bytesDone) * secondsPerByte)) + " left";
-  }
-
-  private static String cut(String text, int columns) {
-    return text.length() <= columns ? text : text.substring(0, Math.max(0, columns - 1)) + "…";
   }
 }

@@ -2,6 +2,7 @@ package io.sealift.cli.terminal;
 
 import io.sealift.protocol.ForeignText;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -12,79 +13,126 @@ public record TerminalTable(List<String> head, List<List<String>> rows) {
   /** A longer name widens only its own row. */
   private static final int WIDEST_NAME = 40;
 
+  /** Narrower columns are hard to read. */
+  private static final int LEAST_WRAPPED = 18;
+
   private static final int GAP = 2;
 
-  /** Returns the width on a terminal. Only rows with very long names are wider. */
+  /** Returns the width without wrapped cells. Only rows with very long names are wider. */
   public int width() {
-    return total(widths(Integer.MAX_VALUE));
+    return total(widths());
+  }
+
+  /** Whether it fits into a terminal in one piece, if necessary with wrapped cells. */
+  public boolean fits(int columns) {
+    return total(widthsFor(columns)) <= columns;
   }
 
   /**
-   * Returns the lines for a terminal of this width. A row that does not fit widens no other row. If
-   * no row fits, the last columns follow in a second table, which repeats the first column.
+   * Returns the lines for a terminal of this width. The widest text is wrapped first. If that is
+   * not enough, the last columns follow in a second table, which repeats the names of the rows.
    */
   List<String> lines(int columns) {
     int shown = head.size();
-    while (shown > 2 && !part(1, shown).hasRowWithin(columns)) {
+    while (shown > keys() + 1 && !part(keys(), shown).fits(columns)) {
       shown--;
     }
-    if (shown < head.size() && shown > 2) {
-      List<String> lines = new ArrayList<>(part(1, shown).lines(columns));
+    if (shown < head.size() && shown > keys() + 1) {
+      List<String> lines = new ArrayList<>(part(keys(), shown).lines(columns));
       lines.add("");
       lines.addAll(part(shown, head.size()).lines(columns));
       return lines;
     }
-    int[] widths = widths(hasRowWithin(columns) ? columns : Integer.MAX_VALUE);
-    return Stream.concat(Stream.of(head), rows.stream()).map(row -> line(row, widths)).toList();
+    int[] widths = widthsFor(columns);
+    return Stream.concat(Stream.of(head), rows.stream())
+        .flatMap(row -> lines(row, widths))
+        .toList();
+  }
+
+  private Stream<String> lines(List<String> row, int[] widths) {
+    List<List<String>> cells = new ArrayList<>();
+    for (int column = 0; column < widths.length; column++) {
+      String cell = ForeignText.printable(row.get(column));
+      cells.add(isLongName(column, cell) ? List.of(cell) : wrapped(cell, widths[column]));
+    }
+    return IntStream.range(0, cells.stream().mapToInt(List::size).max().orElse(0))
+        .mapToObj(number -> line(cells, number, widths));
+  }
+
+  /** The number of columns that name a row. */
+  private int keys() {
+    return head.indexOf("VERSION") == 1 ? 2 : 1;
   }
 
   private TerminalTable part(int from, int to) {
     UnaryOperator<List<String>> cells =
-        row -> Stream.concat(Stream.of(row.get(0)), row.subList(from, to).stream()).toList();
+        row ->
+            Stream.concat(row.subList(0, keys()).stream(), row.subList(from, to).stream()).toList();
     return new TerminalTable(cells.apply(head), rows.stream().map(cells).toList());
   }
 
-  private boolean hasRowWithin(int columns) {
-    return rows.isEmpty()
-        || rows.stream().anyMatch(row -> total(widened(headWidths(), row)) <= columns);
+  private int[] widths() {
+    return IntStream.range(0, head.size()).map(column -> widest(cells(column))).toArray();
   }
 
-  private int[] headWidths() {
-    return widened(new int[head.size()], head);
-  }
-
-  private int[] widths(int columns) {
-    int[] widths = headWidths();
-    for (List<String> row : rows) {
-      int[] wider = widened(widths, row);
-      if (total(wider) <= columns) {
-        widths = wider;
-      }
+  /** Narrows the column that gains the most by wrapping, if the table then fits. */
+  private int[] widthsFor(int columns) {
+    int[] widths = widths();
+    int excess = total(widths) - columns;
+    if (excess > 0) {
+      IntStream.range(0, widths.length)
+          .boxed()
+          .max(Comparator.comparingInt(column -> widths[column] - narrowest(column)))
+          .filter(column -> widths[column] - excess >= narrowest(column))
+          .ifPresent(column -> widths[column] -= excess);
     }
     return widths;
   }
 
-  private int[] widened(int[] widths, List<String> row) {
-    int[] wider = widths.clone();
-    for (int column = 0; column < wider.length; column++) {
-      int width = TerminalWidth.of(ForeignText.printable(row.get(column)));
-      if (width <= WIDEST_NAME || !List.of("NAME", "IMAGE").contains(head.get(column))) {
-        wider[column] = Math.max(wider[column], width);
-      }
-    }
-    return wider;
+  private int narrowest(int column) {
+    return Math.max(
+        LEAST_WRAPPED, widest(cells(column).flatMap(cell -> Stream.of(cell.split(" ")))));
+  }
+
+  /** The cells that decide a column's width. */
+  private Stream<String> cells(int column) {
+    return Stream.concat(Stream.of(head), rows.stream())
+        .map(row -> ForeignText.printable(row.get(column)))
+        .filter(cell -> !isLongName(column, cell));
+  }
+
+  private boolean isLongName(int column, String cell) {
+    return TerminalWidth.of(cell) > WIDEST_NAME
+        && List.of("NAME", "IMAGE").contains(head.get(column));
+  }
+
+  private static int widest(Stream<String> texts) {
+    return texts.mapToInt(TerminalWidth::of).max().orElse(0);
   }
 
   private static int total(int[] widths) {
     return IntStream.of(widths).sum() + GAP * (widths.length - 1);
   }
 
-  private static String line(List<String> row, int[] widths) {
+  private static List<String> wrapped(String cell, int width) {
+    List<String> lines = new ArrayList<>();
+    for (String word : cell.split(" ", -1)) {
+      int last = lines.size() - 1;
+      if (last >= 0 && TerminalWidth.of(lines.get(last) + " " + word) <= width) {
+        lines.set(last, lines.get(last) + " " + word);
+      } else {
+        lines.add(word);
+      }
+    }
+    return lines;
+  }
+
+  private static String line(List<List<String>> cells, int number, int[] widths) {
     StringBuilder line = new StringBuilder();
     for (int column = 0; column < widths.length; column++) {
-      String cell = ForeignText.printable(row.get(column));
-      line.append(cell)
-          .append(" ".repeat(Math.max(0, widths[column] - TerminalWidth.of(cell)) + GAP));
+      String text = number < cells.get(column).size() ? cells.get(column).get(number) : "";
+      line.append(text)
+          .append(" ".repeat(Math.max(0, widths[column] - TerminalWidth.of(text)) + GAP));
     }
     return line.toString().stripTrailing();
   }

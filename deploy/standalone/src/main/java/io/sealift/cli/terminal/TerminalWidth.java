@@ -40,8 +40,20 @@ public final class TerminalWidth implements IntSupplier {
     return columns;
   }
 
+  /** Returns the text, or its beginning with "…", in at most this number of columns. */
+  public static String shortened(String text, int columns) {
+    if (of(text) <= columns) {
+      return text;
+    }
+    String start = text;
+    while (!start.isEmpty() && of(start) >= columns) {
+      start = start.substring(0, start.offsetByCodePoints(start.length(), -1));
+    }
+    return start + "…";
+  }
+
   /** Returns the columns that a text takes on a terminal. */
-  static int of(String text) {
+  public static int of(String text) {
     int width = 0;
     for (int at = 0; at < text.length(); at = text.offsetByCodePoints(at, 1)) {
       width += of(text.codePointAt(at));

@@ -3,6 +3,8 @@ package io.sealift.cli.download;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AddressTest {
   @Test
@@ -14,5 +16,19 @@ class AddressTest {
     assertThat(Address.parse(url)).hasToString(shown);
     assertThat(Address.parse("http://other/").redirected(url)).hasToString(shown);
     assertThat(Address.withoutSecrets("--checksum=" + url)).isEqualTo("--checksum=" + shown);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"latest/web.qcow2", "7/web.raw", "m-abc/web.qcow2.sha256", ""})
+  void soIsASecretThatAUserChose(String path) {
+    assertThat(Address.parse("http://host/%s/%s".formatted("a9".repeat(32), path)))
+        .hasToString("http://host/SECRET/" + path);
+  }
+
+  @Test
+  void aCommitInTheUrlOfAnotherServerIsShown() {
+    String url = "https://host/%s/images/web.qcow2".formatted("a9".repeat(20));
+
+    assertThat(Address.parse(url)).hasToString(url);
   }
 }

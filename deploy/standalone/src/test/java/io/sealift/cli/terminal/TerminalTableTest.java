@@ -9,21 +9,47 @@ class TerminalTableTest {
   private static final List<String> HEAD = List.of("A", "B", "C", "D");
 
   @Test
-  void aRowThatDoesNotFitWidensNoOther() {
+  void theWidestTextIsWrapped() {
     TerminalTable table =
         new TerminalTable(
-            HEAD, List.of(List.of("a", "a long reason", "c", "d"), List.of("a", "bb", "c", "d")));
+            HEAD,
+            List.of(
+                List.of("a", "south waits for its source", "c", "d"),
+                List.of("a", "west", "c", "d")));
 
-    assertThat(table.lines(12))
-        .containsExactly("A  B   C  D", "a  a long reason  c  d", "a  bb  c  d");
-    assertThat(table.lines(80)).allMatch(line -> line.length() == table.width());
+    assertThat(table.lines(28))
+        .containsExactly(
+            "A  B                    C  D",
+            "a  south waits for its  c  d",
+            "   source",
+            "a  west                 c  d");
+    assertThat(table.lines(80)).hasSize(3).allMatch(line -> line.length() == table.width());
   }
 
   @Test
-  void columnsThatFitInNoRowFollowInASecondTable() {
-    TerminalTable table = new TerminalTable(HEAD, List.of(List.of("a", "b", "c", "dddd")));
+  void columnsThatDoNotFitFollowInASecondTable() {
+    TerminalTable table =
+        new TerminalTable(HEAD, List.of(List.of("a", "b", "c", "dddd"), List.of("e", "", "", "")));
 
-    assertThat(table.lines(10)).containsExactly("A  B  C", "a  b  c", "", "A  D", "a  dddd");
-    assertThat(table.lines(1)).containsExactly("A  B  C  D", "a  b  c  dddd");
+    assertThat(table.lines(10))
+        .containsExactly("A  B  C", "a  b  c", "e", "", "A  D", "a  dddd", "e");
+    assertThat(table.lines(1)).containsExactly("A  B  C  D", "a  b  c  dddd", "e");
+  }
+
+  @Test
+  void aSecondTableRepeatsTheVersion() {
+    TerminalTable table =
+        new TerminalTable(
+            List.of("NAME", "VERSION", "A", "B", "C"), List.of(List.of("web", "7", "a", "b", "c")));
+
+    assertThat(table.lines(20)).endsWith("NAME  VERSION  C", "web   7        c");
+  }
+
+  @Test
+  void aScriptGetsOneLineForAVeryLongName() {
+    String name = "n".repeat(50) + " (repair)";
+    TerminalTable table = new TerminalTable(List.of("IMAGE", "B"), List.of(List.of(name, "b")));
+
+    assertThat(table.lines(Integer.MAX_VALUE)).containsExactly("IMAGE  B", name + "  b");
   }
 }

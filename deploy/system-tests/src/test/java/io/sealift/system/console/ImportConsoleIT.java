@@ -298,7 +298,16 @@ class ImportConsoleIT {
     Path file = work.resolve("other." + format);
     convert(raw, format, file);
 
-    assertThatThrownBy(() -> read(file)).hasMessageContaining("import.unsupported");
+    assertThatThrownBy(() -> read(file)).hasMessageContaining("import.other");
+  }
+
+  @Test
+  void aRawDiskIsNotReadAsTheFormatThatItsGuestWrote() throws Exception {
+    assumeTrue(InstalledProgram.find("qemu-img").isPresent(), "qemu-img is not installed");
+    Path file = work.resolve("guest.raw");
+    convert(raw, "qcow2", file);
+
+    assertThatThrownBy(() -> read(file)).hasMessageContaining("import.named");
   }
 
   @ParameterizedTest
@@ -345,7 +354,8 @@ class ImportConsoleIT {
     Files.write(file, bytes);
     Files.setLastModifiedTime(file, time);
     user.page().unroute(last);
-    begin(user, file);
+    chosen(user, file);
+    user.button("Import to north").click();
     Locator image =
         user.page().locator("tbody tr", new Page.LocatorOptions().setHasText("stopped"));
     assertThat(image).containsText("Available", user.inTime());

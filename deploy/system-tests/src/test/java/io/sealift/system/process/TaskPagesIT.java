@@ -70,6 +70,22 @@ class TaskPagesIT {
   }
 
   @Test
+  void keys(@TempDir Path directory) throws IOException {
+    administrator.run(List.of("sealift account create keys > keys.env"));
+    Workplace user = user("keys.env", directory);
+    Path disk = build(user, 5);
+    user.run(List.of(IMPORT));
+    user.run(commands("keys.md", ""));
+    Terminal own = new Terminal(directory, user.environment());
+    own.here("image", "copy", "web", "--to", "south=prod", "--wait");
+
+    user.run(commands("keys.md", "Rotate a key"));
+    user.run(commands("keys.md", "Disable or delete a key"));
+
+    own.assertExportIsSame("web", "south", disk);
+  }
+
+  @Test
   void access(@TempDir Path directory) throws IOException {
     List<String> keys = commands("access.md", "");
     administrator.run(keys.subList(0, 3));

@@ -3,6 +3,7 @@ package io.sealift.cli.backup.series;
 import io.sealift.cipher.Passphrase;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
+import io.sealift.file.Owners;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

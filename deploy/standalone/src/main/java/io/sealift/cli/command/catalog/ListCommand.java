@@ -10,7 +10,6 @@ import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
-import io.sealift.cli.terminal.TerminalTable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +25,7 @@ public final class ListCommand extends ClientCommand {
   private static final String STATE = "state";
   private static final String LIMIT = "limit";
 
-  /** The records in a page of the archive, as docs/rest-api.md says. */
+  /** The records in a page of the archive. */
   private static final int ARCHIVE_PAGE = 100;
 
   private final Listing listing;
@@ -67,9 +66,7 @@ public final class ListCommand extends ClientCommand {
       Regions.requireKnown(client, query.get(REGION));
     }
     printout.result(answer);
-    printout.table(
-        new TerminalTable(columns.stream().map(Listing.Column::head).toList(), rows),
-        resultColumns());
+    printout.table(columns.stream().map(Listing.Column::head).toList(), rows);
     return ExitCode.DONE;
   }
 

@@ -8,9 +8,7 @@ import io.sealift.cli.terminal.Amounts;
 import io.sealift.cli.terminal.Wording;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -51,7 +49,7 @@ public record Listing(String field, List<Filter> filters, List<Column> columns) 
               new Filter(
                   "state",
                   "STATE",
-                  "Only in this state: running, succeeded, partially-succeeded, failed or"
+                  "Only in this state: running, paused, succeeded, partially-succeeded, failed or"
                       + " cancelled; archived: those that ended long ago, which are not listed"
                       + " otherwise."),
               new Filter("region", "REGION", "Only from or to this region."),
@@ -182,13 +180,8 @@ public record Listing(String field, List<Filter> filters, List<Column> columns) 
     return Wording.version(job) + (job.path("kind").asText().equals("REPAIR") ? " (repair)" : "");
   }
 
-  /** The API calls a job running also if all its unfinished targets are paused. */
   private static String state(JsonNode job) {
-    Set<String> states = new HashSet<>(job.path("targets").findValuesAsText("state"));
-    states.removeAll(Set.of("AVAILABLE", "CREATE_FAILED", "CANCELLED"));
-    return states.equals(Set.of("PAUSED"))
-        ? "paused"
-        : Wording.constant(job.path("state").asText());
+    return job.has("paused") ? "paused" : Wording.constant(job.path("state").asText());
   }
 
   private static String age(JsonNode node) {

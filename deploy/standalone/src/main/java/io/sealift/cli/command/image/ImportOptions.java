@@ -26,6 +26,7 @@ import picocli.CommandLine.Option;
  * /v1/imports}.
  */
 final class ImportOptions {
+  private static final int MAX_NAME = 128;
 
   private static final String KEY = "key";
   private static final String BASE = "base";
@@ -129,7 +130,9 @@ final class ImportOptions {
   static String nameOf(String fileName) {
     String stem =
         Compression.unpackedName(fileName).replaceFirst("(?<=.)\\.[A-Za-z][A-Za-z0-9]*$", "");
-    String allowed = stem.replaceAll("[^\\p{L}\\p{N}.:_-]+", "-");
-    return allowed.matches("\\p{L}.+") ? allowed : "image-" + allowed;
+    // The coordinator refuses names that end like a version, or begin with "aliyun".
+    String allowed = stem.replaceAll("[^\\p{L}\\p{N}._-]+", "-");
+    String name = allowed.matches("(?!aliyun)\\p{L}.+") ? allowed : "image-" + allowed;
+    return name.substring(0, Math.min(name.length(), MAX_NAME));
   }
 }

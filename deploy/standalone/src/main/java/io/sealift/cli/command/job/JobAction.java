@@ -2,6 +2,7 @@ package io.sealift.cli.command.job;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.cli.client.JobWatcher;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.CommandFailure;
@@ -45,9 +46,16 @@ public final class JobAction extends ClientCommand {
       body.put("region", region);
     }
     // Each of the four actions can be repeated without further effect.
-    JsonNode changed =
-        client.postRepeatable("/v1/jobs/%s/%s".formatted(job.id(client), action), body);
+    JsonNode before = job.find(client);
+    String id = before.path("jobId").asText();
+    JsonNode changed = client.postRepeatable("/v1/jobs/%s/%s".formatted(id, action), body);
     printout.result(changed);
+    String now = changed.path("jobId").asText(id);
+    if (!now.equals(id)) {
+      printout.line("The rule has started a new job: " + now);
+    } else if (action.equals("cancel") && JobWatcher.hasEnded(before)) {
+      printout.line("This job had already ended. For running ones, see: sealift job list");
+    }
     for (JsonNode target : changed.path("targets")) {
       printout.line(
           "%s: %s"

@@ -29,6 +29,9 @@ public final class JobShow extends ClientCommand {
       throws IOException, InterruptedException, CommandFailure {
     JsonNode found = job.find(client);
     printout.result(found);
+    if (found.has("paused")) {
+      ((ObjectNode) found).put("state", "PAUSED").remove("paused");
+    }
     for (JsonNode target : found.path("targets")) {
       if (target.path("state").asText().equals("CREATING")) {
         // It counts only finished segments, and would contradict the progress.

@@ -1,5 +1,6 @@
 package io.sealift.cli.command.job;
 
+import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.argument.PathSteps;
 import io.sealift.cli.client.RestClient;
 import io.sealift.cli.command.ClientCommand;
@@ -9,6 +10,7 @@ import io.sealift.cli.terminal.Printout;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -20,8 +22,8 @@ import picocli.CommandLine.Parameters;
       "A change of a key cannot be cancelled."
     })
 public final class OperationCancel extends ClientCommand {
-  @Parameters(paramLabel = "OPERATION", description = "Its whole id, from 'operation list'.")
-  private String id = "";
+  @Parameters(paramLabel = "OPERATION", description = "Its id, or the beginning of it.")
+  private String given = "";
 
   /** Creates a command that finds its cluster in this environment. */
   public OperationCancel(Map<String, String> environment) {
@@ -31,6 +33,7 @@ public final class OperationCancel extends ClientCommand {
   @Override
   protected ExitCode run(RestClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
+    String id = new ObjectFinder(client).id(ObjectFinder.Kind.OPERATION, given, Optional.empty());
     String path = "/v1/operations/%s/cancel".formatted(PathSteps.require("operation", id));
     printout.result(client.postRepeatable(path, StrictJson.mapper().createObjectNode()));
     printout.line("cancelled " + id);

@@ -10,9 +10,10 @@ final class RateArgument implements ITypeConverter<Long> {
 
   @Override
   public Long convert(String text) {
-    if (text.equals("0")) {
-      throw new TypeConversionException("must be more than 0, or none for no limit");
+    try {
+      return text.equals(NONE) ? Long.valueOf(0) : new ByteCount().convert(text);
+    } catch (TypeConversionException e) {
+      throw new TypeConversionException(e.getMessage() + "; none removes the limit");
     }
-    return text.equals(NONE) ? Long.valueOf(0) : new ByteCount().convert(text);
   }
 }

@@ -1,4 +1,4 @@
-/** The commands that show, follow and change jobs. Other commands start them. */
+/** The commands that show, follow and change jobs and operations. Other commands start them. */
 @NullMarked
 package io.sealift.cli.command.job;
 

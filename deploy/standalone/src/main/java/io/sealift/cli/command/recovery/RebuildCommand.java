@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.argument.PathSteps;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.client.RestClient;
+import io.sealift.cli.client.RestFailure;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.Operations;
 import io.sealift.cli.terminal.CommandFailure;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -29,6 +31,8 @@ import picocli.CommandLine.Option;
       "Administrators only."
     })
 public final class RebuildCommand extends ClientCommand {
+  private static final int CONFLICT = 409;
+
   @Option(
       names = "--region",
       paramLabel = "REGION",
@@ -47,19 +51,27 @@ public final class RebuildCommand extends ClientCommand {
   protected ExitCode run(RestClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     Map<String, JsonNode> begun = new LinkedHashMap<>();
+    Map<String, CommandFailure> failed = new LinkedHashMap<>();
     for (String region : wanted(client)) {
       ObjectNode body = StrictJson.mapper().createObjectNode().put("dryRun", dryRun);
       String path = "/v1/regions/%s/rebuild".formatted(PathSteps.require("REGION", region));
-      begun.put(region, client.post(path, body));
+      try {
+        begun.put(region, client.post(path, body));
+      } catch (RestFailure e) {
+        // Other regions may have begun, and their reports must not be lost.
+        if (!e.refused() || (begun.isEmpty() && e.status() != CONFLICT)) {
+          throw e;
+        }
+        failed.put(region, new CommandFailure(ExitCode.REFUSED, e.reason(), e));
+      }
     }
     ObjectNode result = StrictJson.mapper().createObjectNode();
     ArrayNode reports = result.putArray("regions");
-    List<String> failed = new ArrayList<>();
     for (Map.Entry<String, JsonNode> each : begun.entrySet()) {
       JsonNode operation = Operations.ended(this, client, each.getValue(), printout);
       reports.add(report(each.getKey(), operation, printout));
       if (!Operations.succeeded(operation)) {
-        failed.add(each.getKey() + ": " + Operations.failure(operation).getMessage());
+        failed.put(each.getKey(), Operations.failure(operation));
       }
     }
     if (!dryRun) {
@@ -73,9 +85,20 @@ public final class RebuildCommand extends ClientCommand {
     }
     printout.result(result);
     if (!failed.isEmpty()) {
-      throw new CommandFailure(ExitCode.FAILED, String.join("; ", failed));
+      throw together(failed);
     }
     return ExitCode.DONE;
+  }
+
+  /** Has a line for each region, and their exit code if they have the same one. */
+  private static CommandFailure together(Map<String, CommandFailure> failed) {
+    List<ExitCode> codes =
+        failed.values().stream().map(CommandFailure::exitCode).distinct().toList();
+    return new CommandFailure(
+        codes.size() == 1 ? codes.get(0) : ExitCode.FAILED,
+        failed.entrySet().stream()
+            .map(each -> each.getKey() + ": " + each.getValue().getMessage())
+            .collect(Collectors.joining("\n")));
   }
 
   private List<String> wanted(RestClient client) throws IOException, InterruptedException {

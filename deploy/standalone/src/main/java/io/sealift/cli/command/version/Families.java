@@ -29,8 +29,11 @@ public final class Families {
   /** The text for the API. Only the beginning of an id must be completed. */
   static String reference(RestClient client, String given)
       throws IOException, InterruptedException, CommandFailure {
-    return ObjectFinder.Kind.IMAGE.hasIdForm(given) && own(client, given, 1).isMissingNode()
-        ? new ObjectFinder(client).id(ObjectFinder.Kind.IMAGE, given, Optional.empty())
-        : given;
+    ObjectFinder finder = new ObjectFinder(client);
+    if (ObjectFinder.Kind.IMAGE.hasIdForm(given) && own(client, given, 1).isMissingNode()) {
+      return finder.id(ObjectFinder.Kind.IMAGE, given, Optional.empty());
+    }
+    finder.requireNoIdBeginsWith(ObjectFinder.Kind.IMAGE, given);
+    return given;
   }
 }

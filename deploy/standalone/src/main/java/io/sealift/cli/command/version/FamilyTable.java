@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.cli.terminal.Amounts;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.TerminalTable;
+import io.sealift.cli.terminal.TerminalWidth;
 import io.sealift.cli.terminal.Wording;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -55,24 +56,20 @@ final class FamilyTable {
   }
 
   /**
-   * Prints the table and its notes.
-   *
-   * @param columns the width of the terminal; a wider table gets shorter labels, and then one
-   *     column for all regions
+   * Prints the table and its notes. A table that is too wide gets shorter labels, and then one
+   * column for all regions.
    */
-  void print(Printout printout, Instant now, int columns) {
+  void print(Printout printout, Instant now) {
+    int columns = printout.columns();
     List<String> regions =
         rows.stream().flatMap(row -> row.copies().keySet().stream()).distinct().sorted().toList();
     int leastLabel = Math.min(LEAST_LABEL, longestLabel());
-    TerminalTable each = table(regions, now, leastLabel);
-    List<String> shown =
-        regions.size() > MOST_COLUMNS
-                || each.width() > Math.max(columns, table(List.of(), now, leastLabel).width())
-            ? List.of()
-            : regions;
+    int width = table(regions, now, leastLabel).width();
+    TerminalTable summed = table(List.of(), now, leastLabel);
+    boolean summingHelps = width > columns && (summed.fits(columns) || summed.width() < width);
+    List<String> shown = regions.size() > MOST_COLUMNS || summingHelps ? List.of() : regions;
     int spare = Math.max(0, columns - table(shown, now, leastLabel).width());
-    TerminalTable table = table(shown, now, leastLabel + Math.min(spare, longestLabel()));
-    printout.table(table, columns);
+    printout.table(table(shown, now, leastLabel + Math.min(spare, longestLabel())));
     List<String> notes = new ArrayList<>();
     families.stream()
         .filter(family -> family.has("rule"))
@@ -86,17 +83,11 @@ final class FamilyTable {
   }
 
   private int longestLabel() {
-    return rows.stream().mapToInt(row -> label(row).length()).max().orElse(0);
+    return rows.stream().mapToInt(row -> TerminalWidth.of(label(row))).max().orElse(0);
   }
 
   private static String label(Row row) {
     return row.version().path("label").asText("");
-  }
-
-  private static String shortened(String text, int length) {
-    return text.codePointCount(0, text.length()) > length
-        ? text.substring(0, text.offsetByCodePoints(0, length - 1)) + "…"
-        : text;
   }
 
   /** Without regions, one column sums them up. */
@@ -122,7 +113,7 @@ final class FamilyTable {
                           row.copies().containsKey(region) ? cell(row.copies().get(region)) : "-")
                   .toList());
       if (labelLength > 0) {
-        line.add(shortened(label(row), labelLength));
+        line.add(TerminalWidth.shortened(label(row), labelLength));
       }
       lines.add(line);
     }
@@ -149,7 +140,7 @@ final class FamilyTable {
   private static String cell(JsonNode copy) {
     return switch (copy.path("state").asText()) {
       case "AVAILABLE" -> "ok";
-      case "CREATING" -> copy.path("progress").asText() + " %";
+      case "CREATING" -> copy.has("paused") ? "paused" : copy.path("progress").asText() + " %";
       case "MISSING" -> "waiting";
       default -> Wording.constant(copy.path("state").asText());
     };

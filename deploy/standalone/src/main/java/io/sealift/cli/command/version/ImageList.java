@@ -83,7 +83,7 @@ public final class ImageList extends ClientCommand {
       printout.result(list(client, "images", query).set("families", families));
     } else {
       new FamilyTable(families.valueStream().toList(), Optional.ofNullable(region))
-          .print(printout, Instant.now(), resultColumns());
+          .print(printout, Instant.now());
       if (families.isEmpty() && name != null) {
         note(
             "no image is named \"%s\"%s"

@@ -35,8 +35,9 @@ class FamilyTableTest {
     StringWriter out = new StringWriter();
     new CommandLine(listing).setOut(new PrintWriter(out));
 
-    new FamilyTable(List.of(family), Optional.empty())
-        .print(listing.printout, Instant.EPOCH, columns);
+    listing.printout.fitTo(() -> columns);
+
+    new FamilyTable(List.of(family), Optional.empty()).print(listing.printout, Instant.EPOCH);
 
     return out.toString().lines().toList();
   }

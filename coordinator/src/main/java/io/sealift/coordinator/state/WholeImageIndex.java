@@ -12,10 +12,10 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derived index: the imports and exports of files in each region, with and without a task, and the
- * imports that wait for uploads from their users.
+ * Derived index: each region's imports from files, exports and verifications, with and without a
+ * task. It also has the imports that wait for uploads from their users.
  */
-public final class FileIndex {
+public final class WholeImageIndex {
   private enum Stage {
     /** No task yet. */
     WAITING,
@@ -28,14 +28,14 @@ public final class FileIndex {
 
   private final ClusterState state;
 
-  /** An import or export has only one region. */
+  /** Each of them has only one region. */
   private final Map<CopyJobId, Place> places = new HashMap<>();
 
   private final Map<RegionId, NavigableSet<Timed<TargetId>>> waiting = new HashMap<>();
   private final Map<RegionId, Integer> working = new HashMap<>();
   private final NavigableSet<TargetId> uploading = new TreeSet<>();
 
-  FileIndex(ClusterState state) {
+  WholeImageIndex(ClusterState state) {
     this.state = state;
   }
 
@@ -45,8 +45,7 @@ public final class FileIndex {
         lookAgain(target.id());
       } else if (entity instanceof ImportSource source) {
         lookAgain(source.jobId());
-      } else if (entity instanceof Operation operation
-          && operation.kind() instanceof Operation.Export) {
+      } else if (entity instanceof Operation operation && operation.readsImage()) {
         lookAgain(new TargetId(operation.operationId(), operation.region()));
       } else if (entity instanceof CopyTask task) {
         lookAgain(task.jobId());
@@ -73,9 +72,10 @@ public final class FileIndex {
                 () ->
                     state
                         .operation(id.jobId())
-                        .filter(export -> export.state() == Operation.State.RUNNING)
+                        .filter(operation -> operation.state() == Operation.State.RUNNING)
                         .map(
-                            export -> new Place(ofFiles(id), new Timed<>(export.createdAt(), id))));
+                            operation ->
+                                new Place(ofTask(id), new Timed<>(operation.createdAt(), id))));
     @Nullable Place before =
         place.isPresent() ? places.put(id.jobId(), place.get()) : places.remove(id.jobId());
     if (before != null) {
@@ -85,10 +85,10 @@ public final class FileIndex {
   }
 
   private Stage ofImport(TargetId id) {
-    return state.find(ImportSource.KIND + id.jobId()).isPresent() ? ofFiles(id) : Stage.UPLOADING;
+    return state.find(ImportSource.KIND + id.jobId()).isPresent() ? ofTask(id) : Stage.UPLOADING;
   }
 
-  private Stage ofFiles(TargetId id) {
+  private Stage ofTask(TargetId id) {
     return state.work().tasksOf(id).isEmpty() ? Stage.WAITING : Stage.WORKING;
   }
 
@@ -111,13 +111,19 @@ public final class FileIndex {
     }
   }
 
-  /** Returns the oldest import or export of files in the region that has no task yet. */
+  /** Returns the oldest work in the region that has no task yet. */
   public Optional<TargetId> next(RegionId region) {
     @Nullable NavigableSet<Timed<TargetId>> works = waiting.get(region);
     return works == null ? Optional.empty() : Optional.of(works.first().id());
   }
 
-  /** Counts the imports and exports of files in the region that have a task. */
+  /** Whether the work has no task yet. */
+  public boolean isQueued(CopyJobId id) {
+    @Nullable Place place = places.get(id);
+    return place != null && place.stage() == Stage.WAITING;
+  }
+
+  /** Counts the work in the region that has a task. */
   public int working(RegionId region) {
     return working.getOrDefault(region, 0);
   }

@@ -1,6 +1,5 @@
-package io.sealift.cli.backup.series;
+package io.sealift.file;
 
-import io.sealift.file.Directories;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

@@ -10,17 +10,18 @@ import io.sealift.copy.RegionId;
 import java.util.Optional;
 
 /**
- * Hands out imports from files and exports to files. One attempt reads or writes a whole image, so
- * these tasks use at most half of a region's slots. The other slots stay free for copies.
+ * Hands out imports from files, exports to files and verifications. One attempt reads or writes a
+ * whole image, so these tasks use at most half of a region's slots. The other slots stay free for
+ * copies and changes of keys.
  */
-record FileWork(Changes changes, AgentRoster roster, TargetLifecycle lifecycle) {
+record WholeImageWork(Changes changes, AgentRoster roster, TargetLifecycle lifecycle) {
   void start(RegionId region) {
     int most = Math.max(1, roster.slots(region, changes.time()) / 2);
-    Optional<TargetId> next = state().files().next(region);
-    while (next.isPresent() && state().files().working(region) < most) {
+    Optional<TargetId> next = state().wholeImages().next(region);
+    while (next.isPresent() && state().wholeImages().working(region) < most) {
       boolean isImport = state().target(next.get()).isPresent();
       lifecycle.start(next.get(), isImport ? new CopyTask.ReadFiles() : new CopyTask.Operate());
-      next = state().files().next(region);
+      next = state().wholeImages().next(region);
     }
   }
 
