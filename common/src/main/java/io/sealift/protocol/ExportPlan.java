@@ -18,6 +18,11 @@ public record ExportPlan(
     snapshots = List.copyOf(snapshots);
   }
 
+  /** Returns the same plan for other snapshots of the image, as after a repair. */
+  public ExportPlan withSnapshots(List<SnapshotId> others) {
+    return new ExportPlan(account, bucket, stem, format, others);
+  }
+
   /**
    * Returns the file name of a disk. Disks are counted from 0, and the first one is the system
    * disk.

@@ -179,7 +179,8 @@ final class CommandDecider {
   private String control(CopyJob job, Command.ControlJob control) {
     Optional<CopyJobId> again =
         control.action() == Command.Action.RETRY
-            ? new Replicator(changes, policy.catalog(), roster, lifecycle, ids, now).retry(job)
+            ? new Replicator(changes, policy.catalog(), roster, lifecycle, ids, now)
+                .retry(job, control.region())
             : Optional.empty();
     return again
         .map(CopyJobId::value)
@@ -257,7 +258,7 @@ final class CommandDecider {
   }
 
   private KeyCommands keys() {
-    return new KeyCommands(state(), ids);
+    return new KeyCommands(state(), ids, now);
   }
 
   private TargetRights rights() {
@@ -327,7 +328,9 @@ final class CommandDecider {
     UsableImages.requireReadable(state(), image);
     OperationRules.requireRoomForVerification(state(), account);
     return operate(
-        account, image.region(), new Operation.Verification(image.imageId(), image.snapshots()));
+        account,
+        image.region(),
+        new Operation.Verification(image.imageId(), image.snapshots(), Optional.empty()));
   }
 
   private String operate(AccountId account, KeyCommands.Wanted wanted) {

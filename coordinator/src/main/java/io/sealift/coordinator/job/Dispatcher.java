@@ -82,7 +82,7 @@ final class Dispatcher {
         regions.add(id.region());
       }
     }
-    WholeImageWork images = new WholeImageWork(changes, roster, lifecycle);
+    WholeImageWork images = new WholeImageWork(changes, roster, lifecycle, now);
     for (RegionId region : regions) {
       dispatches.add(Decision.repeated("rate of region " + region, () -> followCalendar(region)));
       dispatches.add(Decision.repeated("store of region " + region, () -> compare(region)));

@@ -1,7 +1,6 @@
 package io.sealift.coordinator.state;
 
 import io.sealift.copy.AccountId;
-import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
 import java.util.Collections;
 import java.util.Comparator;
@@ -10,7 +9,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -25,7 +23,6 @@ public final class FamilyIndex {
   private final Map<VersionId, Set<ImageId>> images = new HashMap<>();
   private final Map<FamilyId, Set<Integer>> numbers = new HashMap<>();
   private final Map<AccountId, SortedChunks<FamilyId>> families = new HashMap<>();
-  private final Map<CopyJobId, VersionId> byJob = new HashMap<>();
   private final NavigableSet<FamilyId> withRules = new TreeSet<>();
   private Set<FamilyId> changed = new LinkedHashSet<>();
 
@@ -41,12 +38,6 @@ public final class FamilyIndex {
     }
     if (after instanceof Image image && !stays) {
       add(image);
-    }
-    if (before instanceof Version version) {
-      version.copies().forEach(copy -> byJob.remove(copy.jobId()));
-    }
-    if (after instanceof Version version) {
-      version.copies().forEach(copy -> byJob.put(copy.jobId(), version.id()));
     }
     @Nullable Entity entity = after == null ? before : after;
     if (entity instanceof Family family) {
@@ -95,16 +86,6 @@ public final class FamilyIndex {
   /** Returns a version's images, ordered by id. */
   public Set<ImageId> images(VersionId version) {
     return Groups.of(images, version);
-  }
-
-  /** Returns the version if the job is a rule's last try to copy it to a region. */
-  public Optional<VersionId> copiedBy(CopyJobId job) {
-    return Optional.ofNullable(byJob.get(job));
-  }
-
-  /** Whether the job is a rule's last try, and was cancelled. The rule then waits for a user. */
-  public boolean awaitsRetry(CopyJob job) {
-    return job.state() == CopyJob.State.CANCELLED && byJob.containsKey(job.jobId());
   }
 
   /** Returns the numbers that have an image, the highest first. */

@@ -62,7 +62,15 @@ public record Operation(
 
   /** Whether it is an export or a verification. These take long, and wait in a queue. */
   public boolean readsImage() {
-    return kind instanceof Export || kind instanceof Verification;
+    return image().isPresent();
+  }
+
+  /** Returns the image that an export or a verification reads. */
+  public Optional<ImageId> image() {
+    if (kind instanceof Export export) {
+      return Optional.of(export.imageId());
+    }
+    return kind instanceof Verification check ? Optional.of(check.imageId()) : Optional.empty();
   }
 
   public Operation with(Kind further) {
@@ -123,8 +131,16 @@ public record Operation(
       @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> rotationSeconds)
       implements Kind {}
 
-  /** Decrypt and check every block of an image. */
-  public record Verification(ImageId imageId, List<SnapshotId> snapshots) implements Kind {
+  /**
+   * Decrypt and check every block of an image.
+   *
+   * @param startedAt when its turn came; empty while it waits in the queue
+   */
+  public record Verification(
+      ImageId imageId,
+      List<SnapshotId> snapshots,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Instant> startedAt)
+      implements Kind {
     public Verification {
       snapshots = List.copyOf(snapshots);
     }

@@ -4,6 +4,7 @@ import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.progress.TargetProgress;
 import io.sealift.coordinator.progress.TargetTrace;
+import io.sealift.coordinator.rules.RuleRetry;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopyTask;
@@ -61,6 +62,13 @@ public final class JobReader {
     return query.page().of(found, job -> json(state, job, now));
   }
 
+  private static boolean isRestartable(ClusterState state, CopyJob job) {
+    return job.imageVersion()
+            .filter(version -> RuleRetry.isAwaited(state, version, job.targets().get(0)))
+            .isPresent()
+        && RuleRetry.isWanted(state, job);
+  }
+
   private static boolean isPaused(ClusterState state, CopyJob job) {
     List<TargetState> open =
         state.targets(job).stream().map(TargetCopy::state).filter(each -> !each.isEnd()).toList();
@@ -84,7 +92,7 @@ public final class JobReader {
         job.kind(),
         job.state(),
         Optional.of(true).filter(paused -> isPaused(state, job)),
-        Optional.of(true).filter(restartable -> state.families().awaitsRetry(job)),
+        Optional.of(true).filter(restartable -> isRestartable(state, job)),
         version.map(id -> id.family().name()),
         version.map(VersionId::number),
         job.sourceRegion(),

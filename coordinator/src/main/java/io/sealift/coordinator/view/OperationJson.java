@@ -63,14 +63,13 @@ public record OperationJson(
   public static OperationJson of(ClusterState state, Operation operation) {
     Kind kind;
     Optional<KeyId> keyId = Optional.empty();
-    Optional<ImageId> imageId = Optional.empty();
+    Optional<ImageId> imageId = operation.image();
     Optional<List<String>> lines = Optional.empty();
     if (operation.kind() instanceof Operation.KeyChange change) {
       kind = Kind.valueOf("KEY_" + change.action());
       keyId = Optional.of(change.keyId());
-    } else if (operation.kind() instanceof Operation.Export export) {
+    } else if (operation.kind() instanceof Operation.Export) {
       kind = Kind.EXPORT;
-      imageId = Optional.of(export.imageId());
     } else if (operation.kind() instanceof Operation.Rebuild rebuild) {
       kind = rebuild.effect() == Operation.Effect.ADD ? Kind.REBUILD : Kind.REBUILD_DRY_RUN;
       lines = Optional.of(rebuild.tally().lines());
@@ -85,7 +84,6 @@ public record OperationJson(
       lines = Optional.of(replacement.lines());
     } else {
       kind = Kind.VERIFICATION;
-      imageId = Optional.of(((Operation.Verification) operation.kind()).imageId());
     }
     return new OperationJson(
         operation.operationId(),

@@ -18,6 +18,7 @@ import io.sealift.copy.ImageId;
 import io.sealift.copy.SnapshotId;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -98,7 +99,8 @@ final class ArchivedWorkTest {
   @Test
   void anOperationIsFoundByItsId() throws Exception {
     Operation.Verification kind =
-        new Operation.Verification(new ImageId("m-1"), List.of(new SnapshotId("s-1")));
+        new Operation.Verification(
+            new ImageId("m-1"), List.of(new SnapshotId("s-1")), Optional.empty());
     api.archive.records.add(
         ArchivedWork.of(
             Operation.begun(new CopyJobId("j-check"), ALICE, EAST, kind, NOW)

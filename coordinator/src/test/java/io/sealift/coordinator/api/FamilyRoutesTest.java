@@ -383,8 +383,7 @@ final class FamilyRoutesTest extends WithApi {
     String copy =
         "{'requestToken':'t','region':'east','imageId':'m-aliceweb3east','targets':[{'region':'west'}]}";
     String job = post("jobs", copy).json().path("jobId").asText();
-    assertThat(api.get("/v1/jobs?state=PAUSED").text()).doesNotContain(job);
-    assertThat(web().findValues("paused")).isEmpty();
+    assertThat(web().toString() + api.get("/v1/jobs").text()).doesNotContain("paused");
 
     ok(post("jobs/" + job + "/pause", "{}"));
 

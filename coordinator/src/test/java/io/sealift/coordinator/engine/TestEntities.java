@@ -354,7 +354,7 @@ final class TestEntities {
         "key-rotation",
         new Operation.KeyChange(
             KeyAction.SET_ROTATION, KEY, "", Optional.empty(), Optional.of(31_536_000L)));
-    kinds.put("verification", new Operation.Verification(IMAGE, List.of(TARGET)));
+    kinds.put("verification", new Operation.Verification(IMAGE, List.of(TARGET), Optional.empty()));
     kinds.put(
         "export",
         new Operation.Export(

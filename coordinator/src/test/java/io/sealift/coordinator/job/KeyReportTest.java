@@ -87,7 +87,7 @@ class KeyReportTest {
   }
 
   @Test
-  void theEndOfAScheduledDeletionTellsHowToUndoIt() {
+  void theEndOfAScheduledDeletionTellsHowToUndoOrMoveIt() {
     String key = cluster.key(ACME, SOUTH).value();
     CopyJobId operation =
         cluster.accepted(
@@ -114,6 +114,11 @@ class KeyReportTest {
     assertThat(cluster.operation(operation).result().orElseThrow())
         .contains("will be lost at " + deletion)
         .endsWith("sealift key cancel-deletion " + key);
+    assertThat(
+            cluster.refusal(
+                ACME, new Command.ChangeKey(key, KeyAction.SCHEDULE_DELETION, Optional.of(8))))
+        .contains("already scheduled for " + deletion);
+    cluster.done(ACME, new Command.ChangeKey(key, KeyAction.SCHEDULE_DELETION, Optional.of(7)));
   }
 
   @Test

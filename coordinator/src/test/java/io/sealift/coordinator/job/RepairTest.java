@@ -17,6 +17,7 @@ import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Garbage;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Quota;
 import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Snapshot;
@@ -318,5 +319,24 @@ class RepairTest {
     world.damage(image);
     assertRepaired();
     assertThat(cluster.state.usage().storedBytes(ACME, image.region())).isEqualTo(before);
+  }
+
+  @Test
+  void aVerificationThatWaitedForARepairReadsTheNewSnapshot() {
+    world.copy(image, SOUTH);
+    Image other = cluster.image(0);
+    world.damage(image);
+    cluster.agents(NORTH, 2, 2);
+    cluster.accepted(ACME, new Command.VerifyImage(other.imageId()));
+    TaskMessage slow = cluster.take(TaskMessage.VerifySnapshots.class);
+    CopyJobId waiting = cluster.accepted(ACME, new Command.VerifyImage(image.imageId()));
+    cluster.work();
+    assertThat(world.now(image).snapshots()).doesNotContain(disk);
+    assertThat(cluster.operation(waiting).state()).isEqualTo(Operation.State.RUNNING);
+
+    cluster.perform(slow);
+    cluster.work();
+
+    assertThat(cluster.operation(waiting).state()).isEqualTo(Operation.State.SUCCEEDED);
   }
 }

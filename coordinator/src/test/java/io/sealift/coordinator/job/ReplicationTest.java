@@ -255,9 +255,12 @@ class ReplicationTest {
     assertThat(web.waitingReason(1, SOUTH)).endsWith("sealift job retry " + job);
     assertThat(web.refusal(new Command.ControlJob(job, empty(), Command.Action.RESUME)))
         .endsWith("sealift job retry " + job);
+    web.refusal(new Command.ControlJob(job, Optional.of(WEST), Command.Action.RETRY));
     web.run(new Command.ControlJob(job, empty(), Command.Action.RETRY));
 
     assertThat(web.availableIn(SOUTH)).containsExactly(1);
+    assertThat(cluster.control(job, Command.Action.RETRY).subject())
+        .contains(web.image(1, SOUTH).jobId().value());
   }
 
   @Test

@@ -17,6 +17,7 @@ import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TestRegions;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.AgentId;
+import io.sealift.copy.CopyJobId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.CommittedSnapshot;
@@ -167,7 +168,7 @@ class ScrubTest {
   void aVerifyThatStartedBeforeTheDamageWasFoundHealsNothing() {
     Image image = cluster.image(0);
     cluster.agents(image.region(), 4, 4); // Two verifications need four slots.
-    cluster.accepted(ACME, new Command.VerifyImage(image.imageId()));
+    CopyJobId verification = cluster.accepted(ACME, new Command.VerifyImage(image.imageId()));
     VerifySnapshots early = cluster.take(VerifySnapshots.class);
     cluster.pass(Duration.ofSeconds(1));
     world.damage(image);
@@ -175,6 +176,21 @@ class ScrubTest {
     cluster.perform(early);
 
     assertThat(world.now(image).status()).isEqualTo(Image.Status.DAMAGED);
+    assertThat(cluster.operation(verification).failure().orElseThrow()).contains("verify it again");
+  }
+
+  @Test
+  void aVerifyThatWaitedUntilTheDamageWasFoundHealsIt() {
+    Image image = cluster.image(0);
+    cluster.agents(image.region(), 2, 2);
+    cluster.accepted(ACME, new Command.VerifyImage(image.imageId()));
+    cluster.accepted(ACME, new Command.VerifyImage(image.imageId()));
+    cluster.pass(Duration.ofSeconds(1));
+    world.answer(cluster.take(VerifySnapshots.class), true);
+
+    cluster.work();
+
+    assertThat(world.now(image).status()).isEqualTo(Image.Status.AVAILABLE);
   }
 
   @Test

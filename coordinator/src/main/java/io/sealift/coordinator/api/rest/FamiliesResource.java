@@ -18,6 +18,7 @@ import io.sealift.coordinator.rules.FieldRules;
 import io.sealift.coordinator.rules.ImageReference;
 import io.sealift.coordinator.rules.KeptVersions;
 import io.sealift.coordinator.rules.ReplicationRules;
+import io.sealift.coordinator.rules.RuleRetry;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Family;
@@ -228,6 +229,7 @@ public record FamiliesResource(
                                 .filter(
                                     image -> image.isFinished() && !FamilyVersions.isVacant(image))
                                 .isEmpty())
+                    .filter(region -> !RuleRetry.isAwaited(state, version, region))
                     .forEach(region -> copies.add(new PlannedCopy(version.number(), region)));
               }
               kept.expired().forEach(version -> deletions.add(version.number()));

@@ -20,13 +20,16 @@ import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.KeyRotation;
 import io.sealift.protocol.KeyState;
 import io.sealift.protocol.TaskMessage.KeyAction;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
 /** Checks commands about customer keys, and turns them into work for the key's region. */
-public record KeyCommands(ClusterState state, IdSource ids) {
+public record KeyCommands(ClusterState state, IdSource ids, Instant now) {
   public static final int LEAST_DELETION_DAYS = 7;
   private static final int MOST_DELETION_DAYS = 366;
   private static final Set<KeyAction> BY_COMMANDS_OF_THEIR_OWN =
@@ -69,6 +72,7 @@ public record KeyCommands(ClusterState state, IdSource ids) {
       if (days < LEAST_DELETION_DAYS || days > MOST_DELETION_DAYS) {
         throw RefusedException.invalid("days", "must be 7 to 366, not " + days);
       }
+      key.deletionAt().ifPresent(at -> requireSameDay(at, days));
     }
     if (change.action() == KeyAction.ROTATE) {
       requireRing(key.region());
@@ -83,6 +87,16 @@ public record KeyCommands(ClusterState state, IdSource ids) {
     return new Wanted(
         key.region(),
         new KeyChange(change.action(), key.keyId(), "", change.deletionDays(), Optional.empty()));
+  }
+
+  /** A scheduled deletion keeps its time. So only a repeated request is accepted. */
+  private void requireSameDay(Instant deletion, int days) {
+    if (Duration.between(deletion, now.plus(Duration.ofDays(days))).abs().toHours() >= 12) {
+      throw RefusedException.conflict(
+          "days",
+          "the deletion is already scheduled for %s; to change that, run sealift key cancel-deletion first"
+              .formatted(deletion.truncatedTo(ChronoUnit.SECONDS)));
+    }
   }
 
   public Wanted describe(AccountId account, Command.DescribeKey describe) {

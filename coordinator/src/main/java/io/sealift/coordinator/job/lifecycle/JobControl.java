@@ -7,6 +7,7 @@ import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.rules.HoldRules;
 import io.sealift.coordinator.rules.Hubs;
 import io.sealift.coordinator.rules.QuotaRules;
+import io.sealift.coordinator.rules.RuleRetry;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageIndex.Stage;
@@ -73,7 +74,7 @@ public record JobControl(
   }
 
   private String advice(CopyJob job) {
-    if (changes.state().families().awaitsRetry(job)) {
+    if (RuleRetry.isWanted(changes.state(), job)) {
       return "; it was cancelled, so run sealift job retry " + job.jobId();
     }
     return job.state() == CopyJob.State.CANCELLED ? "; it was cancelled, so start a new one" : "";

@@ -127,12 +127,17 @@ public record SnapshotChecks(Changes changes, IdSource ids, Instant now) {
     for (SnapshotId id : verification.snapshots()) {
       isWhole &= finished(id).isPresent();
       if (record(id, report).isEmpty()) {
-        passed(id, operation.createdAt());
+        passed(id, verification.startedAt().orElse(operation.createdAt()));
       }
     }
     if (!isWhole) {
       return operation.failed(
           "a disk of the image was deleted, lost or repaired during the check", now);
+    }
+    if (report.problems().isEmpty()
+        && verification.snapshots().stream()
+            .anyMatch(id -> finished(id).flatMap(Snapshot::damage).isPresent())) {
+      return operation.failed("other work found damage during the check; verify it again", now);
     }
     return report.problems().isEmpty()
         ? operation.succeeded(

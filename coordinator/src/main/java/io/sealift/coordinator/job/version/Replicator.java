@@ -13,6 +13,7 @@ import io.sealift.coordinator.rules.RuleCopies.Present;
 import io.sealift.coordinator.rules.RuleCopies.Running;
 import io.sealift.coordinator.rules.RuleCopies.Start;
 import io.sealift.coordinator.rules.RuleCopies.Step;
+import io.sealift.coordinator.rules.RuleRetry;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopyTask;
@@ -189,25 +190,30 @@ public record Replicator(
   }
 
   /**
-   * Starts a copy again that a user has cancelled. Returns its new job, or the old one if it must
-   * wait. Empty for other jobs.
+   * Starts a copy again that a user has cancelled, if the rule still wants it. Can be repeated.
+   *
+   * @param only the region that the user has named
+   * @return the job that makes or has made the copy, or the old one if the copy must wait. Empty if
+   *     no rule wants the copy
    */
-  public Optional<CopyJobId> retry(CopyJob job) {
+  public Optional<CopyJobId> retry(CopyJob job, Optional<RegionId> only) {
     RegionId region = job.targets().get(0);
-    return state()
-        .families()
-        .copiedBy(job.jobId())
-        .filter(version -> state().families().awaitsRetry(job))
-        .map(version -> Version.of(state(), version))
-        .map(
-            version -> {
-              record(version.id(), region, Optional.empty());
-              Optional<Duration> unused = advance(version.id().family());
-              return Version.of(state(), version.id())
-                  .copyTo(region)
-                  .map(Version.Copy::jobId)
-                  .orElse(job.jobId());
-            });
+    if (only.filter(named -> !named.equals(region)).isPresent()
+        || !RuleRetry.isWanted(state(), job)) {
+      return Optional.empty();
+    }
+    VersionId version = job.imageVersion().orElseThrow();
+    if (RuleRetry.isAwaited(state(), version, region)) {
+      record(version, region, Optional.empty());
+      Optional<Duration> unused = advance(version.family());
+    }
+    return Optional.of(
+        new FamilyVersions(state(), version.family())
+            .in(version, region)
+            .filter(image -> !FamilyVersions.isVacant(image))
+            .map(Image::jobId)
+            .filter(id -> state().job(id).isPresent())
+            .orElse(job.jobId()));
   }
 
   /** After a restore, pins may be lost. So each grace period starts again with the confirmation. */

@@ -59,9 +59,9 @@ public record TerminalTable(List<String> head, List<List<String>> rows) {
         .mapToObj(number -> line(cells, number, widths));
   }
 
-  /** The number of columns that name a row. */
+  /** The number of columns that name a row. A name that repeats needs its version or region. */
   private int keys() {
-    return head.indexOf("VERSION") == 1 ? 2 : 1;
+    return rows.stream().map(row -> row.get(0)).distinct().count() < rows.size() ? 2 : 1;
   }
 
   private TerminalTable part(int from, int to) {

@@ -40,9 +40,11 @@ class TerminalTableTest {
   void aSecondTableRepeatsTheVersion() {
     TerminalTable table =
         new TerminalTable(
-            List.of("NAME", "VERSION", "A", "B", "C"), List.of(List.of("web", "7", "a", "b", "c")));
+            List.of("NAME", "VERSION", "A", "B", "C"),
+            List.of(List.of("web", "7", "a", "b", "c"), List.of("web", "6", "a", "b", "c")));
 
-    assertThat(table.lines(20)).endsWith("NAME  VERSION  C", "web   7        c");
+    assertThat(table.lines(20))
+        .endsWith("NAME  VERSION  C", "web   7        c", "web   6        c");
   }
 
   @Test

@@ -52,7 +52,10 @@ public final class JobAction extends ClientCommand {
     printout.result(changed);
     String now = changed.path("jobId").asText(id);
     if (!now.equals(id)) {
-      printout.line("The rule has started a new job: " + now);
+      printout.line("The rule copies it in a new job: " + now);
+    } else if (action.equals("retry") && changed.path("state").asText().equals("CANCELLED")) {
+      printout.line("The rule copies it in a new job as soon as it can; see: sealift image list");
+      return ExitCode.DONE;
     } else if (action.equals("cancel") && JobWatcher.hasEnded(before)) {
       printout.line("This job had already ended. For running ones, see: sealift job list");
     }

@@ -1,0 +1,42 @@
+package io.sealift.coordinator.rules;
+
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.FamilyVersions;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.VersionId;
+import io.sealift.copy.RegionId;
+
+/** A rule does not start a cancelled copy again by itself. It waits until a user retries it. */
+public final class RuleRetry {
+  private RuleRetry() {}
+
+  /** Whether the rule's last try to copy the version to the region was cancelled. */
+  public static boolean isAwaited(ClusterState state, VersionId version, RegionId region) {
+    return Version.of(state, version)
+        .copyTo(region)
+        .flatMap(copy -> state.job(copy.jobId()))
+        .filter(job -> job.state() == CopyJob.State.CANCELLED)
+        .isPresent();
+  }
+
+  /** Whether the job is a cancelled copy to one region, and its account's rule wants that copy. */
+  public static boolean isWanted(ClusterState state, CopyJob job) {
+    return job.state() == CopyJob.State.CANCELLED
+        && job.kind() == CopyJob.Kind.COPY
+        && job.targets().size() == 1
+        && job.imageVersion()
+            .filter(version -> version.family().account().equals(job.account()))
+            .filter(version -> isWanted(state, version, job.targets().get(0)))
+            .isPresent();
+  }
+
+  private static boolean isWanted(ClusterState state, VersionId version, RegionId region) {
+    FamilyVersions family = new FamilyVersions(state, version.family());
+    return family
+        .rule()
+        .filter(rule -> rule.covers(region))
+        .filter(rule -> KeptVersions.of(family, rule).wanted().contains(version))
+        .isPresent();
+  }
+}
