@@ -326,11 +326,11 @@ final class CommandDecider {
   private String verify(AccountId account, Command.VerifyImage verify) {
     Image image = own(account).requireImage(Optional.empty(), verify.imageId().value());
     UsableImages.requireReadable(state(), image);
-    OperationRules.requireRoomForVerification(state(), account);
-    return operate(
-        account,
-        image.region(),
-        new Operation.Verification(image.imageId(), image.snapshots(), Optional.empty()));
+    Operation.Kind wanted =
+        new Operation.Verification(image.imageId(), image.snapshots(), Optional.empty());
+    return OperationRules.queuedVerification(state(), image)
+        .map(queued -> queued.operationId().value())
+        .orElseGet(() -> operate(account, image.region(), wanted));
   }
 
   private String operate(AccountId account, KeyCommands.Wanted wanted) {

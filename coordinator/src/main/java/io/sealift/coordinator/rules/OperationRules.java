@@ -2,36 +2,49 @@ package io.sealift.coordinator.rules;
 
 import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RebuildTally;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
+import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Decides how many operations an account may have, and which ones can be cancelled. */
 public final class OperationRules {
   private static final String FIELD = "operationId";
 
-  /** Three images in each of 30 regions fit. Other work in the queue waits behind them. */
-  private static final int MAX_VERIFICATIONS = 100;
+  /** For each account and region. Other accounts' work in the queue waits behind them. */
+  private static final int MAX_VERIFICATIONS = 50;
 
   private OperationRules() {}
 
-  /** Refuses a verification if the account already has too many unfinished ones. */
-  public static void requireRoomForVerification(ClusterState state, AccountId account) {
-    Stream<Operation> running =
+  /**
+   * Returns the image's verification that has not started yet, so that a repeated request joins it.
+   *
+   * @throws RefusedException if there is none, and the account has no room for a new one
+   */
+  public static Optional<Operation> queuedVerification(ClusterState state, Image image) {
+    List<Operation> unfinished =
         state
             .references()
-            .operationsOf(account)
-            .filter(operation -> operation.kind() instanceof Operation.Verification);
-    if (running.count() >= MAX_VERIFICATIONS) {
+            .operationsOf(image.account())
+            .filter(operation -> operation.kind() instanceof Operation.Verification)
+            .filter(operation -> operation.region().equals(image.region()))
+            .toList();
+    Optional<Operation> queued =
+        unfinished.stream()
+            .filter(operation -> operation.image().equals(Optional.of(image.imageId())))
+            .filter(operation -> state.wholeImages().isQueued(operation.operationId()))
+            .findFirst();
+    if (queued.isEmpty() && unfinished.size() >= MAX_VERIFICATIONS) {
       throw RefusedException.conflict(
           "imageId",
-          "the account has %d unfinished verifications, which is the limit; see sealift operation list"
-              .formatted(MAX_VERIFICATIONS));
+          "the account has %d unfinished verifications in %s, which is the limit; see sealift operation list"
+              .formatted(MAX_VERIFICATIONS, image.region()));
     }
+    return queued;
   }
 
   /**

@@ -313,7 +313,7 @@ class RestoreTest {
             TargetState.CreateFailed.class,
             failed ->
                 assertThat(failed.reason())
-                    .isEqualTo("the store no longer has the files that it had written"));
+                    .isEqualTo("its files are gone; it may have been cancelled after the backup"));
   }
 
   @Test

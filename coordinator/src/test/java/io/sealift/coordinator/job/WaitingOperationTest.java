@@ -153,6 +153,7 @@ class WaitingOperationTest {
     assertThat(cluster.all(TaskMessage.VerifySnapshots.class)).hasSize(1);
     assertThat(waitingReason(first)).isEmpty();
     assertThat(waitingReason(second).orElseThrow()).endsWith("come first");
+    assertThat(verify(image)).isEqualTo(second);
 
     cluster.work();
 
@@ -165,9 +166,9 @@ class WaitingOperationTest {
     Account administrator = TestAccounts.account(TestCluster.BOLD, Account.Role.ADMINISTRATOR);
     List.of(account, administrator).forEach(each -> cluster.state.apply(each.key(), each));
     Image image = cluster.image(0);
-    IntStream.range(0, 100).forEach(i -> verify(image));
+    IntStream.range(0, 50).mapToObj(i -> cluster.image(0)).toList().forEach(this::verify);
     assertThat(cluster.refusal(ACME, new Command.VerifyImage(image.imageId())))
-        .contains("100 unfinished verifications");
+        .contains("50 unfinished verifications");
 
     cluster.done(
         TestCluster.BOLD,

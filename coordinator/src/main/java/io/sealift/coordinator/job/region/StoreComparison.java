@@ -148,7 +148,7 @@ final class StoreComparison {
       giveUp(
           snapshot,
           FailureCode.STORE_FAILED,
-          "the store no longer has the files that it had written");
+          "its files are gone; it may have been cancelled after the backup");
     }
   }
 
