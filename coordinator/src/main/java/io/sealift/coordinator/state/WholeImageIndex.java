@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +33,7 @@ public final class WholeImageIndex {
   private final Map<CopyJobId, Place> places = new HashMap<>();
 
   private final Map<RegionId, NavigableSet<Timed<TargetId>>> waiting = new HashMap<>();
-  private final Map<RegionId, Integer> working = new HashMap<>();
+  private final Map<RegionId, Set<TargetId>> working = new HashMap<>();
   private final NavigableSet<TargetId> uploading = new TreeSet<>();
 
   WholeImageIndex(ClusterState state) {
@@ -97,7 +98,7 @@ public final class WholeImageIndex {
     switch (place.stage()) {
       case WAITING ->
           waiting.computeIfAbsent(id.region(), region -> new TreeSet<>()).add(place.work());
-      case WORKING -> working.merge(id.region(), 1, Integer::sum);
+      case WORKING -> working.computeIfAbsent(id.region(), region -> new TreeSet<>()).add(id);
       case UPLOADING -> uploading.add(id);
     }
   }
@@ -106,7 +107,7 @@ public final class WholeImageIndex {
     TargetId id = place.work().id();
     switch (place.stage()) {
       case WAITING -> Groups.remove(waiting, id.region(), place.work());
-      case WORKING -> working.merge(id.region(), -1, Integer::sum);
+      case WORKING -> Groups.remove(working, id.region(), id);
       case UPLOADING -> uploading.remove(id);
     }
   }
@@ -123,9 +124,9 @@ public final class WholeImageIndex {
     return place != null && place.stage() == Stage.WAITING;
   }
 
-  /** Counts the work in the region that has a task. */
-  public int working(RegionId region) {
-    return working.getOrDefault(region, 0);
+  /** Returns the work in the region that has a task. */
+  public Set<TargetId> working(RegionId region) {
+    return Groups.of(working, region);
   }
 
   /** Returns the imports that wait for uploads, ordered by id. */

@@ -4,6 +4,7 @@ import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.progress.TargetProgress;
 import io.sealift.coordinator.state.AccessScope;
+import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
@@ -29,6 +30,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Reads images, snapshots, keys and operations for a user. Objects of other accounts are not found,
@@ -102,13 +104,16 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
         .map(found -> json(state, found, now));
   }
 
-  /** Returns the account's running operations, the newest first. */
+  /** Returns the running operations of one account or of all, the newest first. */
   public ListPage.Part<OperationJson> runningOperations(
-      ClusterState state, AccountId account, ListPage page, Instant now) {
+      ClusterState state, Optional<AccountId> owner, ListPage page, Instant now) {
+    Stream<AccountId> accounts =
+        owner.isPresent()
+            ? owner.stream()
+            : state.all(Account.class, Account.KIND).stream().map(Account::accountId);
     return page.of(
-        state
-            .references()
-            .operationsOf(account)
+        accounts
+            .flatMap(state.references()::operationsOf)
             .sorted(Comparator.comparing(Operation::createdAt).reversed())
             .toList(),
         found -> json(state, found, now));

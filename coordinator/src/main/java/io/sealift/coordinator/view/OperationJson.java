@@ -7,6 +7,7 @@ import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.TargetId;
+import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.KeyId;
@@ -29,6 +30,7 @@ import java.util.Optional;
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record OperationJson(
     CopyJobId operationId,
+    AccountId account,
     Kind kind,
     Operation.State state,
     RegionId region,
@@ -87,6 +89,7 @@ public record OperationJson(
     }
     return new OperationJson(
         operation.operationId(),
+        operation.account(),
         kind,
         operation.state(),
         operation.region(),
@@ -109,6 +112,7 @@ public record OperationJson(
   OperationJson waitingFor(String reason) {
     return new OperationJson(
         operationId,
+        account,
         kind,
         state,
         region,

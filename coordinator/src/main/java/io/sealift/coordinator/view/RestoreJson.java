@@ -9,6 +9,7 @@ import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.FinishedRestore;
 import io.sealift.coordinator.state.HeldFamily;
 import io.sealift.coordinator.state.Hold;
+import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Suspended;
@@ -34,6 +35,7 @@ import java.util.Set;
  * @param shares the suspended shares
  * @param suspendedRegions added regions that may have been removed after the backup; {@code
  *     region:NAME} names one
+ * @param keyChanges the changes of keys that were unfinished in the backup, and may never be made
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record RestoreJson(
@@ -43,7 +45,8 @@ public record RestoreJson(
     List<SuspendedAccessKey> accessKeys,
     List<SuspendedShare> shares,
     List<RegionId> suspendedRegions,
-    List<HeldRule> rules) {
+    List<HeldRule> rules,
+    List<OperationJson> keyChanges) {
 
   /**
    * A replication rule that releases and deletes nothing until the confirmation.
@@ -197,7 +200,20 @@ public record RestoreJson(
                 .filter(id -> HeldFamily.isHeld(state, id))
                 .map(id -> held(new FamilyVersions(state, id)))
                 .toList()
-            : List.of());
+            : List.of(),
+        restore
+            .filter(found -> waitingSince.isPresent())
+            .map(found -> dropped(state, found))
+            .orElse(List.of()));
+  }
+
+  private static List<OperationJson> dropped(ClusterState state, Restore restore) {
+    return state.all(Operation.class, Operation.KIND).stream()
+        .filter(operation -> operation.kind() instanceof Operation.KeyChange)
+        .filter(operation -> operation.endedAt().equals(Optional.of(restore.at())))
+        .filter(operation -> operation.state() == Operation.State.FAILED)
+        .map(operation -> OperationJson.of(state, operation))
+        .toList();
   }
 
   private static List<RegionComparison> finished(ClusterState state) {

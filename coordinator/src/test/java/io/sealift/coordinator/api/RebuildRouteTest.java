@@ -74,7 +74,7 @@ final class RebuildRouteTest {
     assertThat(reply.text())
         .isEqualTo(
             """
-            {"operationId":"j-rebuild","kind":"REBUILD_DRY_RUN","state":"SUCCEEDED",\
+            {"operationId":"j-rebuild","account":"admin","kind":"REBUILD_DRY_RUN","state":"SUCCEEDED",\
             "region":"east","createdAt":"2026-03-01T12:00:00Z","cancellable":false,\
             "result":"would add 1","lines":["snapshot s-1 was skipped: it has no manifest"]}\
             """);
@@ -120,5 +120,20 @@ final class RebuildRouteTest {
     assertThat(
             api.send(ApiFixture.ADMIN_KEY, "GET", "/v1/operations", "").json().path("operations"))
         .isEmpty();
+  }
+
+  @Test
+  void onlyAnAdministratorListsThoseOfAllAccounts() throws Exception {
+    api.cluster.put(
+        Operation.begun(
+            new CopyJobId("j-other"),
+            new AccountId("alice"),
+            new RegionId("east"),
+            Rebuilding.begun(Effect.ADD),
+            NOW));
+    String all = "/v1/operations?allAccounts=true";
+
+    assertThat(api.send(ApiFixture.ADMIN_KEY, "GET", all, "").text()).contains("j-other");
+    assertThat(api.get(all).status()).isEqualTo(403);
   }
 }

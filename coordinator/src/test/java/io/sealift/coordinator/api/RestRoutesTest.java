@@ -280,7 +280,7 @@ final class RestRoutesTest extends WithApi {
     assertThat(api.get("/v1/operations/j-op").text())
         .isEqualTo(
             """
-            {"operationId":"j-op","kind":"KEY_CREATE","state":"RUNNING","region":"east",\
+            {"operationId":"j-op","account":"alice","kind":"KEY_CREATE","state":"RUNNING","region":"east",\
             "createdAt":"2026-03-01T12:00:00Z","cancellable":false,"subject":"key-new","keyId":"key-new",\
             "waitingReason":"region east has no running agent"}\
             """);

@@ -41,7 +41,7 @@ final class RestoreRouteTest {
   void withoutARestoreNothingIsOpen() throws Exception {
     assertThat(restore())
         .hasToString(
-            "{\"confirmed\":true,\"regions\":[],\"accessKeys\":[],\"shares\":[],\"suspendedRegions\":[],\"rules\":[]}");
+            "{\"confirmed\":true,\"regions\":[],\"accessKeys\":[],\"shares\":[],\"suspendedRegions\":[],\"rules\":[],\"keyChanges\":[]}");
   }
 
   @Test

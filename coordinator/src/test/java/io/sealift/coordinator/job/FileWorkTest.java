@@ -142,6 +142,19 @@ class FileWorkTest {
   }
 
   @Test
+  void anImportWithARateLimitHoldsUpNoOtherWork() {
+    Image image = imported("first");
+    CopyJobId slow = cluster.accepted(ACME, importing("slow"));
+    cluster.perform(cluster.take(TaskMessage.PrepareTarget.class));
+    cluster.accepted(ACME, new Command.VerifyImage(image.imageId()));
+    assertThat(cluster.all(TaskMessage.VerifySnapshots.class)).isEmpty();
+
+    cluster.done(ACME, new Command.LimitJob(slow, Optional.of(1L << 20), Optional.empty()));
+
+    assertThat(cluster.all(TaskMessage.VerifySnapshots.class)).hasSize(1);
+  }
+
+  @Test
   void aPausedImportGoesOnAndACancelledOneLeavesNothing() {
     cluster.agents(NORTH, 2, 2);
     CopyJobId job = cluster.accepted(ACME, importing("web"));

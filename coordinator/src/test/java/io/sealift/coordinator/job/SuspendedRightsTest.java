@@ -15,11 +15,13 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Suspended;
+import io.sealift.coordinator.view.OperationJson;
 import io.sealift.coordinator.view.RestoreJson;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.KeyId;
 import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.KeyState;
+import io.sealift.protocol.TaskMessage.KeyAction;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -79,6 +81,21 @@ class SuspendedRightsTest {
     assertThat(cluster.state.images().relation(BOLD, image)).isPresent();
     assertThat(Restore.of(cluster.state)).isEmpty();
     assertThat(RestoreJson.of(cluster.state).regions()).as("the reports stay").hasSize(3);
+  }
+
+  @Test
+  void anUnfinishedKeyChangeIsListedUntilTheConfirmation() {
+    String key = cluster.key(ACME, SOUTH).value();
+    cluster.accepted(ACME, new Command.ChangeKey(key, KeyAction.DISABLE, Optional.empty()));
+    stores.backUp();
+
+    stores.restore();
+
+    assertThat(RestoreJson.of(cluster.state).keyChanges())
+        .extracting(OperationJson::kind)
+        .containsExactly(OperationJson.Kind.KEY_DISABLE);
+    cluster.done(ADMIN, new Command.ConfirmRestore(List.of()));
+    assertThat(RestoreJson.of(cluster.state).keyChanges()).isEmpty();
   }
 
   @Test

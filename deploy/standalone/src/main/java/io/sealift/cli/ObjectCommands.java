@@ -94,7 +94,7 @@ record ObjectCommands(Map<String, String> environment, InputStream input) {
 
   CommandGroup job() {
     CommandGroup job = new CommandGroup("job", "Follow, pause, limit and cancel copies.");
-    job.add("list", this::jobList);
+    job.add("list", () -> listOfAccounts(Listing.JOBS, "List jobs, newest first."));
     job.add("show", () -> new JobShow(environment));
     job.add("watch", () -> new JobWatch(environment));
     job.add("cancel", () -> jobAction("cancel", "Cancel a job or one target."));
@@ -111,7 +111,7 @@ record ObjectCommands(Map<String, String> environment, InputStream input) {
     operation.add(
         "list",
         () ->
-            list(
+            listOfAccounts(
                 Listing.OPERATIONS,
                 "List unfinished key changes, verifications, exports and rebuilds."));
     operation.add("cancel", () -> new OperationCancel(environment));
@@ -138,7 +138,9 @@ record ObjectCommands(Map<String, String> environment, InputStream input) {
     key.add(
         "disable",
         () ->
-            keyAction("disable", "Disable a key. Its images cannot be read until you enable it."));
+            keyAction(
+                "disable",
+                "Disable a key. Its images and VM disks do not open until you enable it."));
     key.add(
         "rotate",
         () -> keyAction("rotate", "Create a new version of a key. Existing images stay readable."));
@@ -169,12 +171,13 @@ record ObjectCommands(Map<String, String> environment, InputStream input) {
     return usage;
   }
 
-  private CommandLine jobList() {
-    CommandLine list = list(Listing.JOBS, "List jobs, newest first.");
+  private CommandLine listOfAccounts(Listing listing, String description) {
+    CommandLine list = list(listing, description);
     list.getCommandSpec()
         .addOption(
             OptionSpec.builder("-A", "--all-accounts")
-                .description("The jobs of all accounts. Administrators only.")
+                .description(
+                    "The %s of all accounts. Administrators only.".formatted(listing.field()))
                 .arity("0")
                 .build());
     return list;

@@ -4,6 +4,7 @@ import io.sealift.coordinator.account.AccessKeyFile;
 import io.sealift.copy.RegionId;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
+import io.sealift.file.Owners;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.signature.AccessKey;
 import java.io.IOException;
@@ -17,7 +18,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.UserPrincipal;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,10 +55,14 @@ public final class ClusterDirectory implements AutoCloseable {
     if (!Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
       Directories.createPrivate(directory);
     }
-    if (isForeign(directory) || (Files.exists(directory) && isForeign(directory.toRealPath()))) {
+    if ((isForeign(directory) && !isOfRoot(directory))
+        || (Files.exists(directory) && isForeign(directory.toRealPath()))) {
       throw new IOException(
           "cannot use %s: it belongs to another user; run this as that user, or name a new directory"
               .formatted(directory));
+    }
+    if (!Owners.isRoot()) {
+      requireWritable(new ClusterFiles(directory).kafka());
     }
     return tryOpen(directory)
         .orElseThrow(
@@ -66,6 +70,27 @@ public final class ClusterDirectory implements AutoCloseable {
                 new IOException(
                     "cannot use %s: another process runs a cluster there"
                         .formatted(directory.toAbsolutePath().normalize())));
+  }
+
+  /** A backup or a restore that root ran may have been killed. Kafka would not name the file. */
+  private static void requireWritable(Path file) throws IOException {
+    // Kafka makes some of its own files read-only.
+    if (Files.isRegularFile(file) && !Files.isWritable(file) && isOfRoot(file)) {
+      throw new IOException(
+          "cannot write %s: it belongs to root; run chown -R on the cluster's directory"
+              .formatted(file));
+    }
+    if (Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS) && Files.isReadable(file)) {
+      try (DirectoryStream<Path> files = Files.newDirectoryStream(file)) {
+        for (Path below : files) {
+          requireWritable(below);
+        }
+      }
+    }
+  }
+
+  private static boolean isOfRoot(Path file) throws IOException {
+    return Files.getOwner(file, LinkOption.NOFOLLOW_LINKS).getName().equals("root");
   }
 
   /** Some file systems, such as NFS, give all of a user's new files to another user. */
@@ -79,18 +104,22 @@ public final class ClusterDirectory implements AutoCloseable {
   public static Optional<ClusterDirectory> tryOpen(Path directory) throws IOException {
     Path root = directory.toAbsolutePath().normalize();
     try {
-      if (Files.isDirectory(root) && Directories.isOpenToOthers(root) && holdsOtherFiles(root)) {
+      boolean wasOpen = Files.isDirectory(root) && Directories.isOpenToOthers(root);
+      if (wasOpen && holdsOtherFiles(root)) {
         throw new IOException(
             "cannot use %s: other users can read it; run 'chmod 700 %s' or name a new directory"
                 .formatted(root, root));
       }
+      if (wasOpen) {
+        requireNothingPlanted(root);
+      }
       Directories.createPrivate(root);
-      requireNothingPlanted(root);
     } catch (FileAlreadyExistsException e) {
       throw new IOException("cannot use %s: it is not a directory".formatted(root), e);
     }
     FileChannel channel =
         FileChannel.open(root.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    Owners.inherit(root.resolve(LOCK));
     FileLock lock = tryLock(channel);
     if (lock == null) {
       channel.close();
@@ -112,7 +141,7 @@ public final class ClusterDirectory implements AutoCloseable {
     }
   }
 
-  /** The directory is private by now, but other users may have written to it before. */
+  /** Other users could have put keys or links into a directory that is open to them. */
   private static void requireNothingPlanted(Path root) throws IOException {
     try (DirectoryStream<Path> files = Files.newDirectoryStream(root)) {
       for (Path file : files) {
@@ -128,8 +157,8 @@ public final class ClusterDirectory implements AutoCloseable {
   /** Root is trusted. */
   private static boolean isPlanted(Path file, Path root) throws IOException {
     try {
-      UserPrincipal owner = Files.getOwner(file, LinkOption.NOFOLLOW_LINKS);
-      return !owner.equals(Files.getOwner(root)) && !owner.getName().equals("root");
+      return !isOfRoot(file)
+          && !Files.getOwner(file, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(root));
     } catch (NoSuchFileException e) {
       return false; // A running cluster has renamed it.
     }

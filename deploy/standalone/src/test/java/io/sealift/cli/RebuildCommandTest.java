@@ -51,4 +51,15 @@ class RebuildCommandTest {
 
     assertThat(rebuild().exitCode()).isEqualTo(5);
   }
+
+  @Test
+  void theReportOfARegionThatWaitsComesLast() {
+    reply(SOUTH, 202, "{'operationId':'j-2'}");
+    reply(
+        "GET /v1/operations/j-2",
+        200,
+        "{'state':'SUCCEEDED','result':'late','waitingReason':'no agent'}");
+
+    assertThat(rebuild().out()).containsSubsequence("north: would add 1", "south: late");
+  }
 }

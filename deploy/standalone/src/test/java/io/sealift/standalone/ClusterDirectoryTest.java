@@ -174,5 +174,16 @@ class ClusterDirectoryTest {
     Files.setAttribute(Files.createFile(shared.resolve(name)), "unix:uid", 64_055);
 
     assertThatThrownBy(() -> ClusterDirectory.open(shared)).hasMessageEndingWith("a new directory");
+    assertThat(mode(shared)).isEqualTo("rwxrwxrwx");
+  }
+
+  @Test
+  void theLockThatRootCreatesBelongsToTheOwnerOfTheDirectory() throws IOException {
+    assumeTrue(Files.getOwner(parent).getName().equals("root"), "needs root");
+    Files.setAttribute(parent, "unix:uid", 64_055);
+
+    ClusterDirectory.tryOpen(parent).orElseThrow().close();
+
+    assertThat(Files.getAttribute(parent.resolve("lock"), "unix:uid")).isEqualTo(64_055);
   }
 }

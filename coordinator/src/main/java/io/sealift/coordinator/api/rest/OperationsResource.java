@@ -1,5 +1,6 @@
 package io.sealift.coordinator.api.rest;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.Response;
@@ -30,18 +31,26 @@ public record OperationsResource(
 
   private record OperationsJson(List<OperationJson> operations, int total) {}
 
+  /**
+   * @param allAccounts selects the operations of all accounts; only for administrators
+   */
+  record OperationQuery(Optional<Boolean> allAccounts, @JsonUnwrapped ListPage page) {}
+
   public void addTo(Routes routes) {
     routes
-        .get("/v1/operations", this::listOperations, ListPage.class)
+        .get("/v1/operations", this::listOperations, OperationQuery.class)
         .get("/v1/operations/:operationId", this::getOperation)
         .post("/v1/operations/:operationId/cancel", this::cancelOperation);
   }
 
   /** Returns the account's running operations, the newest first. */
   private Response listOperations(Call call) {
-    ListPage page = call.query(ListPage.class);
+    OperationQuery query = call.query(OperationQuery.class);
+    Optional<AccountId> owner =
+        query.allAccounts().orElse(false) ? Optional.empty() : Optional.of(call.account());
+    call.requireSightOf(view, owner);
     ListPage.Part<OperationJson> found =
-        view.read(state -> catalog.runningOperations(state, call.account(), page, clock.instant()));
+        view.read(state -> catalog.runningOperations(state, owner, query.page(), clock.instant()));
     return Response.ok(new OperationsJson(found.shown(), found.total()));
   }
 

@@ -43,8 +43,8 @@ record ClusterKafka(ClusterFiles files, KafkaOptions options) implements KafkaAc
             try (directory) {
               broker.close();
               directory.sync();
-              Owners.inheritAll(files.kafka());
               Owners.inherit(files.kafka());
+              Owners.inheritAll(files.kafka());
               Owners.inherit(files.kafkaProperties());
             }
           });
@@ -57,7 +57,6 @@ record ClusterKafka(ClusterFiles files, KafkaOptions options) implements KafkaAc
 
   @SuppressWarnings("checkstyle:IllegalCatch") // Kafka declares no narrower type.
   private ClusterDirectory.Broker start(ClusterDirectory directory, Use use) throws IOException {
-
     if (use == Use.BACK_UP && !Files.exists(files.kafka())) {
       throw new IOException("%s is missing: run sealift restore BACKUPS".formatted(files.kafka()));
     }

@@ -43,17 +43,22 @@ public final class Operations {
             ExitCode.FAILED, operation.path("failure").asText("the operation failed"));
   }
 
+  /** Returns the operation as it is now. From here on, an early end says that it continues. */
+  public static JsonNode current(ClientCommand command, RestClient client, JsonNode accepted)
+      throws IOException, InterruptedException, CommandFailure {
+    String id = PathSteps.require("operation", accepted.path("operationId").asText());
+    command.onEarlyEnd("the operation is not cancelled: it continues; see: sealift operation list");
+    return client.withPatience(JobWatcher.PATIENCE).get("/v1/operations/" + id, Map.of());
+  }
+
   /** Returns the operation once it has ended. Prints the reasons for its waits. */
   public static JsonNode ended(
       ClientCommand command, RestClient client, JsonNode accepted, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    String id = PathSteps.require("operation", accepted.path("operationId").asText());
-    command.onEarlyEnd("the operation is not cancelled: it continues; see: sealift operation list");
-    RestClient patient = client.withPatience(JobWatcher.PATIENCE);
     Retries retries = new Retries(Backoff.POLL);
     Set<String> reasons = new HashSet<>();
     while (true) {
-      JsonNode operation = patient.get("/v1/operations/" + id, Map.of());
+      JsonNode operation = current(command, client, accepted);
       if (!operation.path("state").asText().equals("RUNNING")) {
         command.notResumable();
         return operation;

@@ -4,6 +4,7 @@ import io.sealift.protocol.ForeignText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -34,13 +35,14 @@ public record TerminalTable(List<String> head, List<List<String>> rows) {
    */
   List<String> lines(int columns) {
     int shown = head.size();
-    while (shown > keys() + 1 && !part(keys(), shown).fits(columns)) {
+    while (shown > 2 && !part(IntStream.range(0, shown)).fits(columns)) {
       shown--;
     }
-    if (shown < head.size() && shown > keys() + 1) {
-      List<String> lines = new ArrayList<>(part(keys(), shown).lines(columns));
+    if (shown < head.size() && shown > 2) {
+      List<String> lines = new ArrayList<>(part(IntStream.range(0, shown)).lines(columns));
       lines.add("");
-      lines.addAll(part(shown, head.size()).lines(columns));
+      lines.addAll(
+          part(IntStream.concat(keys(), IntStream.range(shown, head.size()))).lines(columns));
       return lines;
     }
     int[] widths = widthsFor(columns);
@@ -59,15 +61,18 @@ public record TerminalTable(List<String> head, List<List<String>> rows) {
         .mapToObj(number -> line(cells, number, widths));
   }
 
-  /** The number of columns that name a row. A name that repeats needs its version or region. */
-  private int keys() {
-    return rows.stream().map(row -> row.get(0)).distinct().count() < rows.size() ? 2 : 1;
+  /** The first column, and the first one that tells all rows apart together with it. */
+  private IntStream keys() {
+    return IntStream.concat(
+        IntStream.of(0),
+        IntStream.range(0, head.size())
+            .filter(column -> Set.copyOf(part(IntStream.of(0, column)).rows).size() == rows.size())
+            .limit(1));
   }
 
-  private TerminalTable part(int from, int to) {
-    UnaryOperator<List<String>> cells =
-        row ->
-            Stream.concat(row.subList(0, keys()).stream(), row.subList(from, to).stream()).toList();
+  private TerminalTable part(IntStream columns) {
+    List<Integer> chosen = columns.distinct().boxed().toList();
+    UnaryOperator<List<String>> cells = row -> chosen.stream().map(row::get).toList();
     return new TerminalTable(cells.apply(head), rows.stream().map(cells).toList());
   }
 

@@ -37,11 +37,11 @@ class TerminalTableTest {
   }
 
   @Test
-  void aSecondTableRepeatsTheVersion() {
+  void aSecondTableRepeatsTheColumnThatTellsTheRowsApart() {
     TerminalTable table =
         new TerminalTable(
-            List.of("NAME", "VERSION", "A", "B", "C"),
-            List.of(List.of("web", "7", "a", "b", "c"), List.of("web", "6", "a", "b", "c")));
+            List.of("NAME", "A", "VERSION", "B", "C"),
+            List.of(List.of("web", "a", "7", "b", "c"), List.of("web", "a", "6", "b", "c")));
 
     assertThat(table.lines(20))
         .endsWith("NAME  VERSION  C", "web   7        c", "web   6        c");

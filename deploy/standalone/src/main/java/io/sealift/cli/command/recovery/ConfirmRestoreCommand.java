@@ -62,6 +62,15 @@ public final class ConfirmRestoreCommand extends ClientCommand {
       printout.line("The report of the last restore; sealift status shows the present state:");
     }
     restore.path("regions").forEach(region -> print(region, printout));
+    for (JsonNode change : restore.path("keyChanges")) {
+      printout.line(
+          "%s: \"%s %s\" of account %s was unfinished; check the key, and repeat the change"
+              .formatted(
+                  change.path("region").asText(),
+                  Wording.constant(change.path("kind").asText()),
+                  change.path("subject").asText(),
+                  change.path("account").asText()));
+    }
     ObjectNode body = StrictJson.mapper().createObjectNode();
     except.forEach(body.putArray("except")::add);
     if (restore.path("confirmed").asBoolean() && (yes || except.isEmpty())) {

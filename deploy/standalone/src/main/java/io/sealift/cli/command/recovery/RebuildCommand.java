@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -67,11 +68,12 @@ public final class RebuildCommand extends ClientCommand {
     }
     ObjectNode result = StrictJson.mapper().createObjectNode();
     ArrayNode reports = result.putArray("regions");
-    for (Map.Entry<String, JsonNode> each : begun.entrySet()) {
-      JsonNode operation = Operations.ended(this, client, each.getValue(), printout);
-      reports.add(report(each.getKey(), operation, printout));
+    for (String region : waitingLast(client, begun)) {
+      JsonNode operation =
+          Operations.ended(this, client, Objects.requireNonNull(begun.get(region)), printout);
+      reports.add(report(region, operation, printout));
       if (!Operations.succeeded(operation)) {
-        failed.put(each.getKey(), Operations.failure(operation));
+        failed.put(region, Operations.failure(operation));
       }
     }
     if (!dryRun) {
@@ -88,6 +90,19 @@ public final class RebuildCommand extends ClientCommand {
       throw together(failed);
     }
     return ExitCode.DONE;
+  }
+
+  /** A region without an agent must not hide the reports of the others. */
+  private List<String> waitingLast(RestClient client, Map<String, JsonNode> begun)
+      throws IOException, InterruptedException, CommandFailure {
+    List<String> first = new ArrayList<>();
+    List<String> last = new ArrayList<>();
+    for (Map.Entry<String, JsonNode> each : begun.entrySet()) {
+      boolean waits = Operations.current(this, client, each.getValue()).has("waitingReason");
+      (waits ? last : first).add(each.getKey());
+    }
+    first.addAll(last);
+    return first;
   }
 
   /** Has a line for each region, and their exit code if they have the same one. */

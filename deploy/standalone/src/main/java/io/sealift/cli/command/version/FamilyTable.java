@@ -64,9 +64,9 @@ final class FamilyTable {
     List<String> regions =
         rows.stream().flatMap(row -> row.copies().keySet().stream()).distinct().sorted().toList();
     int leastLabel = Math.min(LEAST_LABEL, longestLabel());
-    int width = table(regions, now, leastLabel).width();
-    TerminalTable summed = table(List.of(), now, leastLabel);
-    boolean summingHelps = width > columns && (summed.fits(columns) || summed.width() < width);
+    boolean summingHelps =
+        table(regions, now, leastLabel).width() > columns
+            && table(List.of(), now, leastLabel).fits(columns);
     List<String> shown = regions.size() > MOST_COLUMNS || summingHelps ? List.of() : regions;
     int spare = Math.max(0, columns - table(shown, now, leastLabel).width());
     printout.table(table(shown, now, leastLabel + Math.min(spare, longestLabel())));
