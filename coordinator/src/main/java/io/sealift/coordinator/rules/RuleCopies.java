@@ -118,7 +118,7 @@ public record RuleCopies(
     Optional<TargetState> ended =
         last.flatMap(copy -> state().target(new TargetId(copy.jobId(), region)))
             .map(TargetCopy::state);
-    if (ended.orElse(null) instanceof TargetState.Cancelled) {
+    if (RuleRetry.isAwaited(state(), version.id(), region)) {
       return new Blocked(
           "its copy was cancelled; to start it again: sealift job retry "
               + last.orElseThrow().jobId(),

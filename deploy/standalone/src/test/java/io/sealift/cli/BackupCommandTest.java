@@ -205,7 +205,8 @@ class BackupCommandTest {
     for (Path elsewhere : List.of(moved, empty)) {
       CliRun refused = run(PASSPHRASE, "restore", "--machine=vm", "--dir=" + elsewhere);
       assertThat(refused.exitCode()).isEqualTo(4);
-      assertThat(refused.err()).contains("run this with --dir " + site);
+      assertThat(refused.err())
+          .contains(elsewhere.equals(moved) ? site + ": move" : "run this with --dir " + site);
     }
     assertThat(empty).doesNotExist();
     assertThat(site).doesNotExist();

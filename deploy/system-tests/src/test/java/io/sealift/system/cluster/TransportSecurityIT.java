@@ -134,6 +134,15 @@ class TransportSecurityIT {
   }
 
   @Test
+  void aClientWithoutTlsLearnsTheRightScheme() {
+    URI clear = URI.create("http://" + cluster.endpoint().getAuthority());
+    ClusterClient client = new ClusterClient(new ClientSettings(clear, cluster.administratorKey()));
+
+    assertThatThrownBy(() -> client.rest().get("/v1/images", Map.of()))
+        .hasMessageContaining("begins with https://");
+  }
+
+  @Test
   void metricsTellForHowLongEachCertificateIsValid() throws Exception {
     // Brokers are looked at beside everything else.
     Awaitility.await()

@@ -2,12 +2,17 @@ package io.sealift.system.console;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static io.sealift.system.cluster.TestCluster.NORTH;
+import static io.sealift.system.cluster.TestCluster.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.cluster.TestCluster;
 import io.sealift.system.cluster.TestDisk;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -51,5 +56,32 @@ class OperationConsoleIT {
     assertThat(client.awaitOperation(client.post(verify)).path("state").asText())
         .isEqualTo("SUCCEEDED");
     assertThat(client.get("/v1/operations/" + id).path("state").asText()).isEqualTo("CANCELLED");
+  }
+
+  @Test
+  void aRulesCancelledCopyIsRetriedAsANewJob() throws Exception {
+    ClusterClient client = cluster.client();
+    ObjectNode off = ClusterClient.object();
+    off.putArray("regions").add(SOUTH);
+    off.putObject("change").put("maxBytesPerSecond", 0);
+    client.post("/v1/region-settings", off);
+    ObjectNode rule = ClusterClient.object().put("name", "web");
+    rule.putArray("targets").addObject().put("region", SOUTH);
+    client.post("/v1/families/replicate", rule);
+    String first = runningJob(client);
+    client.post("/v1/jobs/%s/cancel".formatted(first));
+    ConsoleUser user = users.come().open("#/jobs/" + first).signedIn(cluster.administratorKey());
+
+    user.button("Retry").click();
+
+    assertThat(user.page()).hasURL(Pattern.compile("#/jobs/" + runningJob(client)));
+  }
+
+  private static String runningJob(ClusterClient client) {
+    return Awaitility.await()
+        .atMost(ClusterClient.PATIENCE)
+        .until(
+            () -> client.get("/v1/jobs", Map.of("state", "RUNNING")).at("/jobs/0/jobId").asText(),
+            id -> !id.isEmpty());
   }
 }

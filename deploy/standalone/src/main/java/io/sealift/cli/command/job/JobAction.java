@@ -45,9 +45,9 @@ public final class JobAction extends ClientCommand {
     if (region != null) {
       body.put("region", region);
     }
-    // Each of the four actions can be repeated without further effect.
     JsonNode before = job.find(client);
     String id = before.path("jobId").asText();
+    // Each of the four actions can be repeated without further effect.
     JsonNode changed = client.postRepeatable("/v1/jobs/%s/%s".formatted(id, action), body);
     printout.result(changed);
     String now = changed.path("jobId").asText(id);
