@@ -93,7 +93,7 @@
     keyProtection: name === VIRGINIA ? { kind: 'VAULT', problem: 'Vault is sealed', unprotectedImages: 1, unprotectedSnapshots: 2, examples: [{ imageId: 'm-1', name: 'web:3', owner: 'admin' }] }
       : agents ? { kind: agents === 3 ? 'CREDENTIAL' : 'PASSWORD_FILE', unprotectedImages: 0, unprotectedSnapshots: 0, examples: [] } : undefined,
     running: busy, waiting: agents ? 0 : 1, bytesPerSecond: rate * MIB });
-  const regions = [region(FRANKFURT, 3, 5120, 12288, 0, 0), region(DUBLIN, 2, 2100, 8192, 1, 118), region(OSAKA, 2, 3800, 8192, 1, 64), region(SINGAPORE, 1, 41.2, 4096, 1, 0), region(VIRGINIA, 2, 2 ** 20, 2 ** 20, 2, 238), region(ZURICH, 0, 0, 0, 0, 0)];
+  const regions = [region(FRANKFURT, 3, 5120, 12288, 0, 0), region(DUBLIN, 2, 1022.02, 1023, 1, 118), region(OSAKA, 2, 3800, 8192, 1, 64), region(SINGAPORE, 1, 41.2, 4096, 1, 0), region(VIRGINIA, 2, 2 ** 20, 2 ** 20, 2, 238), region(ZURICH, 0, 0, 0, 0, 0)];
   const agents = regions.flatMap((each) => Array.from({ length: each.agents }, (agent, i) => ({ agentId: `${each.region}-${i + 1}`, region: each.region, softwareVersion: '1.2.0', slots: 8, freeSlots: 8 - 2 * each.running,
     sealEngine: 'AES-GCM', sealBytesPerSecond: 4200 * MIB, at: ago(2 + 500 * i), alive: i === 0 })));
   const account = (accountId, role, age, enabled) => ({ accountId, role, createdAt: ago(age), accessKeys: enabled.map((each) => ({ accessKeyId: id('a').slice(2).toUpperCase(), enabled: true, ...each })) });

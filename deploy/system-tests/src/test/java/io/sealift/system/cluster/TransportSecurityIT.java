@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sealift.agent.testing.InstalledProgram;
 import io.sealift.cli.client.ClientSettings;
+import io.sealift.cli.client.RestClient;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.Principals;
 import io.sealift.standalone.FreePort;
@@ -136,9 +137,10 @@ class TransportSecurityIT {
   @Test
   void aClientWithoutTlsLearnsTheRightScheme() {
     URI clear = URI.create("http://" + cluster.endpoint().getAuthority());
-    ClusterClient client = new ClusterClient(new ClientSettings(clear, cluster.administratorKey()));
+    RestClient client =
+        new RestClient(new ClientSettings(clear, cluster.administratorKey()), Duration.ZERO);
 
-    assertThatThrownBy(() -> client.rest().get("/v1/images", Map.of()))
+    assertThatThrownBy(() -> client.get("/v1/images", Map.of()))
         .hasMessageContaining("begins with https://");
   }
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Operations that wait for a region without an agent. */
+/** Work that waits: operations without an agent, and a rule's cancelled copy. */
 @InBrowser
 class OperationConsoleIT {
   private final TestCluster cluster;
@@ -47,6 +47,7 @@ class OperationConsoleIT {
     String id = client.post(verify).path("operationId").asText();
     ConsoleUser user = users.come().open("#/overview").signedIn(cluster.administratorKey());
     assertThat(user.row(id)).containsText("Verify web:1");
+    user.examine("operations");
 
     user.row(id).locator("button").click();
     user.button("Cancel operation").click();
