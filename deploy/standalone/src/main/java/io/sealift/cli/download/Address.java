@@ -24,10 +24,14 @@ public final class Address {
   /** A password with a slash, or a port and a path with an at sign. */
   private static final String UNCLEAR = "://[^/?#@:]*:[^/?#@]*/[^?#]*@";
 
-  /** A URL of {@code image serve} continues with a version or an image after its secret. */
+  /**
+   * The secret of {@code image serve}. A created one has 32 digits. A longer one may be another
+   * server's commit, so it counts only before a version or an image.
+   */
   private static final Pattern SERVED =
       Pattern.compile(
-          "(://[^/?#]*/)%s(?=/((latest|[0-9]+|m-[a-z0-9]+)/|$))".formatted(UrlSecret.FORM));
+          "(://[^/?#]*/)([0-9a-f]{32}(?=/)|%s(?=/((latest|[0-9]+|m-[a-z0-9]+)/|$)))"
+              .formatted(UrlSecret.FORM));
 
   private static final int MAX_PORT = 65_535;
 

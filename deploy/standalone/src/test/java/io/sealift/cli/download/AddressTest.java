@@ -31,4 +31,10 @@ class AddressTest {
 
     assertThat(Address.parse(url)).hasToString(url);
   }
+
+  @Test
+  void aCreatedSecretIsHiddenInAMistypedUrl() {
+    assertThat(Address.parse("http://host/%s/web.qcow2".formatted("0a".repeat(16))))
+        .hasToString("http://host/SECRET/web.qcow2");
+  }
 }
