@@ -13,7 +13,8 @@
     <module>common</module>
     <module>coordinator</module>
     <module>region-agent</module>
-    <module>deploy/standalone</module>
+    <module>cli</module>
+    <module>deploy/site</module>
     <module>deploy/system-tests</module>
   </modules>
 
@@ -218,7 +219,12 @@
       </dependency>
       <dependency>
         <groupId>io.sealift</groupId>
-        <artifactId>sealift-standalone</artifactId>
+        <artifactId>sealift-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.sealift</groupId>
+        <artifactId>sealift-site</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

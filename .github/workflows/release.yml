@@ -37,7 +37,7 @@ jobs:
         run: |
           mkdir release && cd release
           cp ../deploy/dist/target/sealift[-_]*.{tar.gz,deb} .
-          cp ../deploy/standalone/target/bom.json "sealift-$(uname -m).cdx.json"
+          cp ../deploy/site/target/bom.json "sealift-$(uname -m).cdx.json"
           sha256sum sealift* >"SHA256SUMS-$(uname -m)"
       - name: Build the images of this processor
         run: |

@@ -26,7 +26,7 @@
     </dependency>
     <dependency>
       <groupId>io.sealift</groupId>
-      <artifactId>sealift-standalone</artifactId>
+      <artifactId>sealift-site</artifactId>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

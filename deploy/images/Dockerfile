@@ -1,4 +1,4 @@
-# Two images with the jars that Maven packed (mvn -pl deploy/standalone -am package). They share all layers but the last,
+# Two images with the jars that Maven packed (mvn -pl deploy/site -am package). They share all layers but the last,
 # so a machine stores the program only once.
 FROM eclipse-temurin:17.0.19_10-jre-noble AS program
 # Health checks use curl. Without it, no container would ever be healthy.
@@ -6,8 +6,8 @@ RUN curl --version >/dev/null
 # qemu-img converts disk files. Its sandbox, bwrap, works only in containers that may create namespaces.
 RUN { command -v qemu-img && command -v bwrap; } >/dev/null \
   || { apt-get update && apt-get install -y --no-install-recommends bubblewrap qemu-utils && rm -rf /var/lib/apt/lists/*; }
-COPY deploy/standalone/target/lib /opt/sealift/lib
-COPY deploy/images/java.args deploy/standalone/target/bom.json /opt/sealift/
+COPY deploy/site/target/lib /opt/sealift/lib
+COPY deploy/images/java.args deploy/site/target/bom.json /opt/sealift/
 COPY --chmod=755 deploy/images/sealift /usr/local/bin/sealift
 # File names are UTF-8. The program recognizes a full disk by the system's message, which must be English.
 ENV LANG=C.UTF-8 LC_ALL=C.UTF-8

@@ -43,7 +43,12 @@
     </dependency>
     <dependency>
       <groupId>io.sealift</groupId>
-      <artifactId>sealift-standalone</artifactId>
+      <artifactId>sealift-cli</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.sealift</groupId>
+      <artifactId>sealift-site</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -253,7 +258,7 @@
               <executable>${maven.multiModuleProjectDirectory}/build/archive-classes</executable>
               <arguments>
                 <argument>${java.home}/bin/java</argument>
-                <argument>../standalone/target/lib</argument>
+                <argument>../site/target/lib</argument>
               </arguments>
             </configuration>
           </execution>

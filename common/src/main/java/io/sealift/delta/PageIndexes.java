@@ -45,10 +45,10 @@ public final class PageIndexes {
    * Transfers that wait hold slots. So they wait only as long as one segment takes at 100 Mbit/s,
    * once for each index. Then they send their pages until the index is ready.
    */
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /** A fast link would outrun the index. The wait is limited, because others need the slots. */
-  private static final Duration COMPACT_PATIENCE = Duration.ofMinutes(1);
+  private static final Duration COMPACT_TIMEOUT = Duration.ofMinutes(1);
 
   /**
    * An index is filled on for this time without a transfer: between two segments, there may be
@@ -71,15 +71,15 @@ public final class PageIndexes {
   private record Kept(PageIndex index, CompletableFuture<Boolean> isFilled, long sinceNanos) {}
 
   private final long maxPages;
-  private final Duration patience;
+  private final Duration timeout;
   private final Cache<Use, Kept> kept;
   private final LongSupplier nanoTime;
 
   /** How many transfers have each older version open. */
   private final Map<String, Integer> transfers = new ConcurrentHashMap<>();
 
-  PageIndexes(long maxPages, Duration patience, LongSupplier nanoTime) {
-    this.patience = patience;
+  PageIndexes(long maxPages, Duration timeout, LongSupplier nanoTime) {
+    this.timeout = timeout;
     this.nanoTime = nanoTime;
     this.kept = Caffeine.newBuilder().ticker(nanoTime::getAsLong).expireAfterAccess(KEPT).build();
     this.maxPages = maxPages;
@@ -87,7 +87,7 @@ public final class PageIndexes {
 
   /** Indexes that use up to this number of bytes together. */
   public static PageIndexes ofBytes(long bytes) {
-    return new PageIndexes(bytes / PageIndex.BYTES_PER_PAGE, PATIENCE, System::nanoTime);
+    return new PageIndexes(bytes / PageIndex.BYTES_PER_PAGE, TIMEOUT, System::nanoTime);
   }
 
   /**
@@ -100,7 +100,7 @@ public final class PageIndexes {
    */
   PageIndex of(Use use, LongSupplier pages, Filling filling, StopSignal stop, Transfer transfer)
       throws FailureException {
-    Duration wait = transfer == Transfer.COMPACT ? COMPACT_PATIENCE : patience;
+    Duration wait = transfer == Transfer.COMPACT ? COMPACT_TIMEOUT : timeout;
     stop.check();
     Optional<Kept> added = addIfAbsent(use, pages);
     added.ifPresent(
@@ -170,7 +170,7 @@ public final class PageIndexes {
       filling.fill(empty.index(), unwanted);
       empty.isFilled().complete(true);
       Duration took = Duration.ofNanos(System.nanoTime() - empty.sinceNanos());
-      if (took.compareTo(patience) > 0) {
+      if (took.compareTo(timeout) > 0) {
         LOGGER
             .atInfo()
             .addKeyValue("seconds", took.toSeconds())

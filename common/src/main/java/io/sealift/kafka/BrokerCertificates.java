@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class BrokerCertificates implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(BrokerCertificates.class);
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   /** A quarter of the shortest lifetime, so that a renewal is seen before it is overdue. */
   private static final Duration INTERVAL = Duration.ofSeconds(15);
@@ -88,7 +88,7 @@ public final class BrokerCertificates implements AutoCloseable {
   private static X509Certificate read(KafkaSettings settings, String server) throws IOException {
     InetSocketAddress address =
         new InetSocketAddress(Utils.getHost(server.strip()), Utils.getPort(server.strip()));
-    return ShownCertificate.of(address, own(settings), PATIENCE);
+    return ShownCertificate.of(address, own(settings), TIMEOUT);
   }
 
   // Without it, brokers that require a client certificate would log a failure for each check.

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 public final class BrokerDisks implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(BrokerDisks.class);
   private static final Duration INTERVAL = Duration.ofSeconds(5);
-  private static final int PATIENCE_MILLIS = 5_000;
+  private static final int TIMEOUT_MILLIS = 5_000;
   private static final long MEBIBYTE = 1 << 20;
 
   private final SteadyClient<Admin> admin;
@@ -36,8 +36,8 @@ public final class BrokerDisks implements AutoCloseable {
 
   private BrokerDisks(KafkaSettings settings, long reserveBytes) {
     Map<String, Object> properties = settings.admin();
-    properties.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, PATIENCE_MILLIS);
-    properties.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, PATIENCE_MILLIS);
+    properties.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);
+    properties.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);
     this.admin = SteadyClient.admin(properties);
     this.reserveBytes = reserveBytes;
   }

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 public record ClusterProvisioner(KafkaSettings kafka) {
   private static final Logger LOGGER = LoggerFactory.getLogger(ClusterProvisioner.class);
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final String RULES_CHANGED = "the access rules were changed";
 
   /**
@@ -255,12 +255,11 @@ public record ClusterProvisioner(KafkaSettings kafka) {
   // The controller confirms a change before all brokers know it, and the brokers decide.
   private static void awaitBrokers(String change, Question known)
       throws InterruptedException, IOException {
-    Retries retries = new Retries(Backoff.NEARBY, PATIENCE);
+    Retries retries = new Retries(Backoff.NEARBY, TIMEOUT);
     while (!known.isTrue()) {
       if (retries.isOver()) {
         throw new IOException(
-            "%s, but the brokers do not know it after %d s"
-                .formatted(change, PATIENCE.toSeconds()));
+            "%s, but the brokers do not know it after %d s".formatted(change, TIMEOUT.toSeconds()));
       }
       retries.pause();
     }

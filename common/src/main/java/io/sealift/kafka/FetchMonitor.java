@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FetchMonitor {
   private static final long INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   // Without new records, each request waits for half a second or more. So this many requests in a
   // second are not normal.
@@ -77,10 +77,10 @@ public final class FetchMonitor {
   private Map<TopicPartition, Long> behind(KafkaConsumer<?, ?> consumer) {
     Map<TopicPartition, Long> found = new HashMap<>();
     consumer
-        .endOffsets(consumer.assignment(), PATIENCE)
+        .endOffsets(consumer.assignment(), TIMEOUT)
         .forEach(
             (partition, end) -> {
-              long position = consumer.position(partition, PATIENCE);
+              long position = consumer.position(partition, TIMEOUT);
               if (position < end) {
                 found.put(partition, position);
                 refuse(partition, position, end);

@@ -65,11 +65,11 @@ public final class SteadyClient<C> {
     }
   }
 
-  /** Closes the client. It may take up to {@code patience} to finish its work. */
-  public synchronized void close(Duration patience) {
+  /** Closes the client. It may take up to {@code timeout} to finish its work. */
+  public synchronized void close(Duration timeout) {
     wall.forget(alarm);
     if (client != null) {
-      closer.accept(client, patience);
+      closer.accept(client, timeout);
     }
   }
 }

@@ -18,7 +18,7 @@ import org.apache.kafka.common.TopicPartition;
  * and deleted, but at least one must exist.
  */
 record TopicChoice(Supplier<List<String>> current, Optional<String> prefix) {
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   static TopicChoice named(Collection<String> names) {
     List<String> fixed = List.copyOf(names);
@@ -50,7 +50,7 @@ record TopicChoice(Supplier<List<String>> current, Optional<String> prefix) {
     List<List<PartitionInfo>> topics =
         prefix.isEmpty()
             ? names().stream().map(consumer::partitionsFor).toList()
-            : consumer.listTopics(PATIENCE).entrySet().stream()
+            : consumer.listTopics(TIMEOUT).entrySet().stream()
                 .filter(topic -> includes(topic.getKey()))
                 .map(Map.Entry::getValue)
                 .toList();

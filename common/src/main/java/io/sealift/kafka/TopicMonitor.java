@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 public final class TopicMonitor implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(TopicMonitor.class);
   private static final Duration INTERVAL = Duration.ofSeconds(2);
-  private static final int PATIENCE_MILLIS = 5_000;
+  private static final int TIMEOUT_MILLIS = 5_000;
 
   private final KafkaHealth health;
   private final Supplier<Map<String, Set<AclOperation>>> wanted;
@@ -51,8 +51,8 @@ public final class TopicMonitor implements AutoCloseable {
     this.wanted = wanted;
     this.recreated = recreated;
     Map<String, Object> properties = settings.admin();
-    properties.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, PATIENCE_MILLIS);
-    properties.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, PATIENCE_MILLIS);
+    properties.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);
+    properties.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);
     this.admin = SteadyClient.admin(properties);
   }
 

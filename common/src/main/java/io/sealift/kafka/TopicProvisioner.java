@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class TopicProvisioner {
   private static final Logger LOGGER = LoggerFactory.getLogger(TopicProvisioner.class);
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
-  private static final int GROUP_PATIENCE_MILLIS = 10_000;
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final int GROUP_TIMEOUT_MILLIS = 10_000;
 
   private final Map<String, Object> clientProperties;
 
@@ -99,7 +99,7 @@ public final class TopicProvisioner {
    */
   private static void setStartOffsets(Admin admin, List<RegionId> regions)
       throws InterruptedException {
-    var options = new AlterShareGroupOffsetsOptions().timeoutMs(GROUP_PATIENCE_MILLIS);
+    var options = new AlterShareGroupOffsetsOptions().timeoutMs(GROUP_TIMEOUT_MILLIS);
     Map<RegionId, KafkaFuture<Void>> answers = new HashMap<>();
     for (RegionId region : regions) {
       var start = Map.of(new TopicPartition(Topics.copyTasks(region), 0), 0L);
@@ -147,7 +147,7 @@ public final class TopicProvisioner {
 
   // A broker may not know a topic yet that another broker has just created.
   private static <T> T settled(Request<T> request) throws InterruptedException {
-    Retries retries = new Retries(Backoff.NEARBY, PATIENCE);
+    Retries retries = new Retries(Backoff.NEARBY, TIMEOUT);
     while (true) {
       try {
         return AdminAnswers.value(request.send());

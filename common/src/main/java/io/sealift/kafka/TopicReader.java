@@ -149,14 +149,14 @@ public final class TopicReader implements AutoCloseable {
   /**
    * Waits until all records that were in the topics when the reader started have been handled.
    *
-   * @throws TimeoutException if the reader handles no record in one period of {@code patience}
+   * @throws TimeoutException if the reader handles no record in one period of {@code timeout}
    * @throws IllegalStateException if the reader stops earlier
    */
-  public void awaitCaughtUp(Duration patience) throws InterruptedException, TimeoutException {
+  public void awaitCaughtUp(Duration timeout) throws InterruptedException, TimeoutException {
     while (true) {
       long before = progressedAtNanos;
       try {
-        caughtUp.get(patience.toMillis(), TimeUnit.MILLISECONDS);
+        caughtUp.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         return;
       } catch (ExecutionException e) {
         throw stopped();

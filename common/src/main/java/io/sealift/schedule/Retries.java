@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 /** The pauses and the deadline of one retry loop. Confined to one thread. */
 public final class Retries {
   private final Backoff backoff;
-  private final long patienceNanos;
+  private final long timeoutNanos;
   private final long startNanos = System.nanoTime();
   private int tries = 1;
 
@@ -16,14 +16,14 @@ public final class Retries {
   }
 
   /** Creates a loop with a deadline this long from now. */
-  public Retries(Backoff backoff, Duration patience) {
+  public Retries(Backoff backoff, Duration timeout) {
     this.backoff = backoff;
-    this.patienceNanos = patience.toNanos();
+    this.timeoutNanos = timeout.toNanos();
   }
 
   /** Whether the next pause would end after the deadline. */
   public boolean isOver() {
-    return System.nanoTime() - startNanos + backoff.after(tries).toNanos() > patienceNanos;
+    return System.nanoTime() - startNanos + backoff.after(tries).toNanos() > timeoutNanos;
   }
 
   /** Waits before the next try. Ignores the deadline. */

@@ -11,7 +11,7 @@ import javax.net.ssl.KeyManager;
  * agents have new certificates, so rarely used clients are removed. Safe for use by many threads.
  */
 public final class PinnedClients {
-  private static final Duration CONNECT_PATIENCE = Duration.ofSeconds(5);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
   private static final int MAX_CLIENTS = 64;
 
   private final KeyManager[] own;
@@ -35,7 +35,7 @@ public final class PinnedClients {
             HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
                 .followRedirects(HttpClient.Redirect.NEVER)
-                .connectTimeout(CONNECT_PATIENCE)
+                .connectTimeout(CONNECT_TIMEOUT)
                 .sslContext(CertificateTrust.pinned(sha256, own))
                 .build());
   }

@@ -22,13 +22,12 @@ public final class ShownCertificate {
    * Does a TLS handshake and returns the server's certificate.
    *
    * @param own presented if the server asks for a certificate
-   * @param patience timeout for the connection and for each answer
+   * @param timeout timeout for the connection and for each answer
    * @throws IOException if the server does not answer, or does not use TLS
    */
   public static X509Certificate of(
-      InetSocketAddress server, Optional<TlsCertificate> own, Duration patience)
-      throws IOException {
-    int millis = Math.toIntExact(patience.toMillis());
+      InetSocketAddress server, Optional<TlsCertificate> own, Duration timeout) throws IOException {
+    int millis = Math.toIntExact(timeout.toMillis());
     try (SSLSocket socket = (SSLSocket) trustingAll(own).getSocketFactory().createSocket()) {
       socket.connect(server, millis);
       socket.setSoTimeout(millis);

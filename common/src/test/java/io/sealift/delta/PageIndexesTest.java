@@ -19,9 +19,9 @@ import org.junit.jupiter.api.Timeout;
 
 class PageIndexesTest {
   private static final long FINGERPRINT = 0x1234_5678_9ABC_DEF0L;
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private final AtomicLong nanos = new AtomicLong();
-  private final PageIndexes indexes = new PageIndexes(1_000, PATIENCE, nanos::get);
+  private final PageIndexes indexes = new PageIndexes(1_000, TIMEOUT, nanos::get);
   private final List<String> read = new ArrayList<>();
 
   private final CompletableFuture<Boolean> mayEnd = new CompletableFuture<>();

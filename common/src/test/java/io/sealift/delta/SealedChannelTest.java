@@ -207,7 +207,7 @@ class SealedChannelTest {
   }
 
   @Test
-  void theOtherSideCannotAskForPatienceForEver() throws FailureException {
+  void theOtherSideCannotDelayTheTimeoutForEver() throws FailureException {
     SealedChannel agent = agent(MemoryTransfer.KEY);
     agent.send(Kind.WAIT, new byte[0]);
     agent.send(Kind.DONE, new byte[0]);

@@ -129,7 +129,7 @@ class BlockConnectionTest {
     assertThat(Thread.interrupted()).isTrue();
   }
 
-  /** The peer sends a byte at each check, for longer than the patience, and reads only then. */
+  /** The peer sends a byte at each check, for longer than the timeout, and reads only then. */
   @Test
   void aWriteWaitsForAPeerThatStillSends() throws Exception {
     close();

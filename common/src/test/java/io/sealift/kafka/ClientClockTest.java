@@ -80,7 +80,7 @@ final class ClientClockTest {
     List<String> closed = new ArrayList<>();
     SteadyClient<String> client =
         new SteadyClient<>(
-            () -> "client " + closed.size(), (old, patience) -> closed.add(old), wall);
+            () -> "client " + closed.size(), (old, timeout) -> closed.add(old), wall);
 
     step(Duration.ofHours(1));
     assertThat(client.get()).isEqualTo("client 0");

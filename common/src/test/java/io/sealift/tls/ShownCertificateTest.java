@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ShownCertificateTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   @TempDir Path work;
 
@@ -37,7 +37,7 @@ class ShownCertificateTest {
 
       assertThat(
               ShownCertificate.of(
-                  (InetSocketAddress) server.getLocalSocketAddress(), Optional.empty(), PATIENCE))
+                  (InetSocketAddress) server.getLocalSocketAddress(), Optional.empty(), TIMEOUT))
           .isEqualTo(expired.certificate());
       served.join();
     }

@@ -1,11 +1,11 @@
 package io.sealift.coordinator;
 
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.api.rest.DryRun;
 import io.sealift.coordinator.api.rest.DryRun.PlannedTarget;
 import io.sealift.coordinator.job.OlderVersions;
 import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.progress.LiveAgents;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.CopyPlan;
 import io.sealift.coordinator.rules.CopyRules;
 import io.sealift.coordinator.rules.CopyRules.Survey;

@@ -94,8 +94,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class Coordinator implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(Coordinator.class);
-  private static final Duration JOURNAL_PATIENCE = Duration.ofMinutes(5);
-  private static final Duration ACCOUNT_PATIENCE = Duration.ofMinutes(1);
+  private static final Duration JOURNAL_TIMEOUT = Duration.ofMinutes(5);
+  private static final Duration ACCOUNT_TIMEOUT = Duration.ofMinutes(1);
   private static final long ENGINE_CHECK_MILLIS = 100;
 
   private final Deque<AutoCloseable> closers = new ArrayDeque<>();
@@ -167,7 +167,7 @@ public final class Coordinator implements AutoCloseable {
     TicketSigner tickets = new TicketSigner(coordinatorId);
     JournalFollower followed = new JournalFollower(view, entity -> seen(entity, sender));
     TopicReader journal = opened(TopicReader.ofJournal(kafka, health, followed, clock));
-    journal.awaitCaughtUp(JOURNAL_PATIENCE);
+    journal.awaitCaughtUp(JOURNAL_TIMEOUT);
     new StartChecks(settings, view, mark, sealer).run();
     Supplier<Set<RegionId>> regions = () -> followed.regionsWith(policy.knownRegions());
     regionTopics.prepare(regions.get());
@@ -192,7 +192,7 @@ public final class Coordinator implements AutoCloseable {
     opened(new ProgressFeed(progress, view::visit, clock).start(kafka, regions, health));
     KafkaArchive archive = opened(KafkaArchive.start(kafka, health));
     KafkaNonceLog nonceLog = opened(KafkaNonceLog.start(kafka, nonces, health, ids, clock));
-    nonceLog.awaitCaughtUp(JOURNAL_PATIENCE);
+    nonceLog.awaitCaughtUp(JOURNAL_TIMEOUT);
     watch(
         kafka,
         health,
@@ -277,7 +277,7 @@ public final class Coordinator implements AutoCloseable {
    * creates it. Until then, the API would refuse the administrator's signature.
    */
   private void awaitAccounts(JobEngine engine, Set<RegionId> regions) throws InterruptedException {
-    long deadline = System.nanoTime() + ACCOUNT_PATIENCE.toNanos();
+    long deadline = System.nanoTime() + ACCOUNT_TIMEOUT.toNanos();
     while (!accounts.await(ENGINE_CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
       if (engine.failure().isPresent() || System.nanoTime() - deadline > 0) {
         LOGGER.atWarn().log("serving a cluster without accounts: the engine has no owner");

@@ -377,7 +377,7 @@ final class AgentServices implements AutoCloseable {
   void drain(Duration grace) {
     Futures.await(
         Future.join(blockServer.drain(grace), controlServer.drain(grace)),
-        grace.plus(Futures.PATIENCE),
+        grace.plus(Futures.TIMEOUT),
         "drain the ports");
   }
 

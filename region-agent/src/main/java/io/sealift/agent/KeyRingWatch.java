@@ -72,7 +72,7 @@ final class KeyRingWatch implements AutoCloseable {
   void start() throws KmsException, InterruptedException {
     while (true) {
       boolean decided = known.ring().ringId().isPresent();
-      KeyRingChecked report = checkPatiently();
+      KeyRingChecked report = checkWithRetries();
       reporter.accept(report);
       if (report.problem().isPresent()) {
         throw new KmsException(FailureCode.KEY_SERVICE_UNAVAILABLE, report.problem().get());
@@ -85,7 +85,7 @@ final class KeyRingWatch implements AutoCloseable {
     timer.repeat(PERIOD, PERIOD, this::watch);
   }
 
-  private KeyRingChecked checkPatiently() throws InterruptedException {
+  private KeyRingChecked checkWithRetries() throws InterruptedException {
     for (Retries retries = new Retries(Backoff.KEY_SERVICE); ; retries.pause()) {
       try {
         KeyRingChecked report = check(true);

@@ -59,7 +59,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class RegionAgent implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(RegionAgent.class);
-  private static final Duration CATCH_UP_PATIENCE = Duration.ofSeconds(60);
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(60);
 
   private final CoordinatorTime time = new CoordinatorTime(Clock.systemUTC(), new SteadyClock());
   private final AtomicBoolean ready;
@@ -291,11 +291,11 @@ public final class RegionAgent implements AutoCloseable {
 
   private static void awaitCaughtUp(TopicReader reader, String topic) {
     try {
-      reader.awaitCaughtUp(CATCH_UP_PATIENCE);
+      reader.awaitCaughtUp(CATCH_UP_TIMEOUT);
     } catch (TimeoutException e) {
       throw new IllegalStateException(
           "cannot start the agent: topic %s was not read within %d s"
-              .formatted(topic, CATCH_UP_PATIENCE.toSeconds()),
+              .formatted(topic, CATCH_UP_TIMEOUT.toSeconds()),
           e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -37,7 +37,7 @@ final class StoreEntry implements AutoCloseable {
   private static final int FOREIGN_OFFERS = 20;
 
   /** How long a starting agent waits for its S3 server. */
-  private static final Duration OUTAGE_PATIENCE = Duration.ofMinutes(5);
+  private static final Duration OUTAGE_TIMEOUT = Duration.ofMinutes(5);
 
   private final RegionAgentSettings settings;
   private final RegionId region;
@@ -53,7 +53,7 @@ final class StoreEntry implements AutoCloseable {
     this.reporter = reporter;
     this.location = settings.storeLocation(meters);
     try {
-      this.opened = openPatiently();
+      this.opened = openWithRetries();
     } catch (StoreException e) {
       offer(Optional.empty());
       location.close();
@@ -65,8 +65,8 @@ final class StoreEntry implements AutoCloseable {
     }
   }
 
-  private OpenedStore openPatiently() throws StoreException {
-    Retries retries = new Retries(Backoff.CONNECTION, OUTAGE_PATIENCE);
+  private OpenedStore openWithRetries() throws StoreException {
+    Retries retries = new Retries(Backoff.CONNECTION, OUTAGE_TIMEOUT);
     for (boolean isFirst = true; ; isFirst = false) {
       try {
         return OpenedStore.at(location, settings);

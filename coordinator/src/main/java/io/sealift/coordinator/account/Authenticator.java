@@ -1,10 +1,10 @@
 package io.sealift.coordinator.account;
 
+import io.sealift.api.Reason;
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.account.Authentication.Signed;
 import io.sealift.coordinator.account.Credentials.Credential;
 import io.sealift.coordinator.account.Credentials.Standing;
-import io.sealift.coordinator.refusal.Reason;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.copy.Hex;
 import io.sealift.signature.Acs3Signature;

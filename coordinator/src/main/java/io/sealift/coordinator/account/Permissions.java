@@ -1,8 +1,8 @@
 package io.sealift.coordinator.account;
 
+import io.sealift.api.Reason;
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.ImportRequest;
-import io.sealift.coordinator.refusal.Reason;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.FieldRules;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.ClusterState;

@@ -1,8 +1,8 @@
 package io.sealift.coordinator.account;
 
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.account.Credentials.Credential;
 import io.sealift.coordinator.engine.RequestAuthenticator;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.copy.AccountId;
 import io.sealift.protocol.MessageFormatException;

@@ -2,8 +2,8 @@ package io.sealift.coordinator.account;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.sealift.coordinator.refusal.Reason;
-import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.api.Reason;
+import io.sealift.api.RefusedException;
 import io.sealift.telemetry.MetricNames;
 import java.time.Instant;
 import java.util.HashMap;

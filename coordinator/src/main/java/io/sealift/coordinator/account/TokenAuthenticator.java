@@ -1,8 +1,8 @@
 package io.sealift.coordinator.account;
 
+import io.sealift.api.Reason;
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.account.Credentials.Credential;
-import io.sealift.coordinator.refusal.Reason;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.signature.AccessKey;
 import io.sealift.signature.BearerToken;

@@ -1,12 +1,12 @@
 package io.sealift.coordinator.audit;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.Reason;
+import io.sealift.api.Refusal;
 import io.sealift.audit.AuditEntry;
 import io.sealift.audit.AuditEntry.Outcome;
 import io.sealift.audit.AuditEntry.What;
 import io.sealift.audit.AuditEntry.Who;
-import io.sealift.coordinator.refusal.Reason;
-import io.sealift.coordinator.refusal.Refusal;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.TraceParent;
 import io.sealift.protocol.StrictJson;

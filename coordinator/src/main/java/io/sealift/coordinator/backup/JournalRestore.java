@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JournalRestore {
   // The default limit of Kafka brokers.
-  private static final int PATIENCE_MILLIS = (int) Duration.ofMinutes(15).toMillis();
+  private static final int TIMEOUT_MILLIS = (int) Duration.ofMinutes(15).toMillis();
 
   private final String name;
   private final Source source;
@@ -79,7 +79,7 @@ public final class JournalRestore {
       throws IOException {
     Map<String, Object> properties =
         journal.settings().transactionalProducer(Topics.JOURNAL_TRANSACTIONAL_ID);
-    properties.put(ProducerConfig.TRANSACTION_TIMEOUT_CONFIG, PATIENCE_MILLIS);
+    properties.put(ProducerConfig.TRANSACTION_TIMEOUT_CONFIG, TIMEOUT_MILLIS);
     try (KafkaProducer<String, byte @Nullable []> producer = new KafkaProducer<>(properties)) {
       // This also ends the transaction of an interrupted restore.
       producer.initTransactions();

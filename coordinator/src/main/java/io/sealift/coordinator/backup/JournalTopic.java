@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 public record JournalTopic(KafkaSettings settings) {
   private static final TopicPartition JOURNAL = new TopicPartition(Topics.JOURNAL, 0);
   private static final Duration POLL = Duration.ofMillis(200);
-  private static final long PATIENCE_NANOS = Duration.ofMinutes(1).toNanos();
+  private static final long TIMEOUT_NANOS = Duration.ofMinutes(1).toNanos();
   private static final int ADMIN_MILLIS = 30_000;
 
   // Half of the journal's min.compaction.lag.ms.
@@ -242,7 +242,7 @@ public record JournalTopic(KafkaSettings settings) {
       if (consumer.position(JOURNAL) > position) {
         movedAt = System.nanoTime();
         position = consumer.position(JOURNAL);
-      } else if (System.nanoTime() - movedAt > PATIENCE_NANOS) {
+      } else if (System.nanoTime() - movedAt > TIMEOUT_NANOS) {
         throw new IOException("cannot read the journal: Kafka does not answer");
       }
     }

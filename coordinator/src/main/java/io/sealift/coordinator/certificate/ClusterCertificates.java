@@ -1,9 +1,9 @@
 package io.sealift.coordinator.certificate;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.sealift.api.RefusedException;
 import io.sealift.authority.CertificateAuthority;
 import io.sealift.authority.CertificateDirectory;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.copy.AgentName;

@@ -1,13 +1,13 @@
 package io.sealift.coordinator.engine;
 
+import io.sealift.api.Reason;
+import io.sealift.api.Refusal;
 import io.sealift.coordinator.audit.CoordinatorAudit;
 import io.sealift.coordinator.audit.RequestAudit;
 import io.sealift.coordinator.job.JobDecider;
 import io.sealift.coordinator.job.JobDecider.RequestVerdict;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.batch.RefusedRequest;
-import io.sealift.coordinator.refusal.Reason;
-import io.sealift.coordinator.refusal.Refusal;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.copy.AccountId;
 import io.sealift.protocol.CopyRequest;

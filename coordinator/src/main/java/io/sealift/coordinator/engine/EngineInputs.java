@@ -120,7 +120,7 @@ final class EngineInputs {
       return; // A command sender wrote this empty record to learn the broker's time.
     }
     if (CommandDeadline.isMissed(record)
-        || age.of(record).compareTo(KafkaCommandSender.PATIENCE) > 0) {
+        || age.of(record).compareTo(KafkaCommandSender.TIMEOUT) > 0) {
       // The sender has already reported that the command was not decided. This must stay true.
       LOGGER
           .atWarn()

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 record InputPositions(KafkaSettings settings) {
   private static final Logger LOGGER = LoggerFactory.getLogger(InputPositions.class);
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
   private static final long ADMIN_SECONDS = 30;
 
   /**
@@ -41,7 +41,7 @@ record InputPositions(KafkaSettings settings) {
    */
   Map<TopicPartition, OffsetAndMetadata> settle(KafkaConsumer<String, byte[]> consumer) {
     try {
-      seek(consumer, consumer.committed(consumer.assignment(), PATIENCE));
+      seek(consumer, consumer.committed(consumer.assignment(), TIMEOUT));
       return Map.of();
     } catch (TimeoutException e) {
       LOGGER
@@ -52,7 +52,7 @@ record InputPositions(KafkaSettings settings) {
     seek(consumer, known());
     Map<TopicPartition, OffsetAndMetadata> settled = new HashMap<>();
     for (TopicPartition input : consumer.assignment()) {
-      settled.put(input, new OffsetAndMetadata(consumer.position(input, PATIENCE)));
+      settled.put(input, new OffsetAndMetadata(consumer.position(input, TIMEOUT)));
     }
     return settled;
   }

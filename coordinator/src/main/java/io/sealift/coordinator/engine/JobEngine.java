@@ -151,7 +151,7 @@ public final class JobEngine implements AutoCloseable {
   /** Returns a message if this coordinator owns the engine and a single step has taken too long. */
   public Optional<String> standstill() {
     long seconds = Duration.ofNanos(System.nanoTime() - turnedAtNanos).toSeconds();
-    return owner && seconds > KafkaCommandSender.PATIENCE.toSeconds()
+    return owner && seconds > KafkaCommandSender.TIMEOUT.toSeconds()
         ? Optional.of("the engine has decided nothing for %d s".formatted(seconds))
         : Optional.empty();
   }

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * the state, until the journal has stored the changes or the engine has undone them.
  */
 public final class JournalFollower implements RecordHandler {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   // If the reader is further behind, it decodes the engine's own records, too.
   private static final int MOST_KEPT = 100_000;
@@ -253,7 +253,7 @@ public final class JournalFollower implements RecordHandler {
         throw new UnusableJournalException(failure);
       }
       try {
-        if (!progress.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+        if (!progress.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
           throw new TimeoutException(
               "the journal cannot be read from offset %d to %d".formatted(end, offset));
         }

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.engine;
 
+import io.sealift.api.RefusedException;
 import io.sealift.connection.FairPlaces;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.ArchivedWork;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.view.Archive;
@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
 public final class KafkaArchive implements Archive, AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(KafkaArchive.class);
   private static final TopicPartition PARTITION = new TopicPartition(Topics.ARCHIVE, 0);
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final int MOST_JOBS = 100;
 
   /** Room for about 30 jobs, which are often next to each other. */
@@ -180,10 +180,10 @@ public final class KafkaArchive implements Archive, AutoCloseable {
   /** Returns the records at these places, without those that Kafka has deleted. */
   private Map<Long, ArchivedWork> read(LoneConsumer consumer, NavigableSet<Long> wanted) {
     Map<Long, ArchivedWork> found = new HashMap<>();
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (!wanted.isEmpty()) {
       consumer.seek(PARTITION, wanted.first());
-      List<ConsumerRecord<String, byte[]>> records = consumer.poll(PATIENCE).records(PARTITION);
+      List<ConsumerRecord<String, byte[]>> records = consumer.poll(TIMEOUT).records(PARTITION);
       if (records.isEmpty() || System.nanoTime() - deadline > 0) {
         throw unavailable();
       }

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KafkaCommandSender implements CommandSender, AutoCloseable {
   /** How long the sender waits for an outcome. The engine ignores older commands. */
-  static final Duration PATIENCE = Duration.ofSeconds(10);
+  static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   // The maximum time that a command waits in Kafka's client, and the minimum time that the engine
   // has for it.
@@ -52,7 +52,7 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
 
   public KafkaCommandSender(KafkaSettings settings, IdSource ids) {
     Map<String, Object> properties = settings.producer();
-    int deliveryMillis = (int) PATIENCE.minus(HANDOVER).toMillis();
+    int deliveryMillis = (int) TIMEOUT.minus(HANDOVER).toMillis();
     properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, HANDOVER.toMillis());
     properties.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, deliveryMillis);
     properties.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, deliveryMillis / 2);
@@ -69,7 +69,7 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
     waiting.put(message.commandId(), outcome);
     sending.execute(() -> publish(message, trace, outcome, since));
     return outcome
-        .orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+        .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .exceptionallyCompose(
             problem ->
                 CompletableFuture.failedFuture(
@@ -90,7 +90,7 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
     TraceHeader.put(record.headers(), trace);
     try {
       askForTime(since);
-      deadline.put(record.headers(), PATIENCE.minus(HANDOVER).minus(waited(since)));
+      deadline.put(record.headers(), TIMEOUT.minus(HANDOVER).minus(waited(since)));
       Future<RecordMetadata> unused =
           producer
               .get()

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 public final class TaskLag implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(TaskLag.class);
   private static final Duration INTERVAL = Duration.ofSeconds(15);
-  private static final long PATIENCE_SECONDS = 10;
+  private static final long TIMEOUT_SECONDS = 10;
 
   private final Map<RegionId, Long> lags = new ConcurrentHashMap<>();
   private final Supplier<Set<RegionId>> regions;
@@ -76,7 +76,7 @@ public final class TaskLag implements AutoCloseable {
                 .get()
                 .listShareGroupOffsets(Map.of(group, new ListShareGroupOffsetsSpec()))
                 .partitionsToOffsetInfo(group)
-                .get(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                .get(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .values())
             .ifPresentOrElse(lag -> lags.put(region, lag), () -> lags.remove(region));
       } catch (ExecutionException | TimeoutException | KafkaException e) {

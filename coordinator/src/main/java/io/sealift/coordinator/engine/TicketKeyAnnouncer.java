@@ -37,7 +37,7 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
 
   public static final Duration INTERVAL = Duration.ofSeconds(10);
 
-  private static final int PATIENCE_MILLIS = 30_000;
+  private static final int TIMEOUT_MILLIS = 30_000;
 
   private final JsonMessageCodec<DirectiveMessage> codec =
       JsonMessageCodec.of(DirectiveMessage.class);
@@ -52,9 +52,9 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
   private TicketKeyAnnouncer(
       KafkaSettings settings, TicketSigner signer, KafkaHealth health, Clock clock) {
     Map<String, Object> properties = settings.producer();
-    properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, (long) PATIENCE_MILLIS);
-    properties.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, PATIENCE_MILLIS);
-    properties.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, PATIENCE_MILLIS / 2);
+    properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, (long) TIMEOUT_MILLIS);
+    properties.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);
+    properties.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS / 2);
     this.producer = SteadyClient.producer(properties);
     this.signer = signer;
     this.leftovers = new DirectiveLeftovers(signer.announcement().key(), clock);
@@ -101,13 +101,13 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
   private void send(ProducerRecord<String, byte @Nullable []> record)
       throws IOException, InterruptedException {
     try {
-      producer.get().send(record).get(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+      producer.get().send(record).get(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     } catch (ExecutionException | KafkaException e) {
       throw new IOException("cannot announce the ticket key on " + Topics.DIRECTIVES, e);
     } catch (TimeoutException e) {
       throw new IOException(
           "Kafka did not accept the ticket key on %s within %d ms"
-              .formatted(Topics.DIRECTIVES, PATIENCE_MILLIS),
+              .formatted(Topics.DIRECTIVES, TIMEOUT_MILLIS),
           e);
     }
   }

@@ -1,5 +1,7 @@
 package io.sealift.coordinator.job;
 
+import io.sealift.api.Refusal;
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.AccountCommand;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
@@ -29,8 +31,6 @@ import io.sealift.coordinator.job.region.StoreReplacement;
 import io.sealift.coordinator.job.scrub.Repairs;
 import io.sealift.coordinator.job.version.Replicator;
 import io.sealift.coordinator.job.version.VersionDecider;
-import io.sealift.coordinator.refusal.Refusal;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.rules.CopyPlan;
 import io.sealift.coordinator.rules.CopyRules;

@@ -1,12 +1,12 @@
 package io.sealift.coordinator.job;
 
+import io.sealift.api.Reason;
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.FileCommand;
 import io.sealift.coordinator.command.FileCommand.ImportImageRequest;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.lifecycle.JobFactory;
 import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
-import io.sealift.coordinator.refusal.Reason;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.ExportRules;
 import io.sealift.coordinator.rules.FieldRules;

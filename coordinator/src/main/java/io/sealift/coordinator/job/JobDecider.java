@@ -1,5 +1,8 @@
 package io.sealift.coordinator.job;
 
+import io.sealift.api.Reason;
+import io.sealift.api.Refusal;
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.command.RegionCommand;
@@ -24,9 +27,6 @@ import io.sealift.coordinator.job.scrub.Scrubs;
 import io.sealift.coordinator.job.scrub.SnapshotChecks;
 import io.sealift.coordinator.job.version.FamilyVisits;
 import io.sealift.coordinator.job.version.Replicator;
-import io.sealift.coordinator.refusal.Reason;
-import io.sealift.coordinator.refusal.Refusal;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.FieldRules;
 import io.sealift.coordinator.state.AcceptedRequest;
 import io.sealift.coordinator.state.ClusterState;

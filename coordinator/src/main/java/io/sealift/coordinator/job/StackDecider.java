@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job;
 
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.CopyOption;
 import io.sealift.coordinator.command.StackCommand;
@@ -11,7 +12,6 @@ import io.sealift.coordinator.job.batch.Decision;
 import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.job.lifecycle.JobFactory;
 import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.CopyPlan;
 import io.sealift.coordinator.rules.CopyRules;
 import io.sealift.coordinator.rules.DeletionRules;

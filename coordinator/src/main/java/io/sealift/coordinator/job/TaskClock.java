@@ -159,11 +159,11 @@ final class TaskClock {
    */
   private void endAbandonedImports() {
     for (TargetId id : liveness.nextUploads(state().wholeImages().uploading())) {
-      if (isOver(liveness.lastUpload(id, changes.time()), Policy.UPLOAD_PATIENCE)) {
+      if (isOver(liveness.lastUpload(id, changes.time()), Policy.UPLOAD_TIMEOUT)) {
         lifecycle.fail(
             state().target(id).orElseThrow(),
             FailureCode.UPLOAD_ABANDONED,
-            "nothing was uploaded for %d hours".formatted(Policy.UPLOAD_PATIENCE.toHours()));
+            "nothing was uploaded for %d hours".formatted(Policy.UPLOAD_TIMEOUT.toHours()));
       }
     }
   }

@@ -56,7 +56,7 @@ record TaskWaits(Changes changes, TargetLifecycle lifecycle) {
     boolean isOff = RegionRate.of(changes.state(), task.region()).isOff();
     Instant since =
         task.outage().filter(outage -> !isOff).map(CopyTask.Outage::since).orElse(changes.time());
-    if (since.plus(Policy.OUTAGE_PATIENCE).isAfter(changes.time())) {
+    if (since.plus(Policy.OUTAGE_TIMEOUT).isAfter(changes.time())) {
       CopyTask.Outage outage = new CopyTask.Outage(code, reason, since);
       changes.put(task.heldUp(outage, changes.time().plus(Backoff.TASK.after(task.dispatch()))));
       return true;

@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class KafkaNonceLog implements NonceLog, AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(KafkaNonceLog.class);
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final int MAX_UNSENT = 10_000;
 
   // The time of a request may differ from the clock in both directions, and the clocks of
@@ -75,9 +75,9 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
     this.ids = ids;
     this.clock = clock;
     Map<String, Object> properties = settings.producer();
-    properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, PATIENCE.toMillis());
-    properties.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, (int) PATIENCE.toMillis());
-    properties.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, (int) PATIENCE.toMillis() / 2);
+    properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, TIMEOUT.toMillis());
+    properties.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, (int) TIMEOUT.toMillis());
+    properties.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, (int) TIMEOUT.toMillis() / 2);
 
     this.producer = SteadyClient.producer(properties);
     this.reader =
@@ -96,8 +96,8 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
   }
 
   /** Waits until all nonces are known that other coordinators claimed before the start. */
-  public void awaitCaughtUp(Duration patience) throws InterruptedException, TimeoutException {
-    reader.awaitCaughtUp(patience);
+  public void awaitCaughtUp(Duration timeout) throws InterruptedException, TimeoutException {
+    reader.awaitCaughtUp(timeout);
   }
 
   /**
@@ -125,7 +125,7 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
     waiting.put(claim.claimId(), isFirst);
     send(claim);
     return isFirst
-        .orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+        .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .exceptionallyCompose(
             problem ->
                 CompletableFuture.failedFuture(

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.coordinator.refusal.Reason;
-import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.api.Reason;
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;

@@ -2,6 +2,7 @@ package io.sealift.coordinator.rules;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.AccountCommand;
 import io.sealift.coordinator.command.AccountCommand.AddAccessKey;
 import io.sealift.coordinator.command.AccountCommand.ChangeAccessKey;
@@ -10,7 +11,6 @@ import io.sealift.coordinator.command.AccountCommand.CreateGroup;
 import io.sealift.coordinator.command.AccountCommand.DeleteGroup;
 import io.sealift.coordinator.command.AccountCommand.KeyChange;
 import io.sealift.coordinator.command.AccountCommand.NewKey;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.AccessKeyUse;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.api.RefusedException;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.Transfer;

@@ -1,9 +1,9 @@
 package io.sealift.coordinator.rules;
 
+import io.sealift.api.Reason;
+import io.sealift.api.Refusal;
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.CopyOption;
-import io.sealift.coordinator.refusal.Reason;
-import io.sealift.coordinator.refusal.Refusal;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.CatalogPolicy.TagInheritance;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;

@@ -1,9 +1,9 @@
 package io.sealift.coordinator.rules;
 
+import io.sealift.api.Reason;
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.CatalogCommand.ImageChange;
 import io.sealift.coordinator.command.CatalogCommand.ShareImage;
-import io.sealift.coordinator.refusal.Reason;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.FamilyId;

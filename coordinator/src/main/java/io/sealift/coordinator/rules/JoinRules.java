@@ -1,7 +1,7 @@
 package io.sealift.coordinator.rules;
 
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.JoinTokenCommand;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.JoinTokens;
 import io.sealift.coordinator.state.Region;

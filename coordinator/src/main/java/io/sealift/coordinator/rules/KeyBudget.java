@@ -1,6 +1,6 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionKey;

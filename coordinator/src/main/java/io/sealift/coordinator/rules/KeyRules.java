@@ -1,12 +1,12 @@
 package io.sealift.coordinator.rules;
 
+import io.sealift.api.Reason;
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.CatalogCommand.DeleteAlias;
 import io.sealift.coordinator.command.CatalogCommand.Existing;
 import io.sealift.coordinator.command.CatalogCommand.ProtectKey;
 import io.sealift.coordinator.command.CatalogCommand.PutAlias;
-import io.sealift.coordinator.refusal.Reason;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.KeyAlias;

@@ -2,10 +2,10 @@ package io.sealift.coordinator.rules;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.sealift.api.Reason;
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.StackCommand.StackRequest;
 import io.sealift.coordinator.command.StackCommand.UpdateStack;
-import io.sealift.coordinator.refusal.Reason;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Stack;

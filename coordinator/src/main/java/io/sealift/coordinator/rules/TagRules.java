@@ -1,11 +1,11 @@
 package io.sealift.coordinator.rules;
 
+import io.sealift.api.Reason;
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.CatalogCommand.ChangeTags;
 import io.sealift.coordinator.command.CatalogCommand.JoinGroup;
 import io.sealift.coordinator.command.CatalogCommand.Removed;
 import io.sealift.coordinator.command.CatalogCommand.Resource;
-import io.sealift.coordinator.refusal.Reason;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;

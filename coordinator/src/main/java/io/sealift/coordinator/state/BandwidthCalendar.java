@@ -1,6 +1,7 @@
 package io.sealift.coordinator.state;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.api.WeeklyHours;
 import io.sealift.copy.RegionId;
 import java.time.Duration;
 import java.time.Instant;

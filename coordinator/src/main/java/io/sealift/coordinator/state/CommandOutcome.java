@@ -1,7 +1,7 @@
 package io.sealift.coordinator.state;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
-import io.sealift.coordinator.refusal.Refusal;
+import io.sealift.api.Refusal;
 import java.time.Instant;
 import java.util.Optional;
 

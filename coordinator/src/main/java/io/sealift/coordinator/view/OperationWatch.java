@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  * many threads.
  */
 public final class OperationWatch {
-  private static final long PATIENCE_SECONDS = 8;
+  private static final long TIMEOUT_SECONDS = 8;
   private final Map<CopyJobId, CompletableFuture<Entity>> waiting = new ConcurrentHashMap<>();
   private final ClusterView view;
 
@@ -30,18 +30,17 @@ public final class OperationWatch {
   }
 
   /** Completes when the job has ended, or after this time at the latest. Never fails. */
-  public CompletionStage<Boolean> jobEnded(CopyJobId id, Duration patience) {
+  public CompletionStage<Boolean> jobEnded(CopyJobId id, Duration timeout) {
     return end(id, CopyJob.KIND)
-        .handle((job, timeout) -> job != null)
-        .completeOnTimeout(false, patience.toMillis(), TimeUnit.MILLISECONDS);
+        .handle((job, failure) -> job != null)
+        .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private CompletableFuture<Entity> end(CopyJobId id, String kind) {
     CompletableFuture<Entity> end =
         waiting.computeIfAbsent(
             id,
-            unseen ->
-                new CompletableFuture<Entity>().orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS));
+            unseen -> new CompletableFuture<Entity>().orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS));
     // The lookup follows the registration. So an end in between is not missed.
     view.read(state -> state.find(kind + id)).ifPresent(this::seen);
     return end.whenComplete((entity, problem) -> waiting.remove(id, end));

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.sealift.api.Reason;
+import io.sealift.api.Refusal;
 import io.sealift.audit.AuditReader;
 import io.sealift.audit.AuditSettings;
 import io.sealift.coordinator.account.AccessKeyMint;
@@ -18,8 +20,6 @@ import io.sealift.coordinator.certificate.AuthoritySettings;
 import io.sealift.coordinator.certificate.ClusterCertificates;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
-import io.sealift.coordinator.refusal.Reason;
-import io.sealift.coordinator.refusal.Refusal;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.TestRegions;

@@ -4,12 +4,12 @@ import static io.sealift.coordinator.api.TestCluster.EAST;
 import static io.sealift.coordinator.api.TestCluster.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.Reason;
+import io.sealift.api.Refusal;
 import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.coordinator.api.rest.DryRun;
 import io.sealift.coordinator.api.rest.DryRun.PlannedTarget;
 import io.sealift.coordinator.api.rest.DryRun.Problem;
-import io.sealift.coordinator.refusal.Reason;
-import io.sealift.coordinator.refusal.Refusal;
 import io.sealift.copy.KeyReference;
 import io.sealift.protocol.CopyMode;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.sealift.coordinator.api;
 
+import io.sealift.api.Reason;
+import io.sealift.api.Refusal;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.engine.CommandSender;
 import io.sealift.coordinator.engine.EngineUnavailableException;
-import io.sealift.coordinator.refusal.Reason;
-import io.sealift.coordinator.refusal.Refusal;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.TraceParent;

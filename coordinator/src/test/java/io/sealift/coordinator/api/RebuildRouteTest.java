@@ -3,11 +3,11 @@ package io.sealift.coordinator.api;
 import static io.sealift.coordinator.api.TestCluster.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.Reason;
 import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.coordinator.command.Command.CancelOperation;
 import io.sealift.coordinator.command.Command.RebuildRegion;
 import io.sealift.coordinator.job.lifecycle.Rebuilding;
-import io.sealift.coordinator.refusal.Reason;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Operation.Effect;
 import io.sealift.coordinator.state.RebuildTally;

@@ -3,10 +3,10 @@ package io.sealift.coordinator.api;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.Reason;
 import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.coordinator.command.CatalogCommand.CancelCopy;
 import io.sealift.coordinator.command.Command.SubmitCopy;
-import io.sealift.coordinator.refusal.Reason;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.protocol.CopyTargetRequest;

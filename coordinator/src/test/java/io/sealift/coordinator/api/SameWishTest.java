@@ -2,9 +2,9 @@ package io.sealift.coordinator.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.Reason;
 import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.coordinator.command.Command.SubmitCopy;
-import io.sealift.coordinator.refusal.Reason;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;

@@ -40,7 +40,7 @@ final class SlowReaderTest {
   private static final String LIVE =
       "GET /health/live HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n";
   private static final Duration FAR = Duration.ofMinutes(10);
-  private static final long PATIENCE_SECONDS = 60;
+  private static final long TIMEOUT_SECONDS = 60;
 
   private static final AtomicInteger ASKED = new AtomicInteger();
 
@@ -84,7 +84,7 @@ final class SlowReaderTest {
   void whoReadsDropByDropLosesTheConnectionToo() throws Exception {
     // A busy machine may close the connection before its first answer. Such a round shows nothing.
     int drops = 0;
-    for (int seconds = 4; drops == 0 && seconds < PATIENCE_SECONDS; seconds *= 2) {
+    for (int seconds = 4; drops == 0 && seconds < TIMEOUT_SECONDS; seconds *= 2) {
       try (ApiFixture api = api(Duration.ofSeconds(seconds));
           Greedy client = new Greedy(api.metricsPort)) {
         client.drip();
@@ -130,7 +130,7 @@ final class SlowReaderTest {
       // Before it connects, or the window is agreed on already.
       socket.setReceiveBufferSize(WINDOW_BYTES);
       socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-      socket.setSoTimeout((int) TimeUnit.SECONDS.toMillis(PATIENCE_SECONDS));
+      socket.setSoTimeout((int) TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS));
     }
 
     Greedy asking() throws IOException {
@@ -160,7 +160,7 @@ final class SlowReaderTest {
     /** A server that does not read lets a write wait, and one that closes makes it fail. */
     int writesUntilRefused() throws Exception {
       return CompletableFuture.supplyAsync(this::write, threads)
-          .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+          .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     private int write() {

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.sealift.api.Refusal;
 import io.sealift.coordinator.audit.RecordedAudits;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.engine.JobJournal.Claimed;
 import io.sealift.coordinator.job.JobDecider;
 import io.sealift.coordinator.job.batch.Policy;
-import io.sealift.coordinator.refusal.Refusal;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CommandOutcome;

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.engine;
 
-import io.sealift.coordinator.refusal.Reason;
-import io.sealift.coordinator.refusal.Refusal;
+import io.sealift.api.Reason;
+import io.sealift.api.Refusal;
 import io.sealift.coordinator.state.AcceptedRequest;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.CommandOutcome;

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.engine;
 
+import io.sealift.api.WeeklyHours;
 import io.sealift.coordinator.state.AccessKeyUse;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
@@ -25,7 +26,6 @@ import io.sealift.coordinator.state.StoreKeys;
 import io.sealift.coordinator.state.Suspended;
 import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.coordinator.state.UnreadSnapshots;
-import io.sealift.coordinator.state.WeeklyHours;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.ClusterId;

@@ -9,6 +9,8 @@ import static io.sealift.coordinator.job.TestCluster.copy;
 import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.Refusal;
+import io.sealift.api.Refusal.Code;
 import io.sealift.coordinator.command.AccountCommand;
 import io.sealift.coordinator.command.AccountCommand.AddAccessKey;
 import io.sealift.coordinator.command.AccountCommand.ChangeAccessKey;
@@ -18,8 +20,6 @@ import io.sealift.coordinator.command.AccountCommand.KeyChange;
 import io.sealift.coordinator.command.AccountCommand.NewKey;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.job.batch.Policy;
-import io.sealift.coordinator.refusal.Refusal;
-import io.sealift.coordinator.refusal.Refusal.Code;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.CatalogPolicy.TagInheritance;
 import io.sealift.coordinator.state.AccessKeyUse;

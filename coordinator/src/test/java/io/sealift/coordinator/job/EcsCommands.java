@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job;
 
+import io.sealift.api.Refusal;
 import io.sealift.coordinator.alibaba.rpc.DocumentedErrors;
 import io.sealift.coordinator.alibaba.rpc.Product;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
@@ -9,7 +10,6 @@ import io.sealift.coordinator.command.CatalogCommand.ShareImage;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.Command.SubmitCopy;
 import io.sealift.coordinator.command.CopyOption;
-import io.sealift.coordinator.refusal.Refusal;
 import io.sealift.protocol.CopyRequest;
 import io.sealift.protocol.CopyTargetRequest;
 import java.util.List;

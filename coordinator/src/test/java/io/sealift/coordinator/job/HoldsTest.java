@@ -7,11 +7,11 @@ import static io.sealift.coordinator.job.TestCluster.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.FamilyCommand;
 import io.sealift.coordinator.job.version.Replicator;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.HoldRules;
 import io.sealift.coordinator.rules.ReadSource;
 import io.sealift.coordinator.state.FamilyId;

@@ -2,6 +2,7 @@ package io.sealift.coordinator.job;
 
 import static java.util.Optional.empty;
 
+import io.sealift.api.Refusal;
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
@@ -11,7 +12,6 @@ import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.job.batch.RefusedRequest;
 import io.sealift.coordinator.job.message.TaskMessages;
 import io.sealift.coordinator.job.message.TaskTickets;
-import io.sealift.coordinator.refusal.Refusal;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyJob;

@@ -6,6 +6,7 @@ import static io.sealift.coordinator.job.TestCluster.NORTH;
 import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.Refusal;
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
@@ -15,7 +16,6 @@ import io.sealift.coordinator.command.ImportRequest;
 import io.sealift.coordinator.job.version.Replicator;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
-import io.sealift.coordinator.refusal.Refusal;
 import io.sealift.coordinator.rules.RuleCopies;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.CommandOutcome;

@@ -2,7 +2,7 @@ package io.sealift.coordinator.rules;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.api.RefusedException;
 import io.sealift.protocol.ForeignText;
 import java.util.Map;
 import java.util.Optional;

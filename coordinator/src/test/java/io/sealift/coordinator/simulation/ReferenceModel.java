@@ -1,7 +1,7 @@
 package io.sealift.coordinator.simulation;
 
+import io.sealift.api.Refusal;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.refusal.Refusal;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyJob;

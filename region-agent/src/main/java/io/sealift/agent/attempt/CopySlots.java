@@ -58,9 +58,9 @@ public final class CopySlots {
   }
 
   /** Returns whether a slot is free. If none is, first waits this long for an attempt to end. */
-  public synchronized boolean awaitFree(Duration patience) throws InterruptedException {
+  public synchronized boolean awaitFree(Duration timeout) throws InterruptedException {
     if (free() <= 0) {
-      TimeUnit.NANOSECONDS.timedWait(this, patience.toNanos());
+      TimeUnit.NANOSECONDS.timedWait(this, timeout.toNanos());
     }
     return free() > 0;
   }

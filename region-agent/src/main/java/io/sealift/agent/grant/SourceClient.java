@@ -41,10 +41,10 @@ public final class SourceClient {
   public static final String MANIFESTS = "/v1/manifests/";
 
   private static final Logger LOGGER = LoggerFactory.getLogger(SourceClient.class);
-  private static final Duration ANSWER_PATIENCE = Duration.ofSeconds(15);
+  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(15);
 
   /** The manifest of the largest disk has 7 MiB, which take a minute at 1 Mbit/s. */
-  private static final Duration BODY_PATIENCE = Duration.ofSeconds(75);
+  private static final Duration BODY_TIMEOUT = Duration.ofSeconds(75);
 
   private static final int MAX_GRANT_BYTES = 4096;
 
@@ -95,7 +95,7 @@ public final class SourceClient {
 
   private HttpRequest.Builder request(AgentRegistered agent, SignedCall call, TraceParent trace) {
     return HttpRequest.newBuilder(URI.create("https://" + agent.controlEndpoint() + call.path()))
-        .timeout(ANSWER_PATIENCE)
+        .timeout(ANSWER_TIMEOUT)
         .header("Authorization", SignedCall.TICKET_SCHEME + call.ticket())
         .header(SignedCall.HEADER, signer.header(call))
         .header(TraceParent.HEADER, trace.header());
@@ -109,7 +109,7 @@ public final class SourceClient {
             clients
                 .trusting(agent.certificateSha256())
                 .sendAsync(request.build(), LimitedBody.text(maxBytes))
-                .orTimeout(BODY_PATIENCE.toSeconds(), TimeUnit.SECONDS),
+                .orTimeout(BODY_TIMEOUT.toSeconds(), TimeUnit.SECONDS),
             agent,
             stop);
     if (response.statusCode() != 200) {

@@ -11,7 +11,7 @@ import org.apache.kafka.common.Metric;
  */
 final class BrokerReachability {
   /** Connections are replaced from time to time, and a new one takes a moment. */
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private final Metric connections;
   private long seen = System.nanoTime();
@@ -35,6 +35,6 @@ final class BrokerReachability {
     if (isThere()) {
       seen = now;
     }
-    return now - seen > PATIENCE.toNanos();
+    return now - seen > TIMEOUT.toNanos();
   }
 }

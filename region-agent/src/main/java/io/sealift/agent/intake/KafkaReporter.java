@@ -33,7 +33,7 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(KafkaReporter.class);
   // Longer than the producer's delivery timeout, so that the producer decides.
   private static final long PUBLISH_SECONDS = 45;
-  private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(5);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
   private final JsonMessageCodec<ReportMessage> reports = JsonMessageCodec.of(ReportMessage.class);
   private final JsonMessageCodec<AgentMessage> agents = JsonMessageCodec.of(AgentMessage.class);
   private final String reportsTopic;
@@ -176,6 +176,6 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
 
   @Override
   public void close() {
-    producer.close(CLOSE_PATIENCE);
+    producer.close(CLOSE_TIMEOUT);
   }
 }

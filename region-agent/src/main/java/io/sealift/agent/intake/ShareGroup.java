@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
  */
 public record ShareGroup(RegionId region) {
   private static final Logger LOGGER = LoggerFactory.getLogger(ShareGroup.class);
-  private static final int PATIENCE_MILLIS = 30_000;
-  private static final Duration ACCESS_PATIENCE = Duration.ofSeconds(90);
+  private static final int TIMEOUT_MILLIS = 30_000;
+  private static final Duration ACCESS_TIMEOUT = Duration.ofSeconds(90);
 
   /** Kafka's shortest lock by default. An agent needs it only until a task's attempt starts. */
   private static final Duration LOCK = Duration.ofSeconds(15);
@@ -90,7 +90,7 @@ public record ShareGroup(RegionId region) {
 
   /** In a new cluster, the coordinator may still be creating the access rules. */
   private void awaitAccess(Admin admin) throws InterruptedException {
-    Retries retries = new Retries(Backoff.REQUEST, ACCESS_PATIENCE);
+    Retries retries = new Retries(Backoff.REQUEST, ACCESS_TIMEOUT);
     boolean logged = false;
     while (true) {
       try {
@@ -143,7 +143,7 @@ public record ShareGroup(RegionId region) {
         (key, value) -> changes.add(new AlterConfigOp(new ConfigEntry(key, value), OpType.SET)));
     deleted.forEach(key -> changes.add(new AlterConfigOp(new ConfigEntry(key, ""), OpType.DELETE)));
     ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, name());
-    AlterConfigsOptions options = new AlterConfigsOptions().timeoutMs(PATIENCE_MILLIS);
+    AlterConfigsOptions options = new AlterConfigsOptions().timeoutMs(TIMEOUT_MILLIS);
     AdminAnswers.value(admin.incrementalAlterConfigs(Map.of(group, changes), options).all());
   }
 }

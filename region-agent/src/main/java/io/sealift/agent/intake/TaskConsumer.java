@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class TaskConsumer implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(TaskConsumer.class);
-  private static final Duration HAND_BACK_PATIENCE = Duration.ofSeconds(30);
+  private static final Duration HAND_BACK_TIMEOUT = Duration.ofSeconds(30);
   private static final int AHEAD = 1;
 
   /** Each attempt that hangs keeps a thread and a few MiB. Further ones keep their slots, too. */
@@ -123,12 +123,12 @@ public final class TaskConsumer implements AutoCloseable {
   /**
    * Waits until all running tasks have ended.
    *
-   * @return false if that took longer than {@code patience}
+   * @return false if that took longer than {@code timeout}
    */
-  public boolean awaitEnd(Duration patience) {
-    long deadline = System.nanoTime() + patience.toNanos();
+  public boolean awaitEnd(Duration timeout) {
+    long deadline = System.nanoTime() + timeout.toNanos();
     try {
-      fetcher.join(Math.max(1, patience.toMillis()));
+      fetcher.join(Math.max(1, timeout.toMillis()));
       if (fetcher.isAlive()) {
         return false;
       }
@@ -148,7 +148,7 @@ public final class TaskConsumer implements AutoCloseable {
   @Override
   public void close() {
     stop();
-    if (!awaitEnd(HAND_BACK_PATIENCE)) {
+    if (!awaitEnd(HAND_BACK_TIMEOUT)) {
       LOGGER.atWarn().log("a task did not end; the engine gives it to another agent");
     }
   }
@@ -156,8 +156,8 @@ public final class TaskConsumer implements AutoCloseable {
   /** The worker threads. Only the fetcher takes places, so a place that it has seen stays free. */
   private final class Places implements TaskFetcher.Workers {
     @Override
-    public boolean awaitPlace(Duration patience) throws InterruptedException {
-      return places.awaitFree(patience);
+    public boolean awaitPlace(Duration timeout) throws InterruptedException {
+      return places.awaitFree(timeout);
     }
 
     @Override

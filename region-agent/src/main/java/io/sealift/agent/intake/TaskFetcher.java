@@ -47,7 +47,7 @@ public final class TaskFetcher implements Runnable {
   /** Run the tasks. */
   public interface Workers {
     /** Waits until a task would start at once. Returns false if that takes too long. */
-    boolean awaitPlace(Duration patience) throws InterruptedException;
+    boolean awaitPlace(Duration timeout) throws InterruptedException;
 
     /**
      * Starts the record's task, and accepts it. Rejects a record without a task for this region.

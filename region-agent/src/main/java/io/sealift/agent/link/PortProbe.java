@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Tries both ports of another agent. Sends no ticket and no request. */
 public final class PortProbe {
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private PortProbe() {}
 
@@ -26,14 +26,14 @@ public final class PortProbe {
     Endpoint tried = agent.controlEndpoint();
     try (Socket socket = new Socket()) {
       // A private address may lead to another machine here.
-      if (!CertificateTrust.sha256(ShownCertificate.of(address(tried), Optional.empty(), PATIENCE))
+      if (!CertificateTrust.sha256(ShownCertificate.of(address(tried), Optional.empty(), TIMEOUT))
           .equalsIgnoreCase(agent.certificateSha256())) {
         throw new IOException("another server answers there");
       }
       tried = agent.blockEndpoint();
       InetSocketAddress address = address(tried);
       long start = System.nanoTime();
-      socket.connect(address, Math.toIntExact(PATIENCE.toMillis()));
+      socket.connect(address, Math.toIntExact(TIMEOUT.toMillis()));
       return new LinkProbe(
           agent.region(),
           agent.certificateSha256(),

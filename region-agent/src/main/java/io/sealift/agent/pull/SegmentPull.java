@@ -324,7 +324,7 @@ public final class SegmentPull implements AutoCloseable {
       } catch (FailureException e) {
         // All agents were asked, and none answers. Users see the reason when the attempt ends.
         boolean isSilent =
-            body == null && System.nanoTime() - tried > SourceAgents.PATIENCE.toNanos();
+            body == null && System.nanoTime() - tried > SourceAgents.TIMEOUT.toNanos();
         disconnect();
         @Nullable AgentName failed = serving;
         if (failed != null) {

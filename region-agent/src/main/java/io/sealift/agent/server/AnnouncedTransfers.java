@@ -21,7 +21,7 @@ import java.util.function.LongSupplier;
  * threads.
  */
 final class AnnouncedTransfers {
-  static final Duration PATIENCE = Duration.ofMinutes(1);
+  static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final int MAX_WAITING = 1024;
 
   /**
@@ -65,8 +65,7 @@ final class AnnouncedTransfers {
       throw new HttpRefusalException(503, "too many transfers at once");
     }
     waiting.put(
-        SegmentTransfer.SCHEME + id,
-        new Entry(transfer, nanoTime.getAsLong() + PATIENCE.toNanos()));
+        SegmentTransfer.SCHEME + id, new Entry(transfer, nanoTime.getAsLong() + TIMEOUT.toNanos()));
   }
 
   /**

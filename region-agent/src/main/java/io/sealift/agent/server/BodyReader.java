@@ -41,7 +41,7 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
   private static final int LOW_WAITING_BYTES = MAX_WAITING_BYTES / 2;
 
   /** How long {@link #MIN_BYTES} may take. A client that sends slowly must not keep a thread. */
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private static final int MIN_BYTES = 64 << 10;
 
@@ -158,7 +158,7 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
   /** Fills the range. Fails if the body ends too early, or arrives too slowly. */
   public void readFully(byte[] target, int length, StopSignal stop) throws FailureException {
     int filled = 0;
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (filled < length) {
       if (!current.isReadable()) {
         next(deadline, stop);
@@ -170,7 +170,7 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
       int count = Math.min(length - filled, current.readableBytes());
       current.readBytes(target, filled, count);
       if (filled / MIN_BYTES != (filled + count) / MIN_BYTES) {
-        deadline = System.nanoTime() + PATIENCE.toNanos();
+        deadline = System.nanoTime() + TIMEOUT.toNanos();
       }
       filled += count;
     }
@@ -195,8 +195,7 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
       if (System.nanoTime() - deadline > 0) {
         throw new FailureException(
             FailureCode.SOURCE_UNREACHABLE,
-            "less than %d KiB arrived within %d s"
-                .formatted(MIN_BYTES >> 10, PATIENCE.toSeconds()));
+            "less than %d KiB arrived within %d s".formatted(MIN_BYTES >> 10, TIMEOUT.toSeconds()));
       }
     }
   }

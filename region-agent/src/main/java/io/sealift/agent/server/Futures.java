@@ -8,12 +8,12 @@ import java.util.concurrent.TimeoutException;
 
 /** Waits for the results of event loops. Must not be called on an event loop. */
 public final class Futures {
-  public static final Duration PATIENCE = Duration.ofSeconds(20);
+  public static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private Futures() {}
 
   public static <T> T await(Future<T> future, String what) {
-    return await(future, PATIENCE, what);
+    return await(future, TIMEOUT, what);
   }
 
   /**
@@ -23,12 +23,12 @@ public final class Futures {
    * @throws IllegalStateException if the future fails or takes longer, or if the thread is
    *     interrupted
    */
-  public static <T> T await(Future<T> future, Duration patience, String what) {
+  public static <T> T await(Future<T> future, Duration timeout, String what) {
     try {
       return future
           .toCompletionStage()
           .toCompletableFuture()
-          .get(patience.toMillis(), TimeUnit.MILLISECONDS);
+          .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
       throw new IllegalStateException("cannot %s: %s".formatted(what, e.getMessage()), e);
     } catch (InterruptedException e) {

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeoutException;
  */
 final class RequestWire implements SealedChannel.Wire, AutoCloseable {
   /** Enough for a block at 2 KB/s. */
-  private static final long WRITE_PATIENCE_SECONDS = 300;
+  private static final long WRITE_TIMEOUT_SECONDS = 300;
 
   private final Optional<BodyReader> body;
   private final HttpServerResponse response;
@@ -57,7 +57,7 @@ final class RequestWire implements SealedChannel.Wire, AutoCloseable {
       throw broken("the client closed the connection");
     }
     lastWrite = response.write(WrappedBytes.written(frame));
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(WRITE_PATIENCE_SECONDS);
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(WRITE_TIMEOUT_SECONDS);
     while (!isWritten(before)) {
       stop.check();
       if (System.nanoTime() - deadline > 0) {

@@ -63,10 +63,10 @@ public final class StoreAdmission {
     return foreign ? Verdict.ANOTHER_CLUSTER : Verdict.UNKNOWN;
   }
 
-  /** Waits until the region has a store, at most for {@code patience}. */
-  public synchronized Verdict await(Duration patience) throws InterruptedException {
-    long deadline = System.nanoTime() + patience.toNanos();
-    long left = patience.toNanos();
+  /** Waits until the region has a store, at most for {@code timeout}. */
+  public synchronized Verdict await(Duration timeout) throws InterruptedException {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    long left = timeout.toNanos();
     while (!accepted.containsKey(region) && left > 0) {
       TimeUnit.NANOSECONDS.timedWait(this, left);
       left = deadline - System.nanoTime();

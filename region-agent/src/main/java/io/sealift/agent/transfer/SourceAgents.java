@@ -34,7 +34,7 @@ public record SourceAgents(AgentRegistry agents, InstantSource clock) {
   private static final int MAX_ROUNDS = 4;
 
   /** No new round starts after this time, so that the slot is free for tasks that can succeed. */
-  public static final Duration PATIENCE = Duration.ofSeconds(10);
+  public static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private static final Duration LIVE = Duration.ofSeconds(AgentMessage.ADDRESS_SILENCE_SECONDS);
   private static final Duration SILENT_BUT_ASKED = Duration.ofMinutes(10);
@@ -66,7 +66,7 @@ public record SourceAgents(AgentRegistry agents, InstantSource clock) {
             "cannot reach region %s: it has no live agent".formatted(region));
     long begin = System.nanoTime();
     for (int round = 0;
-        round < MAX_ROUNDS && System.nanoTime() - begin < PATIENCE.toNanos();
+        round < MAX_ROUNDS && System.nanoTime() - begin < TIMEOUT.toNanos();
         round++) {
       pause(round == 0 ? 0 : Backoff.CONNECTION.after(round).toMillis(), stop);
       for (AgentRegistered agent : candidates(region, order)) {

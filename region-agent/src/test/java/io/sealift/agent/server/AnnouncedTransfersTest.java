@@ -52,7 +52,7 @@ class AnnouncedTransfersTest {
   @Test
   void aTransferThatDoesNotStartIsForgotten() throws Exception {
     announce("a", "acme");
-    now.addAndGet(AnnouncedTransfers.PATIENCE.toNanos());
+    now.addAndGet(AnnouncedTransfers.TIMEOUT.toNanos());
 
     assertThat(transfers.start("Sealift-Transfer a", GET)).isEmpty();
   }
@@ -69,7 +69,7 @@ class AnnouncedTransfersTest {
         .hasMessage("too many transfers at once");
 
     announce("b", "other");
-    now.addAndGet(AnnouncedTransfers.PATIENCE.toNanos());
+    now.addAndGet(AnnouncedTransfers.TIMEOUT.toNanos());
     announce("c", "acme");
   }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class TransferThreadsTest {
   private static final AccountId SLOW = new AccountId("slow");
   private static final AccountId OTHER = new AccountId("other");
-  private static final int PATIENCE_SECONDS = 30;
+  private static final int TIMEOUT_SECONDS = 30;
 
   @Test
   void slowTransfersOfOneAccountLeaveThreadsForOthers() throws Exception {
@@ -40,9 +40,9 @@ class TransferThreadsTest {
       CountDownLatch done = new CountDownLatch(1);
       threads.execute(OTHER, done::countDown);
 
-      assertThat(done.await(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
+      assertThat(done.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
       released.release(accepted.get());
-      assertThat(ended.tryAcquire(accepted.get(), PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
+      assertThat(ended.tryAcquire(accepted.get(), TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
     }
   }
 
@@ -59,7 +59,7 @@ class TransferThreadsTest {
       assertThat(threads.withdraw(SLOW, first)).isFalse();
       assertThat(threads.withdraw(SLOW, second)).isTrue();
       released.release();
-      assertThat(third.await(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
+      assertThat(third.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
       assertThat(runs).hasValue(0);
     }
   }

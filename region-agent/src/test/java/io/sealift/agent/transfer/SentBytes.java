@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 /** Checks how many bytes an agent has sent to others. */
 public final class SentBytes {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private SentBytes() {}
 
@@ -19,7 +19,7 @@ public final class SentBytes {
    */
   public static void await(MeterRegistry meters, long expected) {
     assertTimeoutPreemptively(
-        PATIENCE,
+        TIMEOUT,
         () -> {
           while (sent(meters) != expected) {
             Thread.onSpinWait();

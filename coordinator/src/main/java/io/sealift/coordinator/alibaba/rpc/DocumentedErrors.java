@@ -1,7 +1,7 @@
 package io.sealift.coordinator.alibaba.rpc;
 
-import io.sealift.coordinator.refusal.Reason;
-import io.sealift.coordinator.refusal.Refusal;
+import io.sealift.api.Reason;
+import io.sealift.api.Refusal;
 import io.sealift.file.Resources;
 import java.util.HashMap;
 import java.util.Map;

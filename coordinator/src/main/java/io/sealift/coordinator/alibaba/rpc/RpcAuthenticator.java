@@ -1,12 +1,12 @@
 package io.sealift.coordinator.alibaba.rpc;
 
+import io.sealift.api.Reason;
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.account.Authentication;
 import io.sealift.coordinator.account.Authentication.Signed;
 import io.sealift.coordinator.account.Authenticator;
 import io.sealift.coordinator.account.OldSignature;
 import io.sealift.coordinator.account.SignatureDate;
-import io.sealift.coordinator.refusal.Reason;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.signature.Acs3Signature;
 import io.sealift.signature.RpcSignature;
 import java.time.Instant;

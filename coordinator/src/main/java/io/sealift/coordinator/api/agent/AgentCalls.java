@@ -1,8 +1,8 @@
 package io.sealift.coordinator.api.agent;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.progress.LiveAgents;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.TraceParent;
 import io.sealift.http.LimitedBody;
@@ -52,7 +52,7 @@ public final class AgentCalls {
   }
 
   /** A path of the control port, the ticket that it needs, and how long to wait for the answer. */
-  public record Resource(String path, Permission permission, Duration patience) {}
+  public record Resource(String path, Permission permission, Duration timeout) {}
 
   /**
    * Posts a JSON body. The stage fails with a {@link RefusedException} if no agent of the region
@@ -75,7 +75,7 @@ public final class AgentCalls {
                     region,
                     Acs3Signature.contentSha256(body),
                     tickets.now().plus(TICKET_VALIDITY)));
-    return post(agent.get(), trace, resource.path(), resource.patience(), ticket, body);
+    return post(agent.get(), trace, resource.path(), resource.timeout(), ticket, body);
   }
 
   /** Posts a JSON body to this agent, with a ticket that permits it. */
@@ -83,12 +83,12 @@ public final class AgentCalls {
       AgentRegistered agent,
       TraceParent trace,
       String path,
-      Duration patience,
+      Duration timeout,
       String ticket,
       byte[] body) {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("https://" + agent.controlEndpoint() + path))
-            .timeout(patience)
+            .timeout(timeout)
             .header("Authorization", "Sealift-Ticket " + ticket)
             .header("Content-Type", "application/json")
             .header(TraceParent.HEADER, trace.header())

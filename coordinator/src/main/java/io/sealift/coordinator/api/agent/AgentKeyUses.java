@@ -1,8 +1,8 @@
 package io.sealift.coordinator.api.agent;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import io.sealift.coordinator.refusal.Reason;
-import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.api.Reason;
+import io.sealift.api.RefusedException;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.TraceParent;

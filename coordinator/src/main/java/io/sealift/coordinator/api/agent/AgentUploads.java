@@ -1,9 +1,9 @@
 package io.sealift.coordinator.api.agent;
 
+import io.sealift.api.RefusedException;
 import io.sealift.connection.FairPlaces;
 import io.sealift.coordinator.api.http.HttpExchange;
 import io.sealift.coordinator.progress.LiveAgents;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.AgentName;
 import io.sealift.copy.TraceParent;
@@ -38,7 +38,7 @@ import java.util.function.Function;
  * neither. It keeps only a few buffers of each upload. Safe for use by many threads.
  */
 public final class AgentUploads {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private static final int IDLE_SECONDS = 60;
   private static final int MAX_UPLOADS = 64;
@@ -60,7 +60,7 @@ public final class AgentUploads {
     this.client =
         vertx.createHttpClient(
             new HttpClientOptions()
-                .setConnectTimeout((int) PATIENCE.toMillis())
+                .setConnectTimeout((int) TIMEOUT.toMillis())
                 .setIdleTimeout(IDLE_SECONDS)
                 .setIdleTimeoutUnit(TimeUnit.SECONDS),
             new PoolOptions().setHttp1MaxSize(MAX_UPLOADS));
@@ -84,7 +84,7 @@ public final class AgentUploads {
             account,
             segment,
             agent ->
-                calls.post(agent, trace, segment.path(), PATIENCE, ticket, AgentCalls.json(start)))
+                calls.post(agent, trace, segment.path(), TIMEOUT, ticket, AgentCalls.json(start)))
         .thenApply(AgentUploads::ready);
   }
 

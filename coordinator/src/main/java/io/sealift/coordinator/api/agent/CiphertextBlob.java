@@ -2,7 +2,7 @@ package io.sealift.coordinator.api.agent;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.api.RefusedException;
 import io.sealift.copy.KeyId;
 import io.sealift.protocol.KeyUse;
 import io.sealift.protocol.WrappedKey;

@@ -1,9 +1,9 @@
 package io.sealift.coordinator.api.http;
 
+import io.sealift.api.Reason;
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.audit.RequestAudit;
-import io.sealift.coordinator.refusal.Reason;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.Account.Role;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.copy.AccountId;

@@ -1,8 +1,8 @@
 package io.sealift.coordinator.api.http;
 
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.engine.CommandSender;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.CommandOutcome;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.api.http;
 
-import io.sealift.coordinator.refusal.Reason;
-import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.api.Reason;
+import io.sealift.api.RefusedException;
 import io.sealift.signature.SignedRequest;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpServerRequest;

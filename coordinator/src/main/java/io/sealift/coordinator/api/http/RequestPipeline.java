@@ -1,5 +1,8 @@
 package io.sealift.coordinator.api.http;
 
+import io.sealift.api.Reason;
+import io.sealift.api.Refusal;
+import io.sealift.api.RefusedException;
 import io.sealift.connection.ConnectionGuard;
 import io.sealift.coordinator.account.Authentication;
 import io.sealift.coordinator.account.Authenticator;
@@ -8,9 +11,6 @@ import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.audit.CoordinatorAudit;
 import io.sealift.coordinator.audit.RequestAudit;
 import io.sealift.coordinator.engine.EngineUnavailableException;
-import io.sealift.coordinator.refusal.Reason;
-import io.sealift.coordinator.refusal.Refusal;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.copy.TraceParent;
 import io.sealift.telemetry.TraceScope;
 import io.sealift.telemetry.Traces;

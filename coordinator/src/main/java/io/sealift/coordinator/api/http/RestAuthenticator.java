@@ -1,13 +1,13 @@
 package io.sealift.coordinator.api.http;
 
+import io.sealift.api.Reason;
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.account.Authentication;
 import io.sealift.coordinator.account.Authenticator;
 import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.account.SessionAuthenticator;
 import io.sealift.coordinator.account.TokenAuthenticator;
 import io.sealift.coordinator.audit.RequestAudit;
-import io.sealift.coordinator.refusal.Reason;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.copy.IdSource;
 import io.sealift.signature.AccessKey;
 import io.sealift.signature.SessionToken;

@@ -1,12 +1,12 @@
 package io.sealift.coordinator.api.http;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.sealift.api.Reason;
+import io.sealift.api.Refusal;
 import io.sealift.coordinator.account.Authenticator;
 import io.sealift.coordinator.api.http.EndpointHandler.Rules;
 import io.sealift.coordinator.api.http.RequestHead.BodyFormat;
 import io.sealift.coordinator.api.http.RestAuthenticator.Access;
-import io.sealift.coordinator.refusal.Reason;
-import io.sealift.coordinator.refusal.Refusal;
 import io.sealift.copy.IdSource;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.api.http;
 
-import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.api.RefusedException;
 import io.sealift.signature.SignedRequest;
 import java.util.Map;
 import java.util.regex.Pattern;

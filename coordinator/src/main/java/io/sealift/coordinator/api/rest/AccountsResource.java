@@ -1,6 +1,7 @@
 package io.sealift.coordinator.api.rest;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.account.AccessKeyMint;
 import io.sealift.coordinator.account.LastUses;
 import io.sealift.coordinator.account.Permissions;
@@ -14,7 +15,6 @@ import io.sealift.coordinator.command.AccountCommand.ChangeAccessKey;
 import io.sealift.coordinator.command.AccountCommand.CreateAccount;
 import io.sealift.coordinator.command.AccountCommand.KeyChange;
 import io.sealift.coordinator.command.AccountCommand.NewKey;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Account.Role;

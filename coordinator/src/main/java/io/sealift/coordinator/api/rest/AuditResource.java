@@ -1,12 +1,12 @@
 package io.sealift.coordinator.api.rest;
 
+import io.sealift.api.Reason;
+import io.sealift.api.RefusedException;
 import io.sealift.audit.AuditReader;
 import io.sealift.audit.AuditReader.Question;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
-import io.sealift.coordinator.refusal.Reason;
-import io.sealift.coordinator.refusal.RefusedException;
 import java.io.IOException;
 import java.util.Optional;
 import org.slf4j.Logger;

@@ -3,10 +3,10 @@ package io.sealift.coordinator.api.rest;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.ReadSource;
 import io.sealift.coordinator.rules.UsableImages;
 import io.sealift.coordinator.state.ClusterState;

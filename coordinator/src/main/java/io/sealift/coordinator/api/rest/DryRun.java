@@ -1,7 +1,7 @@
 package io.sealift.coordinator.api.rest;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.sealift.coordinator.refusal.Refusal;
+import io.sealift.api.Refusal;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.KeyReference;

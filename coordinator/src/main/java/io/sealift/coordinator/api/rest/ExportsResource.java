@@ -1,5 +1,6 @@
 package io.sealift.coordinator.api.rest;
 
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.api.agent.AgentCall;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Commands;
@@ -7,7 +8,6 @@ import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.FileCommand.ExportImage;
 import io.sealift.coordinator.command.FileCommand.ExportImageRequest;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.view.ClusterView;

@@ -1,6 +1,7 @@
 package io.sealift.coordinator.api.rest;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.account.Permissions;
 import io.sealift.coordinator.api.http.Call;
@@ -11,7 +12,6 @@ import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.CatalogCommand.Retention;
 import io.sealift.coordinator.command.FamilyCommand;
 import io.sealift.coordinator.command.FamilyCommand.VersionAction;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.rules.DueReleases;
 import io.sealift.coordinator.rules.FieldRules;

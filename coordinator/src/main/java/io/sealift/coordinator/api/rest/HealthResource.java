@@ -1,9 +1,9 @@
 package io.sealift.coordinator.api.rest;
 
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
-import io.sealift.coordinator.refusal.RefusedException;
 import java.util.Optional;
 import java.util.function.Supplier;
 

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.api.rest;
 
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.Response;
@@ -12,7 +13,6 @@ import io.sealift.coordinator.command.CatalogCommand.Removed;
 import io.sealift.coordinator.command.CatalogCommand.Resource;
 import io.sealift.coordinator.command.CatalogCommand.Retention;
 import io.sealift.coordinator.command.Command.VerifyImage;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.view.CatalogReader;
 import io.sealift.coordinator.view.ClusterView;

@@ -3,6 +3,7 @@ package io.sealift.coordinator.api.rest;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.account.Permissions;
 import io.sealift.coordinator.api.agent.AgentUploads;
 import io.sealift.coordinator.api.http.Call;
@@ -14,7 +15,6 @@ import io.sealift.coordinator.command.Command.SubmitImport;
 import io.sealift.coordinator.command.Command.UploadedDisk;
 import io.sealift.coordinator.command.ImportRequest;
 import io.sealift.coordinator.job.OlderVersions;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.QuotaRules;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.api.rest;
 
+import io.sealift.api.RefusedException;
 import io.sealift.authority.CertificateAuthority;
 import io.sealift.authority.JoinToken;
 import io.sealift.coordinator.account.RefusalLimit;
@@ -10,7 +11,6 @@ import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.certificate.AuthoritySettings;
 import io.sealift.coordinator.certificate.ClusterCertificates;
 import io.sealift.coordinator.command.JoinTokenCommand;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.JoinRules;
 import io.sealift.coordinator.state.JoinTokens;
 import io.sealift.coordinator.state.KeyRingRecord;

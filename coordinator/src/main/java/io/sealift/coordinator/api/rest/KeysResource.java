@@ -1,5 +1,6 @@
 package io.sealift.coordinator.api.rest;
 
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.Response;
@@ -11,7 +12,6 @@ import io.sealift.coordinator.command.Command.ChangeKey;
 import io.sealift.coordinator.command.Command.CreateKey;
 import io.sealift.coordinator.command.Command.DescribeKey;
 import io.sealift.coordinator.command.Command.SetKeyRotation;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.KeyRules;
 import io.sealift.coordinator.view.CatalogReader;
 import io.sealift.coordinator.view.ClusterView;

@@ -1,12 +1,12 @@
 package io.sealift.coordinator.api.rest;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.view.Archive;
 import io.sealift.coordinator.view.CatalogReader;

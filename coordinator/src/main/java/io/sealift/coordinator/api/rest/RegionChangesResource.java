@@ -1,13 +1,13 @@
 package io.sealift.coordinator.api.rest;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.RegionChange;
 import io.sealift.coordinator.command.RegionCommand;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.region.RegionTopics;
 import io.sealift.coordinator.rules.RegionRemoval;
 import io.sealift.coordinator.rules.RegionRules;

@@ -3,14 +3,14 @@ package io.sealift.coordinator.api.rest;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.api.Reason;
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.account.SessionAuthenticator;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.api.http.SessionCookie;
-import io.sealift.coordinator.refusal.Reason;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account.Role;
 import io.sealift.copy.AccountId;

@@ -2,12 +2,12 @@ package io.sealift.coordinator.api.rest;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.sealift.api.Reason;
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.account.TokenAuthenticator;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
-import io.sealift.coordinator.refusal.Reason;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.signature.BearerToken;
 import java.time.Duration;
 import java.time.Instant;

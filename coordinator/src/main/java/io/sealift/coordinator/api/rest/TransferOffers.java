@@ -1,9 +1,9 @@
 package io.sealift.coordinator.api.rest;
 
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.progress.LiveAgents;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.AgentId;

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.api.rest;
 
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.account.Permissions;
 import io.sealift.coordinator.api.agent.AgentKeyUses;
 import io.sealift.coordinator.api.agent.CiphertextBlob;
@@ -8,7 +9,6 @@ import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.CatalogCommand;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.FieldRules;
 import io.sealift.coordinator.rules.KeyRules;
 import io.sealift.coordinator.state.FamilyId;

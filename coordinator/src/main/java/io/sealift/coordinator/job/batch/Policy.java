@@ -45,10 +45,10 @@ public record Policy(
   public static final Duration SILENCE = Duration.ofSeconds(15);
 
   /** A copy fails after waiting this long, for example for its source region. */
-  public static final Duration OUTAGE_PATIENCE = Duration.ofHours(24);
+  public static final Duration OUTAGE_TIMEOUT = Duration.ofHours(24);
 
   /** An import fails after this time without an upload. */
-  public static final Duration UPLOAD_PATIENCE = Duration.ofHours(24);
+  public static final Duration UPLOAD_TIMEOUT = Duration.ofHours(24);
 
   public static final Duration OUTCOME_RETENTION = Duration.ofMinutes(10);
 

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.job.batch;
 
-import io.sealift.coordinator.refusal.Refusal;
+import io.sealift.api.Refusal;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RequestToken;
 import java.util.Optional;

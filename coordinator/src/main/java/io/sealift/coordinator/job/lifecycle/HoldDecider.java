@@ -1,9 +1,9 @@
 package io.sealift.coordinator.job.lifecycle;
 
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.batch.JobEvents;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.rules.HoldRules;
 import io.sealift.coordinator.state.ClusterState;

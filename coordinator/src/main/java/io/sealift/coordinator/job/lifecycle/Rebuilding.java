@@ -1,8 +1,8 @@
 package io.sealift.coordinator.job.lifecycle;
 
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.job.batch.Changes;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.rules.FieldRules;
 import io.sealift.coordinator.state.Account;

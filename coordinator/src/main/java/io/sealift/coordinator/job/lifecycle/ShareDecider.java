@@ -1,10 +1,10 @@
 package io.sealift.coordinator.job.lifecycle;
 
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.FamilyCommand;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.batch.JobEvents;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.CatalogChange;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.ImageReference;

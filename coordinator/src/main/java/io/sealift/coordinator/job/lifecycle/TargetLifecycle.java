@@ -1,8 +1,8 @@
 package io.sealift.coordinator.job.lifecycle;
 
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.batch.JobEvents;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.AcceptedRequest;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;

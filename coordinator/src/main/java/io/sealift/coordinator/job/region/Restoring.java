@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job.region;
 
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.batch.JobEvents;
@@ -8,7 +9,6 @@ import io.sealift.coordinator.job.key.KeyCommands;
 import io.sealift.coordinator.job.lifecycle.Rebuilding;
 import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
 import io.sealift.coordinator.job.lifecycle.TargetRights;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;

@@ -1,8 +1,8 @@
 package io.sealift.coordinator.job.region;
 
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Operation;

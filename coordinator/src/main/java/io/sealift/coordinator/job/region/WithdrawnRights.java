@@ -1,6 +1,6 @@
 package io.sealift.coordinator.job.region;
 
-import io.sealift.coordinator.refusal.RefusedException;
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.FamilyId;

@@ -1,12 +1,12 @@
 package io.sealift.coordinator.job.scrub;
 
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.HealthCommand;
 import io.sealift.coordinator.job.batch.AgentRoster;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.lifecycle.JobFactory;
 import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
 import io.sealift.coordinator.job.lifecycle.TargetRights;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.FieldRules;

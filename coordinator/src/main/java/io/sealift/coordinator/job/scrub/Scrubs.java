@@ -1,9 +1,9 @@
 package io.sealift.coordinator.job.scrub;
 
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.RegionChange;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Scrub;

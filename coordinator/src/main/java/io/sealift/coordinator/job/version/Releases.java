@@ -1,8 +1,8 @@
 package io.sealift.coordinator.job.version;
 
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.lifecycle.VersionLedger;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.DueReleases;
 import io.sealift.coordinator.rules.RuleCopies;
 import io.sealift.coordinator.state.FamilyVersions;

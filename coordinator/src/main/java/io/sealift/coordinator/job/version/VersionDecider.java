@@ -1,10 +1,10 @@
 package io.sealift.coordinator.job.version;
 
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.FamilyCommand;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.lifecycle.ImageRemoval;
 import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
-import io.sealift.coordinator.refusal.RefusedException;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.DeletionRules;
 import io.sealift.coordinator.rules.FieldRules;

@@ -2,7 +2,7 @@
 // sends no requests. They would load the server and keep an unused session alive.
 import { useEffect, useState } from '../html.js';
 
-const PATIENCE = 600000;
+const TIMEOUT = 600000;
 const TOUCHES = ['pointerdown', 'pointermove', 'keydown', 'wheel', 'touchstart'];
 
 const listeners = new Set();
@@ -17,7 +17,7 @@ function tell(now) {
 
 function touched() {
   clearTimeout(timer);
-  if (!document.hidden) timer = setTimeout(() => tell(false), PATIENCE);
+  if (!document.hidden) timer = setTimeout(() => tell(false), TIMEOUT);
   tell(!document.hidden);
 }
 

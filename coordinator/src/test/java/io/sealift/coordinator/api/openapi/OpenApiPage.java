@@ -61,8 +61,7 @@ public final class OpenApiPage {
     ObjectNode error = schemas.of(sources.type(HTTP + "EndpointHandler.ErrorJson").asType());
     ObjectNode answers = document.withObjectProperty("components").putObject("responses");
     Map<String, Element> codes = new TreeMap<>();
-    for (Element code :
-        sources.type("io.sealift.coordinator.refusal.Refusal.Code").getEnclosedElements()) {
+    for (Element code : sources.type("io.sealift.api.Refusal.Code").getEnclosedElements()) {
       codes.put(code.getSimpleName().toString(), code);
     }
     new TreeScanner<@Nullable Void, @Nullable Void>() {

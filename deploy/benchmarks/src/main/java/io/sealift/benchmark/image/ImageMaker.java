@@ -27,7 +27,7 @@ public record ImageMaker(Path directory) {
   /** Two segments of a small disk. */
   private static final long SMALL_BYTES = 128 << 20;
 
-  private static final Duration PATIENCE = Duration.ofMinutes(5);
+  private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   /** Random bytes everywhere: nothing can be skipped or compressed. */
   public TestImage random(long sizeBytes) throws IOException {
@@ -90,7 +90,7 @@ public record ImageMaker(Path directory) {
     Programs.run(
         directory,
         List.of("mkfs.ext4", "-q", "-F", "-d", tree.toString(), file.toString()),
-        PATIENCE);
+        TIMEOUT);
     Directories.delete(tree);
     return new TestImage("ext4", file, sizeBytes);
   }

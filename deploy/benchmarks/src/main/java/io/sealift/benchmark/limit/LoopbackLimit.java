@@ -25,7 +25,7 @@ import java.util.concurrent.TimeoutException;
  */
 record LoopbackLimit(boolean usesSendfile, Path file, long bytes) {
   private static final int BUFFER = 512 << 10;
-  private static final long PATIENCE_SECONDS = 300;
+  private static final long TIMEOUT_SECONDS = 300;
 
   Sample run() throws IOException, InterruptedException, TimeoutException {
     try (ServerSocketChannel server = ServerSocketChannel.open()) {
@@ -43,7 +43,7 @@ record LoopbackLimit(boolean usesSendfile, Path file, long bytes) {
       try (SocketChannel socket = server.accept()) {
         drain(socket);
       }
-      sent.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      sent.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
       return watch.stop();
     } catch (ExecutionException e) {
       throw new IOException(e.getCause());

@@ -1,6 +1,6 @@
 package io.sealift.benchmark.peer;
 
-import io.sealift.standalone.FreePort;
+import io.sealift.site.standalone.FreePort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +16,7 @@ import java.util.Map;
  * @param directory for the copy, and for other files that the program needs
  */
 record PeerCommands(Path image, Path directory) {
-  private static final Duration PATIENCE = Duration.ofMinutes(15);
+  private static final Duration TIMEOUT = Duration.ofMinutes(15);
 
   // The fastest size between 8 KiB and 1 MiB. The default of socat is the slowest.
   private static final String BUFFER = "262144";
@@ -78,9 +78,9 @@ record PeerCommands(Path image, Path directory) {
               directory,
               producer.isEmpty() ? List.of(sender) : List.of(producer, sender),
               Map.of())) {
-        sending.await(PATIENCE);
+        sending.await(TIMEOUT);
       }
-      receiving.await(PATIENCE);
+      receiving.await(TIMEOUT);
     }
   }
 
@@ -99,7 +99,7 @@ record PeerCommands(Path image, Path directory) {
     command.addAll(
         List.of("-f", "raw", "-O", "luks", "-o", "key-secret=s,iter-time=10,hash-alg=sha512"));
     command.addAll(List.of(from, output().toString()));
-    Programs.run(directory, command, PATIENCE);
+    Programs.run(directory, command, TIMEOUT);
   }
 
   /** The same from a network block device. */
@@ -110,7 +110,7 @@ record PeerCommands(Path image, Path directory) {
     try (Programs.Running serving = Programs.start(directory, server, Map.of())) {
       serving.awaitListener(port);
       luks("nbd://127.0.0.1:" + port);
-      serving.await(PATIENCE);
+      serving.await(TIMEOUT);
     }
   }
 
@@ -153,7 +153,7 @@ record PeerCommands(Path image, Path directory) {
             "echo benchmark-from");
     List<String> command = new ArrayList<>(List.of("restic", "-q", "-r", file(repository)));
     command.addAll(List.of(arguments));
-    Programs.run(directory, command, environment, PATIENCE);
+    Programs.run(directory, command, environment, TIMEOUT);
   }
 
   /** {@code rsync} copies from its daemon. */
@@ -189,7 +189,7 @@ record PeerCommands(Path image, Path directory) {
 
   private void run(Map<String, String> environment, String... command)
       throws IOException, InterruptedException {
-    Programs.run(directory, List.of(command), environment, PATIENCE);
+    Programs.run(directory, List.of(command), environment, TIMEOUT);
   }
 
   private String file(String name) {

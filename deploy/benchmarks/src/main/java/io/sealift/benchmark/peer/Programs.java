@@ -40,26 +40,26 @@ public final class Programs {
 
   /** Runs a Bash script, which is a resource of the class, until it ends. */
   public static void script(
-      Class<?> owner, String name, Path directory, List<String> arguments, Duration patience)
+      Class<?> owner, String name, Path directory, List<String> arguments, Duration timeout)
       throws IOException, InterruptedException {
     List<String> command =
         new ArrayList<>(List.of("bash", "-c", Resources.text(owner, name), name));
     command.addAll(arguments);
-    run(directory, command, patience);
+    run(directory, command, timeout);
   }
 
   /** Runs a program until it ends. */
-  public static void run(Path directory, List<String> command, Duration patience)
+  public static void run(Path directory, List<String> command, Duration timeout)
       throws IOException, InterruptedException {
-    run(directory, command, Map.of(), patience);
+    run(directory, command, Map.of(), timeout);
   }
 
   /** Runs a program with additional environment variables. */
   public static void run(
-      Path directory, List<String> command, Map<String, String> environment, Duration patience)
+      Path directory, List<String> command, Map<String, String> environment, Duration timeout)
       throws IOException, InterruptedException {
     try (Running running = start(directory, command, environment)) {
-      running.await(patience);
+      running.await(timeout);
     }
   }
 
@@ -120,8 +120,8 @@ public final class Programs {
     }
 
     /** Waits until all programs have ended successfully. */
-    public void await(Duration patience) throws IOException, InterruptedException {
-      long deadline = System.nanoTime() + patience.toNanos();
+    public void await(Duration timeout) throws IOException, InterruptedException {
+      long deadline = System.nanoTime() + timeout.toNanos();
       for (Process process : processes) {
         if (!process.waitFor(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
           throw new IOException(command.get(0) + " did not end in time");
@@ -146,9 +146,9 @@ public final class Programs {
     }
 
     /** Waits for a whole line of output with this text, and returns the line from there on. */
-    public String awaitText(String text, Duration patience)
+    public String awaitText(String text, Duration timeout)
         throws IOException, InterruptedException {
-      long deadline = System.nanoTime() + patience.toNanos();
+      long deadline = System.nanoTime() + timeout.toNanos();
       while (true) {
         boolean isLast = !handle().isAlive() || System.nanoTime() - deadline > 0;
         String said = Files.readString(output, StandardCharsets.ISO_8859_1);

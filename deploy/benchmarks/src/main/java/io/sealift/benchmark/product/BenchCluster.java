@@ -4,15 +4,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.benchmark.image.TestImage;
-import io.sealift.cli.Sealift;
-import io.sealift.cli.client.ClientSettings;
-import io.sealift.cli.client.RestClient;
+import io.sealift.client.ClientSettings;
+import io.sealift.client.RestClient;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.StrictJson;
-import io.sealift.standalone.ClusterFiles;
-import io.sealift.standalone.ClusterSettings;
-import io.sealift.standalone.StandaloneCluster;
+import io.sealift.site.Sealift;
+import io.sealift.site.standalone.ClusterFiles;
+import io.sealift.site.standalone.ClusterSettings;
+import io.sealift.site.standalone.StandaloneCluster;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -42,7 +42,7 @@ public final class BenchCluster implements AutoCloseable {
   /** The region for copies. */
   public static final RegionId TARGET = new RegionId("south");
 
-  private static final Duration PATIENCE = Duration.ofMinutes(10);
+  private static final Duration TIMEOUT = Duration.ofMinutes(10);
   private static final long POLL_MILLIS = 20;
 
   private final ClusterSettings plan;
@@ -268,7 +268,7 @@ public final class BenchCluster implements AutoCloseable {
   /** Waits until the condition holds. */
   void await(String what, Condition condition)
       throws IOException, InterruptedException, TimeoutException {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (!condition.holds()) {
       if (System.nanoTime() - deadline > 0) {
         throw new TimeoutException("timed out waiting for " + what);

@@ -21,7 +21,7 @@ import java.util.Optional;
  * @param cluster has no agent in its target region afterwards
  */
 public record EarlyBoot(BenchCluster cluster, Path work) {
-  private static final Duration PATIENCE = Duration.ofMinutes(15);
+  private static final Duration TIMEOUT = Duration.ofMinutes(15);
   private static final long OWN = ProcessHandle.current().pid();
   private static final List<String> FAR = List.of("ip", "netns", "exec", "sealift-far-" + OWN);
 
@@ -75,7 +75,7 @@ public record EarlyBoot(BenchCluster cluster, Path work) {
             guest.toString(),
             disk.toString(),
             Long.toString(dataBytes)),
-        PATIENCE);
+        TIMEOUT);
     String source =
         cluster.importImage(
             BenchCluster.SOURCE, "bench-guest", new TestImage("Debian", disk, Files.size(disk)));
@@ -90,17 +90,17 @@ public record EarlyBoot(BenchCluster cluster, Path work) {
     agentCommand.addAll(
         List.of(NewProcesses.launcher(), "region-agent", "--config=far.properties"));
     try (Programs.Running link = link("create " + LINK)) {
-      link.awaitText("ready", PATIENCE);
+      link.awaitText("ready", TIMEOUT);
       // All ports of the cluster, which runs in this process.
       try (Programs.Running ports =
           link(
               "share $(ss -Hltnp | awk '/pid=%d,/ { sub(/.*:/, \"\", $4); print $4 }')"
                   .formatted(OWN))) {
-        ports.awaitText("ready", PATIENCE);
+        ports.awaitText("ready", TIMEOUT);
         try (Programs.Running agent = Programs.start(work, agentCommand, Map.of());
             ImageServer server =
                 ImageServer.start(cluster, work, FAR, "--region=" + BenchCluster.TARGET)) {
-          agent.awaitText("ready ", PATIENCE);
+          agent.awaitText("ready ", TIMEOUT);
           server.url();
           return copyAndBoot(source, server, local);
         }
@@ -150,7 +150,7 @@ public record EarlyBoot(BenchCluster cluster, Path work) {
                     .split(" ", -1)));
     command.addAll(List.of("-drive", "if=virtio,format=raw,snapshot=on,file=" + disk));
     try (Programs.Running qemu = Programs.start(work, command, Map.of())) {
-      qemu.awaitText("SEALIFT-GUEST-UP", PATIENCE);
+      qemu.awaitText("SEALIFT-GUEST-UP", TIMEOUT);
     }
   }
 

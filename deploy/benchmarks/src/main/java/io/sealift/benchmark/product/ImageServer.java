@@ -11,7 +11,7 @@ import java.util.Map;
 
 /** A process of {@code sealift image serve}. Closing kills it. */
 record ImageServer(Programs.Running process, Path socket) implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   /** Leaves room for native libraries. A temporary copy of a disk would fail. */
   private static final long MAX_FILE_BYTES = 8 << 20;
@@ -41,12 +41,12 @@ record ImageServer(Programs.Running process, Path socket) implements AutoCloseab
 
   /** Waits until the server is ready, and returns its first URL. */
   String url() throws IOException, InterruptedException {
-    return process.awaitText("http://", PATIENCE);
+    return process.awaitText("http://", TIMEOUT);
   }
 
   /** Waits until the server is ready, and returns the NBD address of an image's system disk. */
   String nbd(String imageId) throws IOException, InterruptedException {
-    process.awaitText("nbd+unix://", PATIENCE);
+    process.awaitText("nbd+unix://", TIMEOUT);
     return "nbd+unix:///%s/0?socket=%s".formatted(imageId, socket);
   }
 

@@ -31,7 +31,7 @@ public record NewProcesses(BenchCluster cluster, Path directory) {
   /** The system property with the path of {@code ./sealift}, which sets it. */
   private static final String LAUNCHER = "sealift.launcher";
 
-  private static final Duration PATIENCE = Duration.ofMinutes(15);
+  private static final Duration TIMEOUT = Duration.ofMinutes(15);
 
   /** They warm up the cluster. The command line is never warm. */
   private static final int WARM_UPS = 20;
@@ -104,7 +104,7 @@ public record NewProcesses(BenchCluster cluster, Path directory) {
     command.addAll(List.of(arguments));
     command.addAll(List.of("--dir", cluster.directory().toString()));
     Stopwatch watch = Stopwatch.start();
-    Programs.run(directory, command, PATIENCE);
+    Programs.run(directory, command, TIMEOUT);
     return watch.stop();
   }
 

@@ -27,7 +27,7 @@ import java.util.Random;
  * @param work takes their files
  */
 public record ServedReads(SourceImage image, Path work) {
-  private static final Duration PATIENCE = Duration.ofMinutes(15);
+  private static final Duration TIMEOUT = Duration.ofMinutes(15);
   private static final int READERS = 20;
   private static final int MIB = 1 << 20;
   private static final int WARM_UPS = 2;
@@ -162,6 +162,6 @@ public record ServedReads(SourceImage image, Path work) {
   }
 
   private void shell(String script) throws IOException, InterruptedException {
-    Programs.run(work, List.of("bash", "-ec", script), PATIENCE);
+    Programs.run(work, List.of("bash", "-ec", script), TIMEOUT);
   }
 }

@@ -37,7 +37,7 @@ import org.apache.kafka.common.TopicPartition;
  * one thread.
  */
 public final class TaskTopic implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofMinutes(10);
+  private static final Duration TIMEOUT = Duration.ofMinutes(10);
   private static final Duration POLL = Duration.ofMillis(100);
 
   private final JsonMessageCodec<TaskMessage> tasks = JsonMessageCodec.of(TaskMessage.class);
@@ -112,7 +112,7 @@ public final class TaskTopic implements AutoCloseable {
     }
     send(records);
     List<T> results = new ArrayList<>();
-    Instant deadline = Instant.now().plus(PATIENCE);
+    Instant deadline = Instant.now().plus(TIMEOUT);
     while (!open.isEmpty()) {
       if (Instant.now().isAfter(deadline)) {
         throw new TimeoutException("the agents did not report");

@@ -49,7 +49,7 @@ final class AgentIntake {
    */
   private static final int JOINING = 25;
 
-  private static final long PATIENCE_SECONDS = 60;
+  private static final long TIMEOUT_SECONDS = 60;
   private static final Waits STARVED =
       new Waits(Double.POSITIVE_INFINITY, Double.POSITIVE_INFINITY);
 
@@ -82,7 +82,7 @@ final class AgentIntake {
     Semaphore joining = new Semaphore(JOINING);
     long first = System.nanoTime();
     for (int agent = 0; agent < agents; agent++) {
-      if (!joining.tryAcquire(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+      if (!joining.tryAcquire(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         return STARVED;
       }
       long start = System.nanoTime();
@@ -93,7 +93,7 @@ final class AgentIntake {
       KafkaHealth health = new KafkaHealth(new SimpleMeterRegistry());
       new Thread(new TaskFetcher(kafka, group, places, never, health), "task-fetcher").start();
     }
-    return joining.tryAcquire(JOINING, PATIENCE_SECONDS, TimeUnit.SECONDS)
+    return joining.tryAcquire(JOINING, TIMEOUT_SECONDS, TimeUnit.SECONDS)
         ? new Waits(longest.get() / 1e9, (System.nanoTime() - first) / 1e9)
         : STARVED;
   }
@@ -113,11 +113,11 @@ final class AgentIntake {
     }
 
     @Override
-    public boolean awaitPlace(Duration patience) throws InterruptedException {
+    public boolean awaitPlace(Duration timeout) throws InterruptedException {
       if (taken < PLACES) {
         return true;
       }
-      TimeUnit.NANOSECONDS.sleep(patience.toNanos());
+      TimeUnit.NANOSECONDS.sleep(timeout.toNanos());
       return false;
     }
 

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeoutException;
 /** Runs a main class of this program in another process, with Java's options for servers. */
 record ChildProcess(String name, Process process, Path resultFile) implements AutoCloseable {
   private static final String RESULT = "sealift.bench.result";
-  private static final long PATIENCE_MINUTES = 15;
+  private static final long TIMEOUT_MINUTES = 15;
 
   private static final long POLL_MILLIS = 200;
   private static final JsonMapper JSON = new JsonMapper();
@@ -66,7 +66,7 @@ record ChildProcess(String name, Process process, Path resultFile) implements Au
 
   /** Waits for the result that the class passes to {@link #finish}. */
   <T> T result(Class<T> type) throws IOException, InterruptedException, TimeoutException {
-    long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(PATIENCE_MINUTES);
+    long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(TIMEOUT_MINUTES);
     while (!Files.readString(resultFile).endsWith("\n")) {
       if (process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
         throw new IOException("%s ended with %d".formatted(name, process.exitValue()));

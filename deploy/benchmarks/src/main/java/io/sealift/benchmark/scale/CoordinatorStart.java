@@ -2,8 +2,8 @@ package io.sealift.benchmark.scale;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.benchmark.product.BenchCluster;
-import io.sealift.cli.client.ClientSettings;
-import io.sealift.cli.client.RestClient;
+import io.sealift.client.ClientSettings;
+import io.sealift.client.RestClient;
 import io.sealift.coordinator.Coordinator;
 import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.copy.RandomIdSource;
@@ -24,7 +24,7 @@ import java.util.concurrent.TimeoutException;
  * Runs in its own process.
  */
 final class CoordinatorStart {
-  private static final Duration PATIENCE = Duration.ofMinutes(10);
+  private static final Duration TIMEOUT = Duration.ofMinutes(10);
   private static final String HOST = "127.0.0.1";
 
   private CoordinatorStart() {}
@@ -67,7 +67,7 @@ final class CoordinatorStart {
             new ClientSettings(
                 URI.create("http://%s:%d".formatted(HOST, coordinator.port())),
                 coordinator.administratorKey()),
-            PATIENCE);
+            TIMEOUT);
     JsonNode group =
         StrictJson.mapper().createObjectNode().put("name", "bench-" + new RandomIdSource().next());
     JsonNode unused = client.post("/v1/resource-groups", group);

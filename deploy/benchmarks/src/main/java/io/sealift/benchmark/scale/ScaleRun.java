@@ -9,7 +9,7 @@ import io.sealift.benchmark.product.BenchCluster;
 import io.sealift.benchmark.product.SourceImage;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.protocol.CopyMode;
-import io.sealift.standalone.EmbeddedKafka;
+import io.sealift.site.standalone.EmbeddedKafka;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -21,7 +21,7 @@ public enum DebianVersion {
   /** The disk was built from nothing, with the same packages. */
   REBUILT("rebuilt");
 
-  private static final Duration PATIENCE = Duration.ofMinutes(20);
+  private static final Duration TIMEOUT = Duration.ofMinutes(20);
 
   private final String label;
 
@@ -44,7 +44,7 @@ public enum DebianVersion {
 
   /** Creates the disks of all versions, with packages from this machine's package sources. */
   public static void createAll(Path directory) throws IOException, InterruptedException {
-    Programs.script(DebianVersion.class, "create-disks.sh", directory, List.of(), PATIENCE);
+    Programs.script(DebianVersion.class, "create-disks.sh", directory, List.of(), TIMEOUT);
   }
 
   /** Returns this version's disk, which was created in the directory. */

@@ -21,7 +21,7 @@ public enum OtherProgram {
   CASYNC("casync"),
   ZSTD("zstd --patch-from");
 
-  private static final Duration PATIENCE = Duration.ofMinutes(15);
+  private static final Duration TIMEOUT = Duration.ofMinutes(15);
 
   /** The sent bytes hardly vary, so one round is enough by default. */
   private static final int INTERVAL = 5;
@@ -89,7 +89,7 @@ public enum OtherProgram {
             "send-new-version.sh",
             directory,
             List.of(program(), step, older.file().toString(), newer.file().toString()),
-            PATIENCE);
+            TIMEOUT);
       }
 
       @Override

@@ -37,7 +37,7 @@ class ArchitectureTest {
           .importPackages("io.sealift");
 
   private static final List<String> MODULES =
-      List.of("common", "coordinator", "region-agent", "deploy/standalone", "deploy/benchmarks");
+      List.of("common", "coordinator", "region-agent", "cli", "deploy/site", "deploy/benchmarks");
 
   /** These packages use no clock, random numbers, threads, input or output. */
   private static final String[] PURE = {
@@ -49,6 +49,7 @@ class ArchitectureTest {
   };
 
   private static final String[] COMMON = {
+    "io.sealift.api..",
     "io.sealift.audit..",
     "io.sealift.authority..",
     "io.sealift.cipher..",
@@ -76,7 +77,7 @@ class ArchitectureTest {
     "io.sealift.coordinator.region..",
     "io.sealift.coordinator.request..",
     "io.sealift.agent.intake..",
-    "io.sealift.standalone.."
+    "io.sealift.site.standalone.."
   };
 
   @Test
@@ -84,7 +85,7 @@ class ArchitectureTest {
     assertThat(ALL.stream().map(JavaClass::getPackageName))
         .anyMatch(name -> name.startsWith("io.sealift.copy"))
         .anyMatch(name -> name.startsWith("io.sealift.coordinator"))
-        .anyMatch(name -> name.startsWith("io.sealift.standalone"))
+        .anyMatch(name -> name.startsWith("io.sealift.site.standalone"))
         .noneMatch(name -> name.startsWith("io.sealift.system"));
   }
 
@@ -136,13 +137,14 @@ class ArchitectureTest {
 
   /** Only the commands that act as an agent may know it. */
   @Test
-  void theCommandLineDoesNotReachIntoTheAgent() {
+  void setupAndBackupDoNotReachIntoTheAgent() {
     holds(
         noClasses()
             .that()
-            .resideInAPackage("io.sealift.cli..")
+            .resideInAPackage("io.sealift.site..")
             .and()
-            .resideOutsideOfPackages("io.sealift.cli.role", "io.sealift.cli.trial")
+            .resideOutsideOfPackages(
+                "io.sealift.site.run", "io.sealift.site.trial", "io.sealift.site.standalone")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.sealift.agent.."));
@@ -256,7 +258,7 @@ class ArchitectureTest {
             .resideOutsideOfPackages(
                 "io.sealift.agent.server..",
                 "io.sealift.coordinator.api.framing..",
-                "io.sealift.cli.serve..")
+                "io.sealift.client.serve..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.netty.."));

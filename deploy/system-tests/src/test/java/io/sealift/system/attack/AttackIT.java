@@ -2,8 +2,8 @@ package io.sealift.system.attack;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.sealift.cli.client.ClientSettings;
-import io.sealift.cli.client.ClusterFinder;
+import io.sealift.client.ClientSettings;
+import io.sealift.client.ClusterFinder;
 import io.sealift.system.process.SealiftProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -239,7 +239,7 @@ class JoinAttackIT {
     sites.stop(JoinedSites.SERVER, "kafka");
     sites.start(JoinedSites.SERVER, "kafka");
     Awaitility.await()
-        .atMost(ClusterClient.PATIENCE)
+        .atMost(ClusterClient.TIMEOUT)
         .until(
             () ->
                 sites.terminal().runHere("job", "limit", slowJob, "--max-rate", "1G").exitCode()
@@ -293,7 +293,7 @@ class JoinAttackIT {
             RoleCertificate.clientProperties(southCertificate().directory()));
     try (HostileSite thief = new HostileSite(stolen, new RegionId("south"))) {
       Awaitility.await()
-          .atMost(ClusterClient.PATIENCE)
+          .atMost(ClusterClient.TIMEOUT)
           .ignoreExceptions()
           .untilAsserted(thief::fetchBlock);
       thief.fetchKey();

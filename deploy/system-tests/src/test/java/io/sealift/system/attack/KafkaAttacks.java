@@ -50,7 +50,7 @@ record KafkaAttacks(Scene scene, Properties client) {
 
   void byStrangers(Tally tally) throws Exception {
     Awaitility.await("the file's properties")
-        .atMost(ClusterClient.PATIENCE)
+        .atMost(ClusterClient.TIMEOUT)
         .until(() -> isHeard(client));
     Properties open = new Properties();
     open.put("bootstrap.servers", client.get("bootstrap.servers"));
@@ -158,7 +158,7 @@ record KafkaAttacks(Scene scene, Properties client) {
       Map<String, Set<String>> accepted = new TreeMap<>();
       Set<String> decided = new HashSet<>();
       Awaitility.await()
-          .atMost(ClusterClient.PATIENCE)
+          .atMost(ClusterClient.TIMEOUT)
           .until(
               () -> {
                 for (ConsumerRecord<String, byte[]> event : events.poll(Duration.ofMillis(200))) {

@@ -142,7 +142,7 @@ record NbdAttacks(Scene scene, Path work) {
   /** Returns all bytes until the server ends the connection. */
   private byte[] answer(String hex) {
     return Assertions.assertTimeoutPreemptively(
-        ClusterClient.PATIENCE,
+        ClusterClient.TIMEOUT,
         () -> {
           ByteArrayOutputStream answer = new ByteArrayOutputStream();
           try (SocketChannel channel = send(hex)) {

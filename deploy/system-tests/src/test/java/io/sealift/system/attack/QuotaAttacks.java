@@ -41,10 +41,10 @@ record QuotaAttacks(Scene scene) {
       tally.control("a segment that fits", () -> stores(offer, segment.getAndIncrement()));
     }
     Awaitility.await()
-        .atMost(ClusterClient.PATIENCE)
+        .atMost(ClusterClient.TIMEOUT)
         .until(() -> !stores(offer, segment.getAndIncrement()));
     Awaitility.await()
-        .atMost(ClusterClient.PATIENCE)
+        .atMost(ClusterClient.TIMEOUT)
         .until(
             () ->
                 call(greedy, "GET /v1/jobs/" + offer.job())

@@ -118,7 +118,7 @@ record RightsAttacks(Scene scene) {
     if (!answer.is(200)) {
       return false;
     }
-    Awaitility.await().atMost(ClusterClient.PATIENCE).until(() -> !state(job).equals("RUNNING"));
+    Awaitility.await().atMost(ClusterClient.TIMEOUT).until(() -> !state(job).equals("RUNNING"));
     return state(job).equals("SUCCEEDED");
   }
 

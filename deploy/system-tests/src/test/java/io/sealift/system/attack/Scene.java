@@ -4,8 +4,8 @@ import static io.sealift.system.cluster.ClusterClient.object;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.cli.client.ClientSettings;
-import io.sealift.cli.client.RestFailure;
+import io.sealift.client.ClientSettings;
+import io.sealift.client.RestFailure;
 import io.sealift.protocol.StrictJson;
 import io.sealift.signature.AccessKey;
 import io.sealift.system.cluster.ClusterClient;
@@ -117,7 +117,7 @@ final class Scene {
     String id = alice.rpc("ros", "CreateStack", stack).send().json().path("StackId").asText();
     Map<String, String> created = Map.of("RegionId", name("region"), "StackId", id);
     Awaitility.await()
-        .atMost(ClusterClient.PATIENCE)
+        .atMost(ClusterClient.TIMEOUT)
         .until(
             () -> alice.rpc("ros", "GetStack", created).send().body().contains("CREATE_COMPLETE"));
     return id;
@@ -165,7 +165,7 @@ final class Scene {
   User expired(User of) throws Exception {
     User user = limited(of, "{'expiresInSeconds':1}");
     Awaitility.await()
-        .atMost(ClusterClient.PATIENCE)
+        .atMost(ClusterClient.TIMEOUT)
         .until(() -> user.rest("GET", "/v1/regions", "").send().body().contains("expired on"));
     return user;
   }

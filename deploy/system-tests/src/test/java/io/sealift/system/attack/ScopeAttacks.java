@@ -185,7 +185,7 @@ record ScopeAttacks(Scene scene) {
                 "")
             .with("authorization", "Sealift-Ticket " + offer.at("/disks/0/ticket").asText());
     Awaitility.await()
-        .atMost(ClusterClient.PATIENCE)
+        .atMost(ClusterClient.TIMEOUT)
         .pollInterval(Duration.ofMillis(500))
         .until(() -> read.send().body().contains("ticket has expired"));
 

@@ -2,7 +2,7 @@ package io.sealift.system.attack;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.sealift.cli.client.ClientSettings;
+import io.sealift.client.ClientSettings;
 import io.sealift.tls.CertificateTrust;
 import io.sealift.tls.TrustedAuthorities;
 import java.io.ByteArrayOutputStream;
@@ -18,7 +18,7 @@ import javax.net.ssl.SSLContext;
 
 /** A server that gets each byte of a request as an attacker writes it. */
 record Server(URI address, SocketFactory sockets) {
-  private static final int PATIENCE_MILLIS = 20_000;
+  private static final int TIMEOUT_MILLIS = 20_000;
 
   /** The API of a coordinator. */
   static Server of(ClientSettings settings) throws IOException, NoSuchAlgorithmException {
@@ -43,7 +43,7 @@ record Server(URI address, SocketFactory sockets) {
     int standard = "https".equals(address.getScheme()) ? 443 : 80;
     int port = address.getPort() < 0 ? standard : address.getPort();
     Socket socket = sockets.createSocket(address.getHost(), port);
-    socket.setSoTimeout(PATIENCE_MILLIS);
+    socket.setSoTimeout(TIMEOUT_MILLIS);
     return socket;
   }
 
@@ -61,7 +61,7 @@ record Server(URI address, SocketFactory sockets) {
   }
 
   Answer send(String request) throws IOException {
-    return send(request, PATIENCE_MILLIS);
+    return send(request, TIMEOUT_MILLIS);
   }
 
   private static String readAll(InputStream input) throws IOException {

@@ -147,7 +147,7 @@ class AccessRulesIT {
     try {
       takeAway(Principals.COORDINATOR, rights);
       takeAway(Principals.agent(new RegionId(SOUTH)), rights);
-      Awaitility.await().atMost(ClusterClient.PATIENCE).untilAsserted(this::assertMissedAloud);
+      Awaitility.await().atMost(ClusterClient.TIMEOUT).untilAsserted(this::assertMissedAloud);
     } finally {
       kafka.initKafka();
     }
@@ -156,7 +156,7 @@ class AccessRulesIT {
         client.exportImage(client.imageOf(job, SOUTH), SOUTH, work.resolve(job + ".raw"));
     assertThat(Files.mismatch(disk, exported)).isEqualTo(-1);
     Awaitility.await()
-        .atMost(ClusterClient.PATIENCE)
+        .atMost(ClusterClient.TIMEOUT)
         .until(() -> client.whyNotReady().isEmpty() && cluster.isReady(SOUTH, 1));
   }
 

@@ -7,13 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.cli.Sealift;
-import io.sealift.cli.client.ClientSettings;
-import io.sealift.cli.client.RestFailure;
+import io.sealift.client.ClientSettings;
+import io.sealift.client.RestFailure;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.Topics;
 import io.sealift.protocol.StrictJson;
+import io.sealift.site.Sealift;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -55,7 +55,7 @@ class ArchiveIT {
       cluster.archiveAfter(Duration.ofSeconds(1));
       cluster.startCoordinator();
       Awaitility.await()
-          .atMost(ClusterClient.PATIENCE)
+          .atMost(ClusterClient.TIMEOUT)
           .until(() -> client.get("/v1/jobs").path("total").asInt() == 0);
 
       assertThat(unchanged(client.job(copy))).isEqualTo(unchanged(before));
@@ -92,7 +92,7 @@ class ArchiveIT {
       // Each page is sorted by the age of its jobs, and these all have the same age.
       Collections.reverse(ids);
       Awaitility.await()
-          .atMost(ClusterClient.PATIENCE)
+          .atMost(ClusterClient.TIMEOUT)
           .untilAsserted(
               () -> assertThat(listed(cluster)).containsExactlyInAnyOrderElementsOf(ids));
       assertThat(listed(cluster, "--limit", "150"))
@@ -132,7 +132,7 @@ class ArchiveIT {
                   return true;
                 });
       }
-      Awaitility.await().atMost(ClusterClient.PATIENCE).until(() -> refused.getCount() == 0);
+      Awaitility.await().atMost(ClusterClient.TIMEOUT).until(() -> refused.getCount() == 0);
 
       for (int read = 0; read < 5; read++) {
         assertThat(archivedJobs(other)).hasSize(1);
@@ -147,14 +147,14 @@ class ArchiveIT {
   private static JsonNode archivedJobs(ClusterClient client) throws Exception {
     return client
         .rest()
-        .withPatience(Duration.ZERO)
+        .withTimeout(Duration.ZERO)
         .get("/v1/jobs", Map.of("state", "ARCHIVED"))
         .path("jobs");
   }
 
   private static List<String> awaitArchived(TestCluster cluster, int jobs) {
     return Awaitility.await()
-        .atMost(ClusterClient.PATIENCE)
+        .atMost(ClusterClient.TIMEOUT)
         .until(() -> listed(cluster), ids -> ids.size() == jobs);
   }
 

@@ -209,7 +209,7 @@ class AuditLogIT {
     }
 
     Awaitility.await()
-        .atMost(ClusterClient.PATIENCE)
+        .atMost(ClusterClient.TIMEOUT)
         .until(() -> !recordsOf(offsets.get(2)).isEmpty());
     List<JsonNode> records = new ArrayList<>();
     for (String offset : offsets) {

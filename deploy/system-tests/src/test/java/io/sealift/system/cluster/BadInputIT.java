@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.cli.client.RestFailure;
+import io.sealift.client.RestFailure;
 import io.sealift.kafka.Topics;
 import java.nio.file.Path;
 import java.util.List;

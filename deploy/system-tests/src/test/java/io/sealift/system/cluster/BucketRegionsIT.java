@@ -93,7 +93,7 @@ class BucketRegionsIT {
   }
 
   private static void until(Callable<Boolean> condition) {
-    Awaitility.await().atMost(ClusterClient.PATIENCE).until(condition);
+    Awaitility.await().atMost(ClusterClient.TIMEOUT).until(condition);
   }
 
   @Test

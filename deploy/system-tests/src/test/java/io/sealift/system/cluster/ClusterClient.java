@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.cli.client.ClientSettings;
-import io.sealift.cli.client.RestClient;
-import io.sealift.cli.client.RestFailure;
 import io.sealift.cli.command.CommandFailures;
 import io.sealift.cli.command.image.ImageExport;
 import io.sealift.cli.command.image.ImageImport;
+import io.sealift.client.ClientSettings;
+import io.sealift.client.RestClient;
+import io.sealift.client.RestFailure;
 import io.sealift.protocol.StrictJson;
 import io.sealift.signature.AccessKey;
 import java.io.IOException;
@@ -31,7 +31,7 @@ import picocli.CommandLine;
 
 /** What users do with a cluster: REST calls and commands. */
 public final class ClusterClient {
-  public static final Duration PATIENCE = Duration.ofMinutes(2);
+  public static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Duration POLL = Duration.ofMillis(50);
 
   private final ClientSettings settings;
@@ -245,7 +245,7 @@ public final class ClusterClient {
 
   JsonNode awaitJob(String jobId, Predicate<JsonNode> wanted) {
     return Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(POLL)
         .pollDelay(Duration.ZERO)
         .until(() -> job(jobId), wanted);
@@ -275,7 +275,7 @@ public final class ClusterClient {
   JsonNode awaitOperationEnd(JsonNode accepted) {
     String path = "/v1/operations/" + accepted.path("operationId").asText();
     return Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(POLL)
         .until(() -> get(path), operation -> !operation.path("state").asText().equals("RUNNING"));
   }

@@ -54,7 +54,7 @@ class CorruptSourceIT {
 
   private void awaitStatus(String imageId, String status) {
     await()
-        .atMost(ClusterClient.PATIENCE)
+        .atMost(ClusterClient.TIMEOUT)
         .until(() -> image(imageId).path("status").asText().equals(status));
   }
 
@@ -199,7 +199,7 @@ class CorruptSourceIT {
     scrubEvery("1s");
     try {
       await()
-          .atMost(ClusterClient.PATIENCE)
+          .atMost(ClusterClient.TIMEOUT)
           .until(() -> damaged.values().stream().noneMatch(SnapshotFiles::exist));
     } finally {
       scrubEvery("off");
@@ -232,7 +232,7 @@ class CorruptSourceIT {
       client.post("/v1/images/%s/verify".formatted(id));
     }
 
-    await().atMost(ClusterClient.PATIENCE).until(() -> !north.exist() && !south.exist());
+    await().atMost(ClusterClient.TIMEOUT).until(() -> !north.exist() && !south.exist());
     assertThat(Files.mismatch(disk, client.exportImage(first, NORTH, work.resolve(first))))
         .isEqualTo(-1);
     assertThat(Files.mismatch(disk, client.exportImage(second, SOUTH, work.resolve(second))))

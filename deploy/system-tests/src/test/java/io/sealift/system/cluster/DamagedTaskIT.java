@@ -85,7 +85,7 @@ class DamagedTaskIT {
     try (KafkaConsumer<String, byte[]> reader = reader()) {
       reader.seek(PARTITION, tasks() - 1);
       return Awaitility.await()
-          .atMost(ClusterClient.PATIENCE)
+          .atMost(ClusterClient.TIMEOUT)
           .until(() -> reader.poll(Duration.ofMillis(200)), read -> !read.isEmpty())
           .records(PARTITION)
           .stream()
@@ -130,7 +130,7 @@ class DamagedTaskIT {
 
     assertEqualToSource(jobId);
     Awaitility.await()
-        .atMost(ClusterClient.PATIENCE)
+        .atMost(ClusterClient.TIMEOUT)
         .untilAsserted(() -> assertThat(rejected() - before).isEqualTo(odd.size()));
   }
 
@@ -147,7 +147,7 @@ class DamagedTaskIT {
     cluster.stopAgent(SOUTH, 1);
     long before = tasks();
     String jobId = submit();
-    Awaitility.await().atMost(ClusterClient.PATIENCE).until(() -> tasks() > before);
+    Awaitility.await().atMost(ClusterClient.TIMEOUT).until(() -> tasks() > before);
     kafka.stop();
     damage.damageLast(TASKS, TopicDamage.CHECKSUM);
     kafka.startAgain();

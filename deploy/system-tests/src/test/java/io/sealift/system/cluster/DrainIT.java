@@ -62,7 +62,7 @@ class DrainIT {
             ClusterClient.newCopy(imageId, NORTH, SOUTH).put("maxBytesPerSecond", bytesPerSecond));
     client.awaitState(jobId, SOUTH, "CREATING");
     Awaitility.await()
-        .atMost(ClusterClient.PATIENCE)
+        .atMost(ClusterClient.TIMEOUT)
         .pollInterval(Duration.ofMillis(20))
         .until(() -> isBusy(region));
     cluster.startAgent(region, STAYING);
@@ -126,7 +126,7 @@ class DrainIT {
     String jobId = copyWithAnAgentThatLeaves(SOUTH, LONG, SECONDS_FOR_A_SEGMENT);
     Set<String> begun =
         Awaitility.await()
-            .atMost(ClusterClient.PATIENCE)
+            .atMost(ClusterClient.TIMEOUT)
             .until(() -> begun(jobId), attempts -> !attempts.isEmpty());
 
     cluster.stopAgent(SOUTH, LEAVING);

@@ -8,7 +8,7 @@ import com.aliyuncs.exceptions.ClientException;
 import com.aliyuncs.http.HttpClientConfig;
 import com.aliyuncs.http.ProtocolType;
 import com.aliyuncs.profile.DefaultProfile;
-import io.sealift.cli.client.ClientSettings;
+import io.sealift.client.ClientSettings;
 import java.net.URI;
 import java.util.Map;
 

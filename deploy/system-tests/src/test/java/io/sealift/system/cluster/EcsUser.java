@@ -41,7 +41,7 @@ record EcsUser(Client ecs, String imageId) {
 
   DescribeImagesResponseBodyImagesImage awaitAvailable(String region, String id) {
     return Awaitility.await()
-        .atMost(ClusterClient.PATIENCE)
+        .atMost(ClusterClient.TIMEOUT)
         .pollInterval(Duration.ofMillis(100))
         .until(() -> find(region, id).get(0), image -> image.getStatus().equals("Available"));
   }

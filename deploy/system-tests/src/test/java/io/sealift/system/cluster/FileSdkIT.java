@@ -89,7 +89,7 @@ class FileSdkIT {
 
   private void awaitTask(String id) {
     Awaitility.await()
-        .atMost(ClusterClient.PATIENCE)
+        .atMost(ClusterClient.TIMEOUT)
         .until(() -> task(id).getTaskStatus(), "Finished"::equals);
   }
 
@@ -200,7 +200,7 @@ class FileSdkIT {
             .getBody()
             .getSnapshotId();
     Awaitility.await()
-        .atMost(ClusterClient.PATIENCE)
+        .atMost(ClusterClient.TIMEOUT)
         .until(() -> user.snapshot(NORTH, made).getStatus().equals("accomplished"));
 
     assertThat(user.snapshot(NORTH, made).getSourceDiskId()).isEqualTo(diskId);
@@ -234,7 +234,7 @@ class FileSdkIT {
 
     DescribeSnapshotsResponseBodySnapshotsSnapshot done =
         Awaitility.await()
-            .atMost(ClusterClient.PATIENCE)
+            .atMost(ClusterClient.TIMEOUT)
             .until(
                 () -> user.snapshot(WEST, copy), found -> found.getStatus().equals("accomplished"));
     assertThat(done.getSnapshotName()).isEqualTo("disk_copy");
@@ -265,7 +265,7 @@ class FileSdkIT {
             .setArchitecture("arm64")
             .setClientToken("token-1");
     Awaitility.await()
-        .atMost(ClusterClient.PATIENCE)
+        .atMost(ClusterClient.TIMEOUT)
         .until(() -> user.snapshot(SOUTH, snapshot).getStatus().equals("accomplished"));
 
     String image = ecs.createImage(request).getBody().getImageId();
@@ -313,7 +313,7 @@ class FileSdkIT {
     cluster.startCoordinator();
     JsonNode done =
         Awaitility.await()
-            .atMost(ClusterClient.PATIENCE)
+            .atMost(ClusterClient.TIMEOUT)
             // The client keeps connections to the coordinator that is gone.
             .ignoreException(ClientException.class)
             .until(

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.cli.client.ClientSettings;
+import io.sealift.client.ClientSettings;
 import io.sealift.protocol.StrictJson;
 import io.sealift.tls.TrustedAuthorities;
 import java.io.IOException;
@@ -127,7 +127,7 @@ record GoSdkClient(URI proxy, SocketFactory sockets, String keyId, String secret
                 "Content-Length: " + form.length()));
     lines.addAll(List.of(headers));
     try (Socket socket = sockets.createSocket(proxy.getHost(), proxy.getPort())) {
-      socket.setSoTimeout((int) ClusterClient.PATIENCE.toMillis());
+      socket.setSoTimeout((int) ClusterClient.TIMEOUT.toMillis());
       socket.setTcpNoDelay(true);
       socket
           .getOutputStream()

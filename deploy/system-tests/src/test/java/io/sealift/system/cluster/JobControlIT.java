@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.cli.client.RestFailure;
+import io.sealift.client.RestFailure;
 import io.sealift.kafka.Topics;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,7 +83,7 @@ class JobControlIT {
 
   private void awaitRunning(String region) {
     Awaitility.await()
-        .atMost(ClusterClient.PATIENCE)
+        .atMost(ClusterClient.TIMEOUT)
         .pollInterval(POLL)
         .until(() -> running(region) > 0);
   }
@@ -224,7 +224,7 @@ class JobControlIT {
         client.submit(
             ClusterClient.newCopy(imageId, NORTH, SOUTH).put("maxBytesPerSecond", 2 * SLOW));
     String snapshot = client.snapshotOf(jobId, SOUTH);
-    Awaitility.await().atMost(ClusterClient.PATIENCE).until(() -> !sealed(snapshot).isEmpty());
+    Awaitility.await().atMost(ClusterClient.TIMEOUT).until(() -> !sealed(snapshot).isEmpty());
     awaitRunning(SOUTH);
 
     control(jobId, "pause");

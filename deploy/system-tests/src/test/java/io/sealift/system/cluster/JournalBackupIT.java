@@ -4,13 +4,13 @@ import static io.sealift.system.cluster.TestCluster.NORTH;
 import static io.sealift.system.cluster.TestCluster.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.cli.backup.BackupCommand;
-import io.sealift.cli.backup.RestoreCommand;
 import io.sealift.coordinator.account.CoordinatorFiles;
 import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.Topics;
+import io.sealift.site.backup.BackupCommand;
+import io.sealift.site.backup.RestoreCommand;
 import io.sealift.system.kafka.TopicChanges;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -8,14 +8,14 @@ import com.aliyun.ecs20140526.Client;
 import com.aliyun.ecs20140526.models.DeleteImageRequest;
 import com.aliyun.ecs20140526.models.DescribeImagesRequest;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.cli.client.ClientSettings;
-import io.sealift.cli.client.RestFailure;
+import io.sealift.client.ClientSettings;
+import io.sealift.client.RestFailure;
 import io.sealift.coordinator.Coordinator;
 import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.signature.AccessKey;
-import io.sealift.standalone.EmbeddedKafka;
+import io.sealift.site.standalone.EmbeddedKafka;
 import io.sealift.telemetry.Telemetry;
 import java.net.URI;
 import java.nio.file.Files;
@@ -62,7 +62,7 @@ class KafkaGoneIT {
 
   private static void awaitGroup(ClusterClient client, String name) {
     Awaitility.await()
-        .atMost(ClusterClient.PATIENCE)
+        .atMost(ClusterClient.TIMEOUT)
         .ignoreException(RestFailure.class)
         .until(() -> client.post(GROUPS, group(name)).has("resourceGroupId"));
   }

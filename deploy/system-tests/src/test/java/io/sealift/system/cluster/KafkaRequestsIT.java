@@ -110,7 +110,7 @@ class KafkaRequestsIT {
 
   private JsonNode awaitEvent(String type, String token) {
     return Awaitility.await()
-        .atMost(ClusterClient.PATIENCE)
+        .atMost(ClusterClient.TIMEOUT)
         .until(
             () ->
                 events().stream()

@@ -71,7 +71,7 @@ class KeyRingIT {
         .doesNotContain(first);
     awaitStatus(second, "LOST");
     Awaitility.await()
-        .atMost(ClusterClient.PATIENCE)
+        .atMost(ClusterClient.TIMEOUT)
         .until(() -> client.get("/v1/keys/" + key).path("version").asInt() == 3);
     awaitStatus(first, "KEY_DISABLED");
     change(key, "enable");
@@ -125,7 +125,7 @@ class KeyRingIT {
 
   private void awaitStatus(String image, String status) {
     Awaitility.await()
-        .atMost(ClusterClient.PATIENCE)
+        .atMost(ClusterClient.TIMEOUT)
         .until(() -> client.get("/v1/images/" + image).path("status").asText().equals(status));
   }
 }

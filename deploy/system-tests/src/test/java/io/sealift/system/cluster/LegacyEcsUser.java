@@ -115,7 +115,7 @@ record LegacyEcsUser(Map<String, IAcsClient> clients) {
   /** Looks at the progress until all is there. */
   Image awaitAll(String region, String imageId) {
     return Awaitility.await()
-        .atMost(ClusterClient.PATIENCE)
+        .atMost(ClusterClient.TIMEOUT)
         .pollInterval(Duration.ofMillis(100))
         .until(
             () -> find(region, imageId).get(0),
@@ -139,7 +139,7 @@ record LegacyEcsUser(Map<String, IAcsClient> clients) {
     DescribeTaskAttributeRequest look = new DescribeTaskAttributeRequest();
     look.setTaskId(ask(region, request).getTaskId());
     Awaitility.await()
-        .atMost(ClusterClient.PATIENCE)
+        .atMost(ClusterClient.TIMEOUT)
         .until(() -> ask(region, look).getTaskStatus(), "Finished"::equals);
   }
 

@@ -59,7 +59,7 @@ class MissingStoreIT {
 
   private static void awaitStatus(ClusterClient client, String image, String status) {
     Awaitility.await()
-        .atMost(ClusterClient.PATIENCE)
+        .atMost(ClusterClient.TIMEOUT)
         .until(() -> client.get("/v1/images/" + image).path("status").asText().equals(status));
   }
 }

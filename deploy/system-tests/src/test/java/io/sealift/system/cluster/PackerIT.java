@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.agent.testing.InstalledProgram;
-import io.sealift.cli.client.ClientSettings;
+import io.sealift.client.ClientSettings;
 import io.sealift.system.process.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -83,7 +83,7 @@ class PackerIT {
 
   private static JsonNode awaitAvailable(GoSdkClient client, String region, String name) {
     return Awaitility.await()
-        .atMost(ClusterClient.PATIENCE)
+        .atMost(ClusterClient.TIMEOUT)
         .until(
             () ->
                 client

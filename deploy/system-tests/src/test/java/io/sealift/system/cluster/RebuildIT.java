@@ -111,7 +111,7 @@ class RebuildIT {
 
   private static void awaitSweeps(TestCluster cluster) {
     Awaitility.await()
-        .atMost(ClusterClient.PATIENCE)
+        .atMost(ClusterClient.TIMEOUT)
         .until(
             () ->
                 TopicRecords.read(cluster.kafkaServers(), Topics.reports(new RegionId(NORTH)))
@@ -187,7 +187,7 @@ class RebuildIT {
 
       // Once the catalogue is there, what nobody knows is nobody's.
       Awaitility.await()
-          .atMost(ClusterClient.PATIENCE)
+          .atMost(ClusterClient.TIMEOUT)
           .until(() -> !cluster.files(NORTH, LEFTOVER).exist());
     }
   }

@@ -261,7 +261,7 @@ class RecipesIT {
   private static void follow(Workplace place, String command, String pattern) throws IOException {
     try (SealiftProcess consumer = place.start(command)) {
       Awaitility.await()
-          .atMost(ClusterClient.PATIENCE)
+          .atMost(ClusterClient.TIMEOUT)
           .until(
               () -> !consumer.isAlive() || Pattern.compile(pattern).matcher(consumer.out()).find());
       assertThat(consumer.out()).as(consumer.err()).containsPattern(pattern);

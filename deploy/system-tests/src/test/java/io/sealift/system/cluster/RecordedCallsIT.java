@@ -92,7 +92,7 @@ class RecordedCallsIT {
       }
       if (call.isRead()) {
         Awaitility.await()
-            .atMost(ClusterClient.PATIENCE)
+            .atMost(ClusterClient.TIMEOUT)
             .pollInterval(POLL)
             .untilAsserted(() -> check(call, parameters, ids));
       } else {

@@ -1,6 +1,6 @@
 package io.sealift.system.cluster;
 
-import io.sealift.standalone.FreePort;
+import io.sealift.site.standalone.FreePort;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;

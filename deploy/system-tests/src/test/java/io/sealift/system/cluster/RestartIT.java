@@ -85,7 +85,7 @@ class RestartIT {
     String jobId =
         client.submit(ClusterClient.newCopy(imageId, NORTH, SOUTH).put("maxBytesPerSecond", SLOW));
     String snapshot = client.snapshotOf(jobId, SOUTH);
-    Awaitility.await().atMost(ClusterClient.PATIENCE).until(() -> !sealed(snapshot).isEmpty());
+    Awaitility.await().atMost(ClusterClient.TIMEOUT).until(() -> !sealed(snapshot).isEmpty());
 
     interruption.happen();
 
@@ -133,7 +133,7 @@ class RestartIT {
           replace(keys, fresh + old);
           replaceCoordinator();
           // The coordinator seals the administrator's key again as soon as it owns the engine.
-          Awaitility.await().atMost(ClusterClient.PATIENCE).until(() -> accountWrites() > before);
+          Awaitility.await().atMost(ClusterClient.TIMEOUT).until(() -> accountWrites() > before);
           replace(keys, fresh);
           replaceCoordinator();
         });
@@ -156,7 +156,7 @@ class RestartIT {
           for (String region : List.of(NORTH, SOUTH)) {
             cluster.startAgent(region, 3, Duration.ofSeconds(20));
             Awaitility.await()
-                .atMost(ClusterClient.PATIENCE)
+                .atMost(ClusterClient.TIMEOUT)
                 .until(() -> cluster.isReady(region, 3));
             cluster.stopAgent(region, 1);
           }
@@ -204,7 +204,7 @@ class RestartIT {
           kafka.stop();
           long away = System.nanoTime();
           Awaitility.await()
-              .atMost(ClusterClient.PATIENCE)
+              .atMost(ClusterClient.TIMEOUT)
               .until(
                   () ->
                       client.whyNotReady().contains("Kafka: does not answer")
@@ -274,7 +274,7 @@ class RestartIT {
 
   private void awaitReady() {
     Awaitility.await()
-        .atMost(ClusterClient.PATIENCE)
+        .atMost(ClusterClient.TIMEOUT)
         .until(
             () ->
                 client.whyNotReady().isEmpty()

@@ -2,7 +2,7 @@ package io.sealift.system.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.cli.client.RestFailure;
+import io.sealift.client.RestFailure;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.Topics;
 import java.lang.management.ManagementFactory;
@@ -78,7 +78,7 @@ class RestingAgentsIT {
   /** Has an agent do a task. */
   private static void awaitKey(TestCluster cluster) {
     Awaitility.await("a key")
-        .atMost(ClusterClient.PATIENCE)
+        .atMost(ClusterClient.TIMEOUT)
         .ignoreException(RestFailure.class)
         .until(() -> !cluster.client().createKey(TestCluster.NORTH).isEmpty());
   }

@@ -2,11 +2,11 @@ package io.sealift.system.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.cli.Sealift;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.Principals;
-import io.sealift.standalone.CertificateSecurity;
-import io.sealift.standalone.EmbeddedKafka;
+import io.sealift.site.Sealift;
+import io.sealift.site.standalone.CertificateSecurity;
+import io.sealift.site.standalone.EmbeddedKafka;
 import io.sealift.system.process.KafkaTools;
 import io.sealift.system.process.Workplace;
 import io.sealift.tls.CertificateFiles;

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.cli.client.ClientSettings;
+import io.sealift.client.ClientSettings;
 import io.sealift.signature.AccessKey;
 import io.sealift.system.process.SealiftProcess;
 import io.sealift.system.process.Shell;
@@ -93,7 +93,7 @@ class ServeIT {
 
   private CompletableFuture<HttpResponse<byte[]>> ask(String url, String... headers) {
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create(root).resolve(url)).timeout(ClusterClient.PATIENCE);
+        HttpRequest.newBuilder(URI.create(root).resolve(url)).timeout(ClusterClient.TIMEOUT);
     return http.sendAsync(
         (headers.length == 0 ? request : request.headers(headers)).build(),
         HttpResponse.BodyHandlers.ofByteArray());
@@ -111,7 +111,7 @@ class ServeIT {
   }
 
   private static void until(Callable<Boolean> condition) {
-    Awaitility.await().atMost(ClusterClient.PATIENCE).until(condition);
+    Awaitility.await().atMost(ClusterClient.TIMEOUT).until(condition);
   }
 
   private void awaitStatus(String url, int status) {

@@ -31,7 +31,7 @@ class SlowCopiesIT {
         slow.add(client.submit(copy(client, "slow-" + i, disk).put(LIMIT, SLOW)));
       }
       Awaitility.await()
-          .atMost(ClusterClient.PATIENCE)
+          .atMost(ClusterClient.TIMEOUT)
           .until(() -> cluster.metrics(SOUTH, 1).value("sealift_attempts_running") == 3);
 
       assertOneReportForAllAttempts(cluster);
@@ -51,7 +51,7 @@ class SlowCopiesIT {
   private static void assertOneReportForAllAttempts(TestCluster cluster) {
     RegionId region = new RegionId(SOUTH);
     Awaitility.await("a report of all attempts")
-        .atMost(ClusterClient.PATIENCE)
+        .atMost(ClusterClient.TIMEOUT)
         .until(
             () ->
                 reports(cluster, region).stream()
@@ -59,7 +59,7 @@ class SlowCopiesIT {
     int firstRegistration = registrations(cluster, region);
     int firstReport = reports(cluster, region).size();
     Awaitility.await("further reports")
-        .atMost(ClusterClient.PATIENCE)
+        .atMost(ClusterClient.TIMEOUT)
         .until(() -> reports(cluster, region).size() >= firstReport + 6);
     int reports = reports(cluster, region).size() - firstReport;
     // The last attempt may have started just now, and a registration follows its report.
@@ -69,7 +69,7 @@ class SlowCopiesIT {
   /** An agent sends both every two seconds, however many attempts it runs. */
   private static void assertOneLivenessMessageForEachRegistration(TestCluster cluster) {
     RegionId region = new RegionId(SOUTH);
-    Awaitility.await().atMost(ClusterClient.PATIENCE).until(() -> liveness(cluster, region) >= 6);
+    Awaitility.await().atMost(ClusterClient.TIMEOUT).until(() -> liveness(cluster, region) >= 6);
     int messages = liveness(cluster, region);
     assertThat(messages).isLessThanOrEqualTo(registrations(cluster, region) + 1);
   }

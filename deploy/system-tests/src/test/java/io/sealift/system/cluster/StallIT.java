@@ -51,12 +51,12 @@ class StallIT {
       assertThat(stuck(cluster)).isPositive();
       // The older version counts as damaged, and its repair replaces it.
       Awaitility.await()
-          .atMost(ClusterClient.PATIENCE)
+          .atMost(ClusterClient.TIMEOUT)
           .until(() -> Files.notExists(files.directory()));
       Path repaired = client.exportImage(olderImage, SOUTH, work.resolve("older.raw"));
       assertThat(Files.mismatch(disk, repaired)).isEqualTo(-1);
       new RandomAccessFile(pipe.toFile(), "rw").close();
-      Awaitility.await().atMost(ClusterClient.PATIENCE).until(() -> stuck(cluster) == 0);
+      Awaitility.await().atMost(ClusterClient.TIMEOUT).until(() -> stuck(cluster) == 0);
     }
   }
 

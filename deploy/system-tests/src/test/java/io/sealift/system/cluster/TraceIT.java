@@ -186,7 +186,7 @@ class TraceIT {
 
   private String awaitAccepted(String token) {
     return Awaitility.await()
-        .atMost(ClusterClient.PATIENCE)
+        .atMost(ClusterClient.TIMEOUT)
         .until(
             () ->
                 TopicRecords.read(cluster.kafkaServers(), Topics.JOB_EVENTS)
@@ -223,7 +223,7 @@ class TraceIT {
     TraceParent given = traces.begin();
     Answer accepted = submit(request().put("maxBytesPerSecond", SLOW), given.header());
     String jobId = accepted.json().path("jobId").asText();
-    Awaitility.await().atMost(ClusterClient.PATIENCE).until(() -> tasks(jobId).size() > 1);
+    Awaitility.await().atMost(ClusterClient.TIMEOUT).until(() -> tasks(jobId).size() > 1);
 
     cluster.stopCoordinator();
     int before = tasks(jobId).size();

@@ -7,11 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sealift.agent.testing.InstalledProgram;
-import io.sealift.cli.client.ClientSettings;
-import io.sealift.cli.client.RestClient;
+import io.sealift.client.ClientSettings;
+import io.sealift.client.RestClient;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.Principals;
-import io.sealift.standalone.FreePort;
+import io.sealift.site.standalone.FreePort;
 import io.sealift.system.installation.PageCommands;
 import io.sealift.system.process.SealiftProcess;
 import io.sealift.system.process.Workplace;
@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class TransportSecurityIT {
   private static final TestDisk DISK = new TestDisk(23, 6, 8);
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final String SOUTH_AGENT = Principals.agent(new RegionId(SOUTH));
 
   private final Path work;
@@ -92,7 +92,7 @@ class TransportSecurityIT {
 
   private void awaitShown(URI server, X509Certificate certificate) {
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(200))
         .ignoreExceptions()
         .until(() -> shown(server).equals(certificate));
@@ -148,7 +148,7 @@ class TransportSecurityIT {
   void metricsTellForHowLongEachCertificateIsValid() throws Exception {
     // Brokers are looked at beside everything else.
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () ->
                 get(http(), cluster.metricsEndpoint().resolve("/metrics"))
@@ -263,7 +263,7 @@ class TransportSecurityIT {
     try (SealiftProcess nginx =
         new Workplace(directory, Map.of()).start("nginx -e stderr -p \"$PWD\" -c nginx.conf")) {
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> Files.exists(directory.resolve("nginx.pid")) || !nginx.isAlive());
       assertThat(nginx.isAlive()).as(nginx.err()).isTrue();
       Path disk = new TestDisk(24, 1, 1).write(directory.resolve("disk.raw"));

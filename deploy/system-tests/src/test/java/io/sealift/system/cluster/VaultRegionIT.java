@@ -139,7 +139,7 @@ class VaultRegionIT {
 
   private String awaitStatus(String words) {
     return Awaitility.await()
-        .atMost(ClusterClient.PATIENCE)
+        .atMost(ClusterClient.TIMEOUT)
         .pollInterval(Duration.ofMillis(500))
         .until(
             () -> ClusterClient.run(new StatusCommand(client.environment())),

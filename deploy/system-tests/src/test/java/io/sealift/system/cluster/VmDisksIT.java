@@ -7,15 +7,15 @@ import static io.sealift.system.cluster.TestCluster.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.cli.client.ClientSettings;
 import io.sealift.cli.command.version.ImageDelete;
 import io.sealift.cli.command.vm.DiskCreate;
 import io.sealift.cli.command.vm.DiskDetach;
 import io.sealift.cli.command.vm.DiskHold;
 import io.sealift.cli.command.vm.DiskKeyCommand;
 import io.sealift.cli.command.vm.DiskShow;
-import io.sealift.cli.remote.RemoteImages;
-import io.sealift.cli.serve.NbdDisks;
+import io.sealift.client.ClientSettings;
+import io.sealift.client.remote.RemoteImages;
+import io.sealift.client.serve.NbdDisks;
 import io.sealift.disk.nbd.NbdServer;
 import io.sealift.signature.AccessKey;
 import io.sealift.system.cluster.ClusterClient.Run;
@@ -152,7 +152,7 @@ class VmDisksIT {
     assertRefused("early.qcow2", new ImageDelete(owner.environment()), "early");
     assertRefused("still has a backing file", new DiskDetach(host), disk);
     Awaitility.await()
-        .atMost(ClusterClient.PATIENCE)
+        .atMost(ClusterClient.TIMEOUT)
         .ignoreExceptions()
         .untilAsserted(() -> qemuImg(disk, "rebase -b ''"));
     run(new DiskDetach(host), disk);

@@ -176,7 +176,7 @@ class WholeLifeSdkIT {
     List<Integer> seen = new ArrayList<>();
     DescribeImagesResponseBodyImagesImage image =
         Awaitility.await()
-            .atMost(ClusterClient.PATIENCE)
+            .atMost(ClusterClient.TIMEOUT)
             .pollInterval(Duration.ofMillis(50))
             .until(
                 () -> {
@@ -212,7 +212,7 @@ class WholeLifeSdkIT {
                     .getBody()
                     .getTaskId());
     Awaitility.await()
-        .atMost(ClusterClient.PATIENCE)
+        .atMost(ClusterClient.TIMEOUT)
         .until(() -> ecs.describeTaskAttribute(look).getBody().getTaskStatus(), "Finished"::equals);
   }
 

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.cli.client.ClientSettings;
-import io.sealift.cli.client.RestFailure;
+import io.sealift.client.ClientSettings;
+import io.sealift.client.RestFailure;
 import io.sealift.protocol.StrictJson;
 import io.sealift.signature.AccessKey;
 import io.sealift.tls.CertificateTrust;

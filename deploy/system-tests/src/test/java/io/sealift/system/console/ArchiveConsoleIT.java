@@ -35,7 +35,7 @@ class ArchiveConsoleIT {
     cluster.archiveAfter(Duration.ofSeconds(1));
     cluster.startCoordinator();
     Awaitility.await()
-        .atMost(ClusterClient.PATIENCE)
+        .atMost(ClusterClient.TIMEOUT)
         .until(() -> client.get("/v1/jobs").path("total").asInt() == 0);
   }
 

@@ -16,13 +16,13 @@ import java.util.stream.Stream;
 /** The Chromium that is installed. Belongs to the test's thread. */
 final class Chromium implements AutoCloseable {
   /** For actions and assertions. Much longer than the 5 s after which pages ask again. */
-  private static final int PATIENCE_MILLIS = 30_000;
+  private static final int TIMEOUT_MILLIS = 30_000;
 
   private final Playwright playwright;
   private final Browser browser;
 
   private Chromium(Path program, Path node) {
-    PlaywrightAssertions.setDefaultAssertionTimeout(PATIENCE_MILLIS);
+    PlaywrightAssertions.setDefaultAssertionTimeout(TIMEOUT_MILLIS);
     playwright =
         Playwright.create(
             new Playwright.CreateOptions()
@@ -73,7 +73,7 @@ final class Chromium implements AutoCloseable {
                 // Clusters with TLS have their own authority.
                 .setIgnoreHTTPSErrors(true)
                 .setColorScheme(ColorScheme.LIGHT));
-    profile.setDefaultTimeout(PATIENCE_MILLIS);
+    profile.setDefaultTimeout(TIMEOUT_MILLIS);
     return profile;
   }
 

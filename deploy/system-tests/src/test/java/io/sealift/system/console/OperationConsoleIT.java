@@ -80,7 +80,7 @@ class OperationConsoleIT {
 
   private static String runningJob(ClusterClient client) {
     return Awaitility.await()
-        .atMost(ClusterClient.PATIENCE)
+        .atMost(ClusterClient.TIMEOUT)
         .until(
             () -> client.get("/v1/jobs", Map.of("state", "RUNNING")).at("/jobs/0/jobId").asText(),
             id -> !id.isEmpty());

@@ -10,7 +10,7 @@ import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.AriaRole;
-import io.sealift.cli.client.ClientSettings;
+import io.sealift.client.ClientSettings;
 import io.sealift.signature.AccessKey;
 import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.cluster.TestCluster;

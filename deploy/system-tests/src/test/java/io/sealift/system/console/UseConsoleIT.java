@@ -100,7 +100,7 @@ class UseConsoleIT {
     Workplace host = host(directory, key);
     try (SealiftProcess server = host.start(steps.get(0) + " --listen 127.0.0.1:0")) {
       Awaitility.await()
-          .atMost(ClusterClient.PATIENCE)
+          .atMost(ClusterClient.TIMEOUT)
           .until(() -> Files.exists(directory.resolve("web-1.urls")) || !server.isAlive());
       assertThat(server.isAlive()).as(server.err()).isTrue();
       host.run(List.of(steps.get(1), "qemu-img compare web-1.qcow2 " + disk));

@@ -22,7 +22,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
  * write:TOPIC} or {@code read:TOPIC}; it says what was allowed, and fails at more than a refusal.
  */
 final class AccessProbe {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Duration FOR_A_RECORD = Duration.ofSeconds(3);
 
   private static final byte[] NONSENSE = "nonsense".getBytes(StandardCharsets.UTF_8);
@@ -76,7 +76,7 @@ final class AccessProbe {
       TopicPartition first = new TopicPartition(topic, 0);
       consumer.assign(List.of(first));
       consumer.seekToBeginning(List.of(first));
-      consumer.position(first, PATIENCE);
+      consumer.position(first, TIMEOUT);
       consumer.poll(FOR_A_RECORD);
     }
   }

@@ -11,7 +11,7 @@ import org.awaitility.Awaitility;
 
 /** Records a network interface with tcpdump. */
 final class Capture {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final String PROGRAM = "tcpdump";
 
   private Capture() {}
@@ -35,12 +35,12 @@ final class Capture {
             .start();
     try {
       Awaitility.await(PROGRAM)
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> Files.readString(said).contains("listening on"));
       return deed.get();
     } finally {
       process.destroy();
-      if (!process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+      if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
         process.destroyForcibly();
       }
       Files.delete(said);

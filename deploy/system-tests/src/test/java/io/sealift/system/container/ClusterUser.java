@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.cli.client.RestClient;
+import io.sealift.client.RestClient;
 import io.sealift.protocol.StrictJson;
 import io.sealift.system.process.DiskImages;
 import java.io.IOException;
@@ -28,7 +28,7 @@ import org.awaitility.Awaitility;
  * agents, and REST calls at a coordinator's published port.
  */
 final class ClusterUser {
-  private static final Duration API_PATIENCE = Duration.ofSeconds(60);
+  private static final Duration API_TIMEOUT = Duration.ofSeconds(60);
 
   private final ComposeCluster cluster;
   private final String coordinator;
@@ -38,7 +38,7 @@ final class ClusterUser {
   ClusterUser(ComposeCluster cluster, String coordinator) {
     this.cluster = cluster;
     this.coordinator = coordinator;
-    this.rest = new RestClient(cluster.settings(coordinator), API_PATIENCE);
+    this.rest = new RestClient(cluster.settings(coordinator), API_TIMEOUT);
   }
 
   /** Runs a command, which must end well, and gives the JSON that it prints. */
@@ -150,7 +150,7 @@ final class ClusterUser {
   /** Waits until something holds. */
   void await(String what, Callable<Boolean> condition) {
     Awaitility.await(what)
-        .atMost(ComposeCluster.PATIENCE)
+        .atMost(ComposeCluster.TIMEOUT)
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(200))
         .until(condition);

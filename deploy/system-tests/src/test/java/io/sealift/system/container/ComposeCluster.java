@@ -2,7 +2,7 @@ package io.sealift.system.container;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.cli.client.ClientSettings;
+import io.sealift.client.ClientSettings;
 import io.sealift.signature.AccessKey;
 import io.sealift.system.process.QuickStart;
 import java.io.IOException;
@@ -25,7 +25,7 @@ import org.awaitility.Awaitility;
  * Docker}, as an operator does it. What its containers say is left in {@code target/compose.log}.
  */
 final class ComposeCluster implements AutoCloseable {
-  static final Duration PATIENCE = Duration.ofMinutes(4);
+  static final Duration TIMEOUT = Duration.ofMinutes(4);
   static final List<String> REGIONS = List.of("north", "south", "west");
 
   private static final Path FILE = Path.of("../compose/compose.yaml");
@@ -122,7 +122,7 @@ final class ComposeCluster implements AutoCloseable {
   /** Waits until a container that was started by itself is well. */
   void awaitHealth(String container) {
     Awaitility.await("the health of " + container)
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () -> docker.call("inspect", "--format", "{{.State.Health.Status}}", container),
             "healthy"::equals);
@@ -135,7 +135,7 @@ final class ComposeCluster implements AutoCloseable {
     String check =
         docker.call("inspect", "--format", "{{index .Config.Healthcheck.Test 1}}", container);
     Awaitility.await("a good check of " + container)
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> docker.run(List.of("exec", container, "sh", "-c", check)).exitCode() == 0);
   }
 
@@ -222,7 +222,7 @@ final class ComposeCluster implements AutoCloseable {
   /** The container of the coordinator that decides. */
   String activeCoordinator() {
     return Awaitility.await("a coordinator that decides")
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () ->
                 COORDINATORS.stream()
@@ -237,7 +237,7 @@ final class ComposeCluster implements AutoCloseable {
   /** Waits until every broker has what the others have: only then may another one leave. */
   void awaitReplicas() {
     Awaitility.await("all replicas")
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () ->
                 COORDINATORS.stream()

@@ -53,7 +53,7 @@ class ComposeDashboardsIT {
 
     List<String> silent = new ArrayList<>(queries(jobId));
     Awaitility.await()
-        .atMost(ComposeCluster.PATIENCE)
+        .atMost(ComposeCluster.TIMEOUT)
         .pollInterval(Duration.ofSeconds(2))
         .untilAsserted(
             () -> {
@@ -89,7 +89,7 @@ class ComposeDashboardsIT {
   @Test
   void everyTargetIsScrapedAndEveryRuleIsWell() throws Exception {
     Awaitility.await()
-        .atMost(ComposeCluster.PATIENCE)
+        .atMost(ComposeCluster.TIMEOUT)
         .untilAsserted(
             () -> {
               JsonNode targets = ask("targets?state=active").path("data").path("activeTargets");

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 
 /** The {@code docker} program, as an operator calls it, with what it reads from its environment. */
 record Docker(Map<String, String> environment) {
-  private static final Duration PATIENCE = Duration.ofMinutes(12);
+  private static final Duration TIMEOUT = Duration.ofMinutes(12);
 
   Docker {
     environment = Map.copyOf(environment);
@@ -69,7 +69,7 @@ record Docker(Map<String, String> environment) {
       builder.environment().putAll(environment);
       Process process = builder.start();
       process.getOutputStream().close();
-      if (!process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+      if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
         process.destroyForcibly();
         throw new AssertionError(String.join(" ", line) + " does not end");
       }

@@ -2,7 +2,7 @@ package io.sealift.system.documentation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.cli.Sealift;
+import io.sealift.site.Sealift;
 import io.sealift.system.installation.PageCommands;
 import java.io.IOException;
 import java.io.InputStream;

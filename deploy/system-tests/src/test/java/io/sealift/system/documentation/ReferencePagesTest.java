@@ -3,10 +3,10 @@ package io.sealift.system.documentation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.agent.RegionAgentConfig;
-import io.sealift.cli.role.KafkaCommand;
 import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.coordinator.alibaba.rpc.CompatibilityPage;
 import io.sealift.coordinator.api.openapi.OpenApiPage;
+import io.sealift.site.run.KafkaCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -23,7 +23,7 @@ class ThreatModelTest {
     Map<String, String> sources = new HashMap<>();
     for (String module :
         List.of(
-            "common", "coordinator", "region-agent", "deploy/standalone", "deploy/system-tests")) {
+            "common", "coordinator", "region-agent", "cli", "deploy/site", "deploy/system-tests")) {
       try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/test/java"))) {
         for (Path file : files.filter(Files::isRegularFile).toList()) {
           String name = String.valueOf(file.getFileName()).replace(".java", "");

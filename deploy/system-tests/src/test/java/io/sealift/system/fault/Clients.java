@@ -12,7 +12,7 @@ import java.util.SplittableRandom;
 /** The commands that users run. Safe for use by many threads. */
 final class Clients {
   // A command also waits for the end of a fault and for the cluster's next start.
-  private static final Duration PATIENCE = Duration.ofMinutes(10);
+  private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
   private final List<SealiftProcess> running = new ArrayList<>();
   private int done;
@@ -25,7 +25,7 @@ final class Clients {
         assertThat(over).as("the run is over").isFalse();
         running.add(process);
       }
-      int code = process.awaitExit(PATIENCE);
+      int code = process.awaitExit(TIMEOUT);
       synchronized (running) {
         running.remove(process);
         done += code == 0 ? 1 : 0;

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 /** One run: users work while the plan's faults come and go, then all is checked. */
 final class FaultRun {
   private static final int USERS = 3;
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final Duration LOOK = Duration.ofMillis(200);
   private static final Duration JOBS_LOOK = Duration.ofSeconds(1);
 
@@ -107,9 +107,9 @@ final class FaultRun {
     while (!user.isDone()) {
       if (done != cluster.clients().done()) {
         done = cluster.clients().done();
-        deadline = System.nanoTime() + PATIENCE.toNanos();
+        deadline = System.nanoTime() + TIMEOUT.toNanos();
       } else if (System.nanoTime() > deadline) {
-        throw new AssertionError("no command of a user was done for " + PATIENCE);
+        throw new AssertionError("no command of a user was done for " + TIMEOUT);
       }
       // A process may notice only now that its store was missing.
       cluster.followAdvice();
@@ -119,12 +119,12 @@ final class FaultRun {
   }
 
   private void play(FaultPlan.Step step) throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (cluster.clients().done() < step.commands() && log.problems().isEmpty()) {
       log.pause(LOOK);
       cluster.followAdvice();
       if (System.nanoTime() > deadline) {
-        log.problem("no command of a user was done for " + PATIENCE);
+        log.problem("no command of a user was done for " + TIMEOUT);
       }
     }
     log.pause(step.pause());

@@ -23,7 +23,7 @@ import org.awaitility.Awaitility;
 
 /** What must hold once all faults are over and all users are served. */
 final class FinalCheck {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private final FaultyCluster cluster;
   private final Terminal terminal;
@@ -67,7 +67,7 @@ final class FinalCheck {
 
   private void everyJobHasEnded(Set<String> explained) {
     Awaitility.await("the end of every job")
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () ->
                 assertThat(elements("/v1/jobs", "jobs"))
@@ -100,7 +100,7 @@ final class FinalCheck {
 
   private void onlyFilesOfImagesAreLeft() {
     Awaitility.await("nothing but files of images")
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(() -> assertThat(unnamedFiles()).isEmpty());
   }
 
@@ -147,7 +147,7 @@ final class FinalCheck {
     elements("/v1/images", "images")
         .forEach(image -> terminal.here("image", "delete", image.path("imageId").asText()));
     Awaitility.await("empty stores")
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () -> {
               assertThat(storeFiles()).isEmpty();
@@ -160,7 +160,7 @@ final class FinalCheck {
     Set<Path> disks = users.stream().map(User::disk).collect(Collectors.toSet());
     Path clients = Objects.requireNonNull(users.get(0).disk().getParent());
     Awaitility.await("no temporary files")
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () -> {
               assertThat(conversions(clients)).as("running conversions").isEmpty();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.cli.client.RestFailure;
+import io.sealift.client.RestFailure;
 import io.sealift.system.process.ClusterLayout;
 import io.sealift.system.process.Terminal;
 import java.io.IOException;

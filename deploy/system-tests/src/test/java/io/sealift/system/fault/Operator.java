@@ -15,13 +15,13 @@ import org.awaitility.Awaitility;
 
 /** Runs an administrator's commands for faults. An earlier fault may not be quite over. */
 record Operator(FaultyCluster cluster) {
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final int SEGMENTS = 3;
 
   /** Waits until the assertion holds. */
   void await(String what, Runnable assertion) {
     Awaitility.await(what)
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofSeconds(1))
         .ignoreExceptionsInstanceOf(UncheckedIOException.class)

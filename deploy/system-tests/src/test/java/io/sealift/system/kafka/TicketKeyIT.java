@@ -20,8 +20,8 @@ import io.sealift.kafka.Topics;
 import io.sealift.protocol.DirectiveMessage;
 import io.sealift.protocol.JsonMessageCodec;
 import io.sealift.protocol.StoreIdentity;
-import io.sealift.standalone.CertificateSecurity;
-import io.sealift.standalone.EmbeddedKafka;
+import io.sealift.site.standalone.CertificateSecurity;
+import io.sealift.site.standalone.EmbeddedKafka;
 import io.sealift.system.installation.PageCommands;
 import io.sealift.system.process.KafkaTools;
 import io.sealift.system.process.Workplace;
@@ -53,7 +53,7 @@ import org.junit.jupiter.api.io.TempDir;
 class TicketKeyIT {
   private static final RegionId NORTH = new RegionId("north");
   private static final Duration INTERVAL = Duration.ofMillis(100);
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   @TempDir Path directory;
   private final KafkaHealth health = new KafkaHealth(new SimpleMeterRegistry());
@@ -134,7 +134,7 @@ class TicketKeyIT {
                 Set.of(),
                 signer.now().plusSeconds(600)));
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(() -> assertThat(isAccepted(ticket)).isEqualTo(accepted));
   }
 

@@ -14,7 +14,7 @@ import io.sealift.kafka.RecordHandler;
 import io.sealift.kafka.TopicProvisioner;
 import io.sealift.kafka.TopicReader;
 import io.sealift.kafka.Topics;
-import io.sealift.standalone.EmbeddedKafka;
+import io.sealift.site.standalone.EmbeddedKafka;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 class TopicReaderIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final String AGENTS = Topics.agents(new RegionId("north"));
 
   @TempDir Path directory;
@@ -65,7 +65,7 @@ class TopicReaderIT {
 
   private void awaitRead(String... records) {
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(() -> assertThat(read).containsExactly(records));
   }
 
@@ -75,7 +75,7 @@ class TopicReaderIT {
     try (TopicReader reader =
         TopicReader.fromBeginning(
             settings, List.of(Topics.DIRECTIVES, AGENTS), health, this::note)) {
-      reader.awaitCaughtUp(PATIENCE);
+      reader.awaitCaughtUp(TIMEOUT);
       assertThat(read).containsExactly("sealift.directives k=1");
 
       send(AGENTS, "a", "2");
@@ -94,7 +94,7 @@ class TopicReaderIT {
         TopicReader.fromBeginning(holding, List.of(Topics.DIRECTIVES), health, this::note)) {
       awaitRead("sealift.directives k=1");
 
-      reader.awaitCaughtUp(PATIENCE);
+      reader.awaitCaughtUp(TIMEOUT);
     }
   }
 
@@ -111,7 +111,7 @@ class TopicReaderIT {
     }
     try (TopicReader reader =
         TopicReader.fromBeginning(settings, List.of(Topics.JOURNAL), health, this::note)) {
-      reader.awaitCaughtUp(PATIENCE);
+      reader.awaitCaughtUp(TIMEOUT);
     }
 
     assertThat(read).containsExactly("sealift.journal k=kept");
@@ -135,7 +135,7 @@ class TopicReaderIT {
             () -> List.of(topic),
             health,
             this::note)) {
-      reader.awaitCaughtUp(PATIENCE);
+      reader.awaitCaughtUp(TIMEOUT);
       assertThat(read).containsExactly("two-partitions k=new");
 
       send(topic, "k", "later");
@@ -148,7 +148,7 @@ class TopicReaderIT {
     send(Topics.DIRECTIVES, "k", "1");
     try (TopicReader reader =
         TopicReader.fromBeginning(settings, List.of(Topics.DIRECTIVES), health, this::note)) {
-      reader.awaitCaughtUp(PATIENCE);
+      reader.awaitCaughtUp(TIMEOUT);
       kafka.close();
       kafka = new EmbeddedKafka(directory, 0);
       send(Topics.DIRECTIVES, "k", "2");
@@ -183,7 +183,7 @@ class TopicReaderIT {
           .hasValueSatisfying(problem -> assertThat(problem).contains("stopped", "no disk"));
       assertThat(reader.failure())
           .hasValueSatisfying(failure -> assertThat(failure).hasMessage("no disk"));
-      assertThatThrownBy(() -> reader.awaitCaughtUp(PATIENCE))
+      assertThatThrownBy(() -> reader.awaitCaughtUp(TIMEOUT))
           .isInstanceOf(IllegalStateException.class);
     }
     assertThat(read).containsExactly("sealift.directives k=1");
@@ -208,17 +208,17 @@ class TopicReaderIT {
     send(Topics.DIRECTIVES, "k", "2");
     try (TopicReader reader =
         TopicReader.fromBeginning(settings, List.of(Topics.DIRECTIVES), health, handler)) {
-      reader.awaitCaughtUp(PATIENCE);
+      reader.awaitCaughtUp(TIMEOUT);
       new TopicChanges(settings, List.of(new RegionId("north"))).makeAnew(Topics.DIRECTIVES);
       send(Topics.DIRECTIVES, "k", "3");
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .untilAsserted(() -> assertThat(read).endsWith("sealift.directives k=3"));
       assertThat(lost).containsExactly(Topics.DIRECTIVES);
 
       // Somebody noticed that the reader, at the same position in another topic, could not notice.
       reader.recreated(Topics.DIRECTIVES);
-      Awaitility.await().atMost(PATIENCE).untilAsserted(() -> assertThat(read).hasSize(4));
+      Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> assertThat(read).hasSize(4));
       assertThat(read).endsWith("sealift.directives k=3", "sealift.directives k=3");
     }
   }
@@ -237,7 +237,7 @@ class TopicReaderIT {
     logger.addAppender(log);
     try (TopicReader reader =
         TopicReader.fromBeginning(settings, List.of(Topics.DIRECTIVES), health, this::note)) {
-      Awaitility.await().atMost(PATIENCE).until(() -> pauses(log).size() >= 3);
+      Awaitility.await().atMost(TIMEOUT).until(() -> pauses(log).size() >= 3);
 
       assertThat(pauses(log).subList(0, 3)).isSorted().doesNotHaveDuplicates();
       assertThat(health.problem())
@@ -269,7 +269,7 @@ class TopicReaderIT {
       new TopicProvisioner(settings.admin()).provision(List.of(south), (short) 1);
       send(Topics.copyTasks(south), "k", "1");
 
-      Awaitility.await().atMost(PATIENCE).untilAsserted(() -> assertThat(read).hasSize(1));
+      Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> assertThat(read).hasSize(1));
     }
   }
 
@@ -279,18 +279,18 @@ class TopicReaderIT {
     send(AGENTS, "a", "1");
     try (TopicReader reader =
         TopicReader.fromBeginningOfAll(settings, Topics.ALL_AGENTS, health, this::note)) {
-      reader.awaitCaughtUp(PATIENCE);
+      reader.awaitCaughtUp(TIMEOUT);
       assertThat(read).containsExactly("sealift.agents.north a=1");
 
       new TopicProvisioner(settings.admin()).provision(List.of(south), (short) 1);
       send(Topics.agents(south), "a", "2");
-      Awaitility.await().atMost(PATIENCE).untilAsserted(() -> assertThat(read).hasSize(2));
+      Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> assertThat(read).hasSize(2));
 
       try (Admin admin = Admin.create(settings.admin())) {
         admin.deleteTopics(List.of(AGENTS)).all().get();
       }
       send(Topics.agents(south), "a", "3");
-      Awaitility.await().atMost(PATIENCE).untilAsserted(() -> assertThat(read).hasSize(3));
+      Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> assertThat(read).hasSize(3));
     }
     assertThat(read).endsWith("sealift.agents.south a=2", "sealift.agents.south a=3");
   }

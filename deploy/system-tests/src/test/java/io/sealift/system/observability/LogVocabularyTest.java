@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class LogVocabularyTest {
   private static final Path ROOT = Path.of("../..");
   private static final List<String> MODULES =
-      List.of("common", "coordinator", "region-agent", "deploy/standalone");
+      List.of("common", "coordinator", "region-agent", "cli", "deploy/site");
   private static final Pattern FIELD =
       Pattern.compile("(?:addKeyValue|MDC\\.put)\\(\\s*(?:\"(\\w+)\"|(\\S+))");
   private static final Pattern ROW = Pattern.compile("(?m)^\\| (`\\w+`(?:, `\\w+`)*) \\|");

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** What Prometheus itself says of its configuration and rules. */
 @Tag("slow")
 class PromtoolTest {
-  private static final long PATIENCE_SECONDS = 60;
+  private static final long TIMEOUT_SECONDS = 60;
 
   @Test
   void prometheusTakesTheConfigurationAndTheRules() throws Exception {
@@ -44,7 +44,7 @@ class PromtoolTest {
             .redirectErrorStream(true)
             .start();
     String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)).as("promtool ends").isTrue();
+    assertThat(process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)).as("promtool ends").isTrue();
     assertThat(process.exitValue()).as(said).isZero();
     return said;
   }

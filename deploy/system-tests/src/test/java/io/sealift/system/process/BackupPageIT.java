@@ -46,12 +46,12 @@ class BackupPageIT {
       assertThat(terminal.get("/v1/jobs/" + job).path("state").asText()).isEqualTo("RUNNING");
       terminal.here("job", "limit", job, "--max-rate", "none");
       Awaitility.await()
-          .atMost(SealiftProcess.PATIENCE)
+          .atMost(SealiftProcess.TIMEOUT)
           .until(() -> terminal.get("/v1/jobs/" + job).path("state").asText().equals("SUCCEEDED"));
       terminal.here("image", "import", disk.toString(), "--region", "north", "--name", "later");
       terminal.here("image", "delete", "web", "--region", "north");
       Awaitility.await()
-          .atMost(SealiftProcess.PATIENCE)
+          .atMost(SealiftProcess.TIMEOUT)
           .until(
               () -> cluster.resolve("regions/north/store/snapshots").toFile().list().length == 1);
     }
@@ -93,7 +93,7 @@ class BackupPageIT {
       run(restore.get(2));
 
       Awaitility.await()
-          .atMost(SealiftProcess.PATIENCE)
+          .atMost(SealiftProcess.TIMEOUT)
           .untilAsserted(
               () ->
                   assertThat(
@@ -132,7 +132,7 @@ class BackupPageIT {
 
   private static void awaitUnsavedKeys(Terminal terminal, String... byRegion) {
     Awaitility.await()
-        .atMost(SealiftProcess.PATIENCE)
+        .atMost(SealiftProcess.TIMEOUT)
         .untilAsserted(
             () ->
                 assertThat(terminal.get("/v1/regions").findValuesAsText("unsavedKeys"))

@@ -39,7 +39,7 @@ record Guest(Path directory) {
   /** Fails at once if QEMU ends. */
   void awaitBoot(SealiftProcess qemu) throws IOException {
     Awaitility.await()
-        .atMost(SealiftProcess.PATIENCE)
+        .atMost(SealiftProcess.TIMEOUT)
         .until(() -> console().contains(UP) || !qemu.isAlive());
     assertThat(console()).as(qemu.err()).contains(UP);
     awaitBoot();
@@ -75,7 +75,7 @@ record Guest(Path directory) {
 
   void await(String pattern) {
     Awaitility.await()
-        .atMost(SealiftProcess.PATIENCE)
+        .atMost(SealiftProcess.TIMEOUT)
         .untilAsserted(() -> assertThat(console()).containsPattern(pattern));
   }
 

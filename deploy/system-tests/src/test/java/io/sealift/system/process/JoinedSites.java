@@ -1,9 +1,9 @@
 package io.sealift.system.process;
 
-import io.sealift.cli.client.ClientSettings;
-import io.sealift.cli.client.ClusterFinder;
 import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.standalone.FreePort;
+import io.sealift.client.ClientSettings;
+import io.sealift.client.ClusterFinder;
+import io.sealift.site.standalone.FreePort;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -167,7 +167,7 @@ class KillEverythingIT {
       Path snapshots = store("b").resolve("snapshots");
       int filesBefore = segmentFilesUnder(snapshots).size();
       Awaitility.await("the second segment")
-          .atMost(SealiftProcess.PATIENCE)
+          .atMost(SealiftProcess.TIMEOUT)
           .pollInterval(Duration.ofMillis(20))
           .until(() -> segmentFilesUnder(snapshots).size() >= filesBefore + 2);
 

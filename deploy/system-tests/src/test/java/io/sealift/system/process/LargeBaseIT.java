@@ -95,7 +95,7 @@ class LargeBaseIT {
             "library",
             SealiftProcess.library().toString(),
             "launcher",
-            Path.of("../standalone/src/main/launcher/launch.sh").toAbsolutePath().toString()),
+            Path.of("../site/src/main/launcher/launch.sh").toAbsolutePath().toString()),
         "bash -c '. \"$launcher\"; launch region-agent --config b-1.properties'");
   }
 

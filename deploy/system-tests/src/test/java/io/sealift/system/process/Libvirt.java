@@ -41,7 +41,7 @@ final class Libvirt implements AutoCloseable {
     daemon =
         user.start("env HOME=$PWD XDG_CONFIG_HOME=$PWD XDG_RUNTIME_DIR=$PWD " + AS_USER + DAEMON);
     Awaitility.await()
-        .atMost(SealiftProcess.PATIENCE)
+        .atMost(SealiftProcess.TIMEOUT)
         .until(() -> Files.exists(socket) || !daemon.isAlive());
     assertThat(socket).as(daemon.err()).exists();
   }

@@ -74,7 +74,7 @@ class LongLinkIT {
                 "localhost"));
     SealiftProcess far =
         link.startThere(
-            "env SEALIFT_AGENT_SLOTS=0 %s -Xmx384m -XX:+UseSerialGC -cp '%s/*' io.sealift.cli.Sealift region-agent --config %s"
+            "env SEALIFT_AGENT_SLOTS=0 %s -Xmx384m -XX:+UseSerialGC -cp '%s/*' io.sealift.site.Sealift region-agent --config %s"
                 .formatted(
                     Path.of(System.getProperty("java.home"), "bin", "java"),
                     SealiftProcess.library(),

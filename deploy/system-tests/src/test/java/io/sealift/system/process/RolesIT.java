@@ -19,7 +19,7 @@ class RolesIT {
   private static final int MEBIBYTES = 192;
   // A copy at this rate outlasts what happens to it; afterwards it goes as fast as it can.
   private static final String RATE = "2MiB";
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   @TempDir Path work;
 
@@ -134,7 +134,7 @@ class RolesIT {
 
   private static JsonNode await(Terminal terminal, String jobId, Predicate<JsonNode> condition) {
     return Awaitility.await("job " + jobId)
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(100))
         .until(() -> terminal.get("/v1/jobs/" + jobId), condition);

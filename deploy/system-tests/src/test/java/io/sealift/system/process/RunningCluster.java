@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
  * tells.
  */
 final class RunningCluster implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Pattern TROUBLE =
       Pattern.compile(" (WARN|ERROR) | engine (claimed|released)");
   private static final int MAX_LINE = 400;
@@ -111,7 +111,7 @@ final class RunningCluster implements AutoCloseable {
   /** Waits until the job is like this, and gives it. */
   JsonNode awaitJob(String jobId, String what, Predicate<JsonNode> condition) {
     return Awaitility.await(what + " of job " + jobId)
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(40))
         .until(() -> job(jobId), condition);
   }

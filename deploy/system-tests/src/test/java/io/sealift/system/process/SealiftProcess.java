@@ -26,8 +26,8 @@ public final class SealiftProcess implements AutoCloseable {
   /** Beginning of the line that a cluster or role with {@code --json} prints when it is ready. */
   public static final String READY = "{\"ready\":true";
 
-  static final Duration PATIENCE = Duration.ofMinutes(3);
-  private static final String MAIN = "io.sealift.cli.Sealift";
+  static final Duration TIMEOUT = Duration.ofMinutes(3);
+  private static final String MAIN = "io.sealift.site.Sealift";
   private static final Path LIBRARY = library();
 
   private final Process process;
@@ -111,7 +111,7 @@ public final class SealiftProcess implements AutoCloseable {
 
   // The build packs the program before it runs these tests; its launcher uses the same folder.
   static Path library() {
-    String named = System.getProperty("sealift.library", "../standalone/target/lib");
+    String named = System.getProperty("sealift.library", "../site/target/lib");
     Path library = Path.of(named).toAbsolutePath().normalize();
     assertThat(library).as("the packed program").isDirectory();
     return library;
@@ -121,7 +121,7 @@ public final class SealiftProcess implements AutoCloseable {
   public String awaitLine(String beginning) {
     try {
       Awaitility.await("a line " + beginning)
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .pollInterval(Duration.ofMillis(50))
           .until(() -> hasLine(beginning) || !process.isAlive());
     } catch (ConditionTimeoutException e) {
@@ -146,13 +146,13 @@ public final class SealiftProcess implements AutoCloseable {
 
   /** Waits for the end and gives the exit code. */
   public int awaitExit() {
-    return awaitExit(PATIENCE);
+    return awaitExit(TIMEOUT);
   }
 
   /** The same for a process that may take longer. */
-  public int awaitExit(Duration patience) {
+  public int awaitExit(Duration timeout) {
     try {
-      assertThat(process.waitFor(patience.toMillis(), TimeUnit.MILLISECONDS))
+      assertThat(process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS))
           .as("has ended; %s", err())
           .isTrue();
     } catch (InterruptedException e) {
@@ -244,7 +244,7 @@ public final class SealiftProcess implements AutoCloseable {
             """
             #!/bin/bash
             java='%s/bin/java' release=17 library='%s'
-            . '%s/deploy/standalone/src/main/launcher/launch.sh'
+            . '%s/deploy/site/src/main/launcher/launch.sh'
             launch "$@"
             """
                 .formatted(

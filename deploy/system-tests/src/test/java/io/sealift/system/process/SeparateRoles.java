@@ -2,7 +2,7 @@ package io.sealift.system.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.standalone.FreePort;
+import io.sealift.site.standalone.FreePort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -22,7 +22,7 @@ import org.awaitility.Awaitility;
 
 /** A broker, two coordinators and agents, each in a process of its own. */
 final class SeparateRoles implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   private final Path work;
   private final int agentCount;
@@ -116,7 +116,7 @@ final class SeparateRoles implements AutoCloseable {
   /** Waits until the coordinator knows every agent. */
   void awaitAgents() {
     Awaitility.await("all agents")
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () ->
                 RunningCluster.elements(terminal().get("/v1/agents").path("agents"))
@@ -156,7 +156,7 @@ final class SeparateRoles implements AutoCloseable {
   private String awaitOwner() {
     List<String> owners = new ArrayList<>();
     Awaitility.await("an owner of the engine")
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(100))
         .until(
             () -> {

@@ -3,7 +3,7 @@ package io.sealift.system.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.sealift.cli.client.ClientSettings;
+import io.sealift.client.ClientSettings;
 import io.sealift.protocol.StrictJson;
 import io.sealift.system.cluster.ClusterClient;
 import java.io.IOException;

@@ -239,7 +239,7 @@ class TaskPagesIT {
 
     Terminal user = ownerOfAnImage("password", directory);
     Awaitility.await()
-        .atMost(SealiftProcess.PATIENCE)
+        .atMost(SealiftProcess.TIMEOUT)
         .until(
             () ->
                 Files.readString(cluster.directory().resolve("logs/sealift.log"))

@@ -3,12 +3,12 @@ package io.sealift.system.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.cli.Sealift;
-import io.sealift.cli.client.ClientSettings;
-import io.sealift.cli.client.ClusterFinder;
-import io.sealift.cli.client.RestClient;
 import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.client.ClientSettings;
+import io.sealift.client.ClusterFinder;
+import io.sealift.client.RestClient;
 import io.sealift.protocol.StrictJson;
+import io.sealift.site.Sealift;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /** Runs commands of the program to their end, as a user with {@code SEALIFT_DIR} set does. */
 public final class Terminal {
-  private static final Duration API_PATIENCE = Duration.ofSeconds(30);
+  private static final Duration API_TIMEOUT = Duration.ofSeconds(30);
 
   private final Path outputs;
   private final Map<String, String> environment;
@@ -104,7 +104,7 @@ public final class Terminal {
     try {
       ClientSettings settings =
           new ClusterFinder(environment).find(Optional.empty(), Optional.empty()).settings();
-      return new RestClient(settings, API_PATIENCE).get(path, Map.of());
+      return new RestClient(settings, API_TIMEOUT).get(path, Map.of());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {

@@ -95,7 +95,7 @@ class TransferResumeIT {
 
   private static void await(String what, Callable<Boolean> condition) {
     Awaitility.await(what)
-        .atMost(SealiftProcess.PATIENCE)
+        .atMost(SealiftProcess.TIMEOUT)
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(5))
         .until(condition);

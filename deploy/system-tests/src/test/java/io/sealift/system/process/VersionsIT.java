@@ -28,7 +28,7 @@ class VersionsIT {
   private static final List<String> REGIONS = List.of("a", "b", "c");
   private static final int VERSIONS = 20;
   private static final int KEEP = 3;
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   @TempDir Path work;
 
@@ -60,7 +60,7 @@ class VersionsIT {
         importWithFault(roles, version);
         awaitLatest(polling, version);
       }
-      polling.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      polling.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
 
       assertStoresHoldExactlyTheKeptVersions();
     } finally {
@@ -91,7 +91,7 @@ class VersionsIT {
         roles.kill("c-1");
         importVersion(version);
         Awaitility.await()
-            .atMost(PATIENCE)
+            .atMost(TIMEOUT)
             .until(() -> states(version).get("b"), "AVAILABLE"::equals);
         assertThat(latest()).isEqualTo(version - 1);
         roles.start("c-1");
@@ -116,7 +116,7 @@ class VersionsIT {
 
   private void poll() {
     Awaitility.await("the last version")
-        .atMost(PATIENCE.multipliedBy(5))
+        .atMost(TIMEOUT.multipliedBy(5))
         .pollInSameThread()
         .pollInterval(Duration.ofMillis(20))
         .until(
@@ -152,7 +152,7 @@ class VersionsIT {
   /** Ends early with the client's failure. */
   private static void await(Future<?> polling, String subject, Callable<Boolean> condition) {
     Awaitility.await(subject)
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(50))
         .until(
             () -> {
@@ -182,7 +182,7 @@ class VersionsIT {
 
   private void assertStoresHoldExactlyTheKeptVersions() {
     Awaitility.await("retention")
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () -> {
               List<JsonNode> images =

@@ -52,10 +52,10 @@ public final class KnownKeys {
     return ring;
   }
 
-  /** Waits until the region has a ring, at most for {@code patience}. */
-  public synchronized void awaitRing(Duration patience) throws InterruptedException {
-    long deadline = System.nanoTime() + patience.toNanos();
-    long left = patience.toNanos();
+  /** Waits until the region has a ring, at most for {@code timeout}. */
+  public synchronized void awaitRing(Duration timeout) throws InterruptedException {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    long left = timeout.toNanos();
     while (ring.ringId().isEmpty() && left > 0) {
       TimeUnit.NANOSECONDS.timedWait(this, left);
       left = deadline - System.nanoTime();

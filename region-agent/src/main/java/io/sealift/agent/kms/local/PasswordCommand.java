@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Runs a program that prints the key ring's passwords. Its output is never logged. */
 final class PasswordCommand {
-  private static final int PATIENCE_SECONDS = 30;
+  private static final int TIMEOUT_SECONDS = 30;
 
   private PasswordCommand() {}
 
@@ -38,9 +38,9 @@ final class PasswordCommand {
         new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
     try (InputStream output = process.getInputStream()) {
       process.getOutputStream().close();
-      if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+      if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         process.descendants().forEach(ProcessHandle::destroyForcibly);
-        throw new IOException("%s did not end within %d s".formatted(name, PATIENCE_SECONDS));
+        throw new IOException("%s did not end within %d s".formatted(name, TIMEOUT_SECONDS));
       }
       if (process.exitValue() != 0) {
         throw new IOException("%s ended with exit code %d".formatted(name, process.exitValue()));

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 final class StoredRing {
   private static final Logger LOG = LoggerFactory.getLogger(StoredRing.class);
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   /** May be called several times for one change. */
   @FunctionalInterface
@@ -102,7 +102,7 @@ final class StoredRing {
   /** Changes the ring. On return, the change is durable. */
   synchronized KeyRing change(Change change) throws KmsException {
     try {
-      for (Retries retries = new Retries(Backoff.NEARBY, PATIENCE);
+      for (Retries retries = new Retries(Backoff.NEARBY, TIMEOUT);
           !retries.isOver();
           retries.pause()) {
         Opened newest = open(place.files().read(RingFiles.RING));

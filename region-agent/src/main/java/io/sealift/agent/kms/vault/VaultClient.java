@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 final class VaultClient {
   static final Duration PAUSE = Duration.ofSeconds(5);
 
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final int MAX_ANSWER_BYTES = 64 << 10;
   private static final int MAX_TOKEN_BYTES = 8 << 10;
 
@@ -127,9 +127,9 @@ final class VaultClient {
     CompletableFuture<HttpResponse<String>> response =
         client().sendAsync(request.build(), LimitedBody.text(MAX_ANSWER_BYTES));
     try {
-      return response.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      return response.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     } catch (TimeoutException e) {
-      throw new IOException("does not answer within %d s".formatted(PATIENCE.toSeconds()), e);
+      throw new IOException("does not answer within %d s".formatted(TIMEOUT.toSeconds()), e);
     } catch (ExecutionException e) {
       throw new IOException(
           Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
@@ -145,7 +145,7 @@ final class VaultClient {
   private synchronized HttpClient client() throws IOException {
     if (client == null) {
       HttpClient.Builder builder =
-          HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(PATIENCE);
+          HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT);
       if (settings.authorities().isPresent()) {
         try {
           builder.sslContext(

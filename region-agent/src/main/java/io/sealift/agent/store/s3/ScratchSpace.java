@@ -33,7 +33,7 @@ final class ScratchSpace {
   private static final int MAX_SPARE_FILES = 64;
 
   /** Then the attempt ends, so that users see why their copy waits. */
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final Path directory;
   private final long limitBytes;
@@ -115,7 +115,7 @@ final class ScratchSpace {
               .formatted((bytes >> 20) + 1));
     }
     try {
-      Retries wait = new Retries(Backoff.NEARBY, PATIENCE);
+      Retries wait = new Retries(Backoff.NEARBY, TIMEOUT);
       while (!tryTake(user, bytes)) {
         stop.check();
         if (wait.isOver()) {

@@ -20,7 +20,7 @@ import software.amazon.awssdk.core.sync.RequestBody;
 final class SegmentUpload implements AttemptFile, ScratchSpace.User {
 
   private static final int BUFFER_BYTES = 128 << 10;
-  private static final Duration MAX_PATIENCE = Duration.ofMinutes(1);
+  private static final Duration MAX_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration HUNG = Duration.ofMinutes(2);
 
   /** Stores the complete file. */
@@ -75,7 +75,7 @@ final class SegmentUpload implements AttemptFile, ScratchSpace.User {
     Retries retries =
         new Retries(
             Backoff.CONNECTION,
-            Duration.ofNanos(Math.min(System.nanoTime() - startNanos, MAX_PATIENCE.toNanos())));
+            Duration.ofNanos(Math.min(System.nanoTime() - startNanos, MAX_TIMEOUT.toNanos())));
     RequestBody body =
         RequestBody.fromContentProvider(
             () -> new BufferedInputStream(new FileBytes(), BUFFER_BYTES),

@@ -14,7 +14,7 @@ import java.time.InstantSource;
  */
 final class UnreadableObjects {
   /** A part of the server may restart meanwhile. */
-  static final Duration PATIENCE = Duration.ofMinutes(15);
+  static final Duration TIMEOUT = Duration.ofMinutes(15);
 
   private static final int MAX_FAILURES = 10_000;
 
@@ -40,7 +40,7 @@ final class UnreadableObjects {
   private static <K, V> Cache<K, V> bounded() {
     return Caffeine.newBuilder()
         .maximumSize(MAX_FAILURES)
-        .expireAfterAccess(PATIENCE)
+        .expireAfterAccess(TIMEOUT)
         .executor(Runnable::run)
         .build();
   }
@@ -66,7 +66,7 @@ final class UnreadableObjects {
       Instant now = clock.instant();
       boolean isLost =
           lost.getIfPresent(name) != null
-              || failingSince.get(place, first -> now).plus(PATIENCE).isBefore(now);
+              || failingSince.get(place, first -> now).plus(TIMEOUT).isBefore(now);
       if (isLost) {
         lost.put(name, true);
       }

@@ -61,7 +61,7 @@ class UnreadableObjectsTest {
     if (worksBetween) {
       objects.read("segment 1", 0, () -> true);
     }
-    now = now.plus(UnreadableObjects.PATIENCE).plusSeconds(1);
+    now = now.plus(UnreadableObjects.TIMEOUT).plusSeconds(1);
 
     assertThat(fail(status, 0)).isEqualTo(later);
     assertThat(fail(status, 1)).isEqualTo(later);

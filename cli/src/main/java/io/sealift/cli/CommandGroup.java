@@ -1,0 +1,48 @@
+package io.sealift.cli;
+
+import io.sealift.cli.help.CommandHelp;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import picocli.CommandLine;
+
+/**
+ * A command that only has subcommands. To create all of them takes longer than most commands take,
+ * so a group creates only the one that the command line names.
+ */
+public final class CommandGroup {
+  private final String name;
+  private final String description;
+  private final Map<String, Supplier<?>> commands = new LinkedHashMap<>();
+
+  public CommandGroup(String name, String description) {
+    this.name = name;
+    this.description = description;
+  }
+
+  /** Adds a subcommand: a group, or an object that picocli takes as a command. */
+  public void add(String command, Supplier<?> create) {
+    commands.put(command, create);
+  }
+
+  /**
+   * Creates the group.
+   *
+   * @param words that follow its name; it has all subcommands unless the first word names one
+   */
+  CommandLine build(List<String> words) {
+    CommandLine group = CommandHelp.group(name, description);
+    boolean isNamed = !words.isEmpty() && commands.containsKey(words.get(0));
+    List<String> further = isNamed ? words.subList(1, words.size()) : List.of();
+    commands.forEach(
+        (command, create) -> {
+          if (!isNamed || command.equals(words.get(0))) {
+            Object created = create.get();
+            group.addSubcommand(
+                command, created instanceof CommandGroup inner ? inner.build(further) : created);
+          }
+        });
+    return group;
+  }
+}

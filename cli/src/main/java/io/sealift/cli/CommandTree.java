@@ -1,0 +1,239 @@
+package io.sealift.cli;
+
+import io.sealift.cli.command.CommandFailures;
+import io.sealift.cli.command.account.AccessKeyAction;
+import io.sealift.cli.command.account.AccessKeyCreate;
+import io.sealift.cli.command.account.AccessKeyRotate;
+import io.sealift.cli.command.account.AccountCreate;
+import io.sealift.cli.command.account.AccountList;
+import io.sealift.cli.command.account.AccountQuota;
+import io.sealift.cli.command.account.ResourceGroupCreate;
+import io.sealift.cli.command.account.ResourceGroupDelete;
+import io.sealift.cli.command.catalog.Listing;
+import io.sealift.cli.command.copy.RequestSign;
+import io.sealift.cli.command.recovery.AcceptKeyRingCommand;
+import io.sealift.cli.command.recovery.AcceptStoreCommand;
+import io.sealift.cli.command.recovery.ConfirmRestoreCommand;
+import io.sealift.cli.command.recovery.RebuildCommand;
+import io.sealift.cli.command.region.RegionAdd;
+import io.sealift.cli.command.region.RegionRemove;
+import io.sealift.cli.command.region.RegionSet;
+import io.sealift.cli.context.ConsoleCommand;
+import io.sealift.cli.context.ContextAction;
+import io.sealift.cli.context.ContextList;
+import io.sealift.cli.context.LoginCommand;
+import io.sealift.cli.context.StatusCommand;
+import io.sealift.cli.help.CommandHelp;
+import io.sealift.cli.help.CompletionCommand;
+import io.sealift.cli.help.HelpCommand;
+import io.sealift.cli.help.VersionCommand;
+import io.sealift.client.download.Address;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import picocli.CommandLine;
+import picocli.CommandLine.TypeConversionException;
+
+/** All commands, assembled by hand. A run creates only the commands that it needs. */
+public final class CommandTree {
+  private static final String PROGRAM = "sealift";
+
+  /** Environment: how the user calls the program, so that printed command lines work. */
+  private static final String CALLED_AS = "SEALIFT_COMMAND";
+
+  /** Environment: the commands that the launcher of a source tree adds, as text for the help. */
+  private static final String SOURCE_COMMANDS = "SEALIFT_SOURCE_COMMANDS";
+
+  /** These show other commands. */
+  private static final Set<String> NEED_ALL = Set.of("help", "completion");
+
+  private static final List<CommandHelp.Group> GROUPS =
+      List.of(
+          heading("Images", "image", "disk", "job", "operation", "snapshot", "key"),
+          heading(
+              "Clusters", "demo", "up", "server", "join", "login", "context", "status", "console"),
+          heading("Administration", "region", "agent", "account", "resource-group"),
+          heading("Recovery", "backup", "restore", "confirm-restore", "rebuild"),
+          heading("Services", "init", "kafka", "coordinator", "region-agent"),
+          heading("More", "request", "completion", "version", "help"));
+
+  private final Map<String, String> environment;
+  private final InputStream input;
+  private final ObjectCommands objects;
+  private final Consumer<CommandGroup> siteCommands;
+
+  /**
+   * Prepares the commands that call a cluster.
+   *
+   * @param siteCommands adds the commands that set up and run sites, which this module cannot know
+   */
+  public CommandTree(
+      Map<String, String> environment, InputStream input, Consumer<CommandGroup> siteCommands) {
+    this.siteCommands = siteCommands;
+    this.environment = Map.copyOf(environment);
+    this.input = input;
+    this.objects = new ObjectCommands(this.environment, input);
+  }
+
+  private static CommandHelp.Group heading(String heading, String... commands) {
+    return new CommandHelp.Group(heading, List.of(commands));
+  }
+
+  /** Creates the program with all its commands. */
+  public CommandLine build() {
+    return build(List.of());
+  }
+
+  /** Creates the program with the commands that this command line needs. */
+  public CommandLine buildFor(String... arguments) {
+    boolean isOne = arguments.length > 0 && !NEED_ALL.contains(arguments[0]);
+    return build(isOne ? List.of(arguments) : List.of());
+  }
+
+  private CommandLine build(List<String> words) {
+    CommandLine root = program().build(words);
+    CommandHelp.complete(root, GROUPS, environment.getOrDefault(SOURCE_COMMANDS, ""));
+    CommandFailures failures = new CommandFailures();
+    // Otherwise a file named @x, found by a wildcard, could add options.
+    root.setExpandAtFiles(false);
+    root.setExecutionExceptionHandler(failures);
+    root.setParameterExceptionHandler(failures);
+    root.setCaseInsensitiveEnumValuesAllowed(true);
+    root.registerConverter(Path.class, new PathConverter());
+    Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
+    root.setExecutionStrategy(new NativeCodeCheck(temporary, new OutputCheck()));
+    return root;
+  }
+
+  private CommandGroup program() {
+    CommandGroup program =
+        new CommandGroup(
+            environment.getOrDefault(CALLED_AS, PROGRAM),
+            "Puts each new VM image on all your sites (regions). Only changes travel.");
+    program.add("image", objects::image);
+    program.add("disk", objects::disk);
+    program.add("job", objects::job);
+    program.add("operation", objects::operation);
+    program.add("snapshot", objects::snapshot);
+    program.add("key", objects::key);
+    program.add("status", () -> new StatusCommand(environment));
+    program.add("console", () -> new ConsoleCommand(environment));
+    program.add("login", () -> new LoginCommand(environment, input));
+    program.add("context", this::context);
+    program.add("region", this::region);
+    program.add(
+        "agent", () -> listGroup("agent", "Show the agents.", Listing.AGENTS, "List the agents."));
+    program.add("account", this::account);
+    program.add("resource-group", this::resourceGroup);
+    program.add("confirm-restore", () -> new ConfirmRestoreCommand(environment));
+    program.add("rebuild", () -> new RebuildCommand(environment));
+    program.add("request", this::request);
+    program.add("help", HelpCommand::new);
+    program.add("completion", CompletionCommand::new);
+    program.add("version", VersionCommand::new);
+    siteCommands.accept(program);
+    return program;
+  }
+
+  private CommandGroup context() {
+    CommandGroup context = new CommandGroup("context", "List, choose and delete saved clusters.");
+    context.add("list", () -> new ContextList(environment));
+    context.add(
+        "use",
+        () ->
+            ObjectCommands.described(
+                new ContextAction(environment, ContextAction.Action.USE),
+                "Use a saved cluster from now on."));
+    context.add("delete", this::deleteContext);
+    return context;
+  }
+
+  private CommandLine deleteContext() {
+    CommandLine delete =
+        ObjectCommands.described(
+            new ContextAction(environment, ContextAction.Action.DELETE),
+            "Delete a saved cluster and its access key from this machine.");
+    delete.getCommandSpec().aliases("rm");
+    return delete;
+  }
+
+  private CommandGroup region() {
+    CommandGroup region =
+        listGroup("region", "Show and change the regions.", Listing.REGIONS, "List the regions.");
+    region.add("add", () -> new RegionAdd(environment));
+    region.add("remove", () -> new RegionRemove(environment));
+    region.add("set", () -> new RegionSet(environment));
+    region.add("accept-store", () -> new AcceptStoreCommand(environment));
+    region.add("accept-key-ring", () -> new AcceptKeyRingCommand(environment));
+    return region;
+  }
+
+  private CommandGroup request() {
+    CommandGroup request = new CommandGroup("request", "Sign copy requests for Kafka.");
+    request.add("sign", () -> new RequestSign(environment, input, InstantSource.system()));
+    return request;
+  }
+
+  private CommandGroup account() {
+    CommandGroup account = new CommandGroup("account", "Manage accounts and their access keys.");
+    account.add("create", () -> new AccountCreate(environment));
+    account.add("list", () -> new AccountList(environment));
+    account.add("usage", new ObjectCommands(environment, input)::usage);
+    account.add("quota", () -> new AccountQuota(environment));
+    account.add("key-create", () -> new AccessKeyCreate(environment));
+    account.add("key-rotate", () -> new AccessKeyRotate(environment));
+    account.add(
+        "key-enable",
+        () ->
+            ObjectCommands.described(
+                new AccessKeyAction(environment, AccessKeyAction.Action.ENABLE),
+                "Enable an access key."));
+    account.add(
+        "key-disable",
+        () ->
+            ObjectCommands.described(
+                new AccessKeyAction(environment, AccessKeyAction.Action.DISABLE),
+                "Disable an access key."));
+    account.add(
+        "key-delete",
+        () ->
+            ObjectCommands.described(
+                new AccessKeyAction(environment, AccessKeyAction.Action.DELETE),
+                "Delete an access key."));
+    return account;
+  }
+
+  private CommandGroup resourceGroup() {
+    CommandGroup resourceGroup =
+        new CommandGroup("resource-group", "Group images, snapshots and keys.");
+    resourceGroup.add("create", () -> new ResourceGroupCreate(environment));
+    resourceGroup.add("list", () -> objects.list(Listing.RESOURCE_GROUPS, "List resource groups."));
+    resourceGroup.add("delete", () -> new ResourceGroupDelete(environment));
+    return resourceGroup;
+  }
+
+  private CommandGroup listGroup(
+      String name, String description, Listing listing, String listDescription) {
+    CommandGroup group = new CommandGroup(name, description);
+    group.add("list", () -> objects.list(listing, listDescription));
+    return group;
+  }
+
+  /** Refuses an empty path, as of an unset variable. It would mean the working directory. */
+  private static final class PathConverter implements CommandLine.ITypeConverter<Path> {
+    @Override
+    public Path convert(String text) {
+      if (Address.isUrl(text.strip())) {
+        throw new TypeConversionException("must be a local path, not a URL");
+      }
+      if (text.isBlank()) {
+        throw new CommandLine.TypeConversionException("must not be empty");
+      }
+      return Path.of(text);
+    }
+  }
+}

@@ -1,0 +1,41 @@
+package io.sealift.cli.argument;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.client.RestClient;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The key of a new image. All data is encrypted: with the region's default key, with its service
+ * key, or with a key of the user.
+ */
+public final class KeyChoice {
+  /** The word for the region's default key. */
+  public static final String DEFAULT = "default";
+
+  /** The name of the region's service key, and its alias for ECS clients. */
+  private static final List<String> SERVICE = List.of("service", "alias/acs/ecs");
+
+  private KeyChoice() {}
+
+  /** Adds the key that a user has named. The coordinator then chooses no other one. */
+  public static void addTo(ObjectNode image, RestClient client, String region, String key)
+      throws IOException, InterruptedException, CommandFailure {
+    image.put("encrypt", !key.equals(DEFAULT));
+    if (!key.equals(DEFAULT) && !SERVICE.contains(key)) {
+      image.put("keyId", id(client, region, key));
+    }
+  }
+
+  /** The key for the API: the id of a user's key, or the name of one of the region's. */
+  public static String id(RestClient client, String region, String key)
+      throws IOException, InterruptedException, CommandFailure {
+    // Ids are unique in the cluster, and the coordinator refuses the key of another region.
+    Optional<String> scope = key.startsWith("key-") ? Optional.empty() : Optional.of(region);
+    return key.equals(DEFAULT) || SERVICE.contains(key)
+        ? key
+        : new ObjectFinder(client).id(ObjectFinder.Kind.KEY, key, scope);
+  }
+}

@@ -1,0 +1,55 @@
+package io.sealift.cli.argument;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.client.RestClient;
+import java.io.IOException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The image, snapshot or key that a command works on. */
+public final class ObjectArgument {
+  @Parameters(
+      index = "0",
+      paramLabel = "NAME",
+      description =
+          "Its name, its id, or the id's first 12 characters. For an image, web is the latest"
+              + " version, web:7 a fixed one, and ACCOUNT/web a shared one.")
+  private String name = "";
+
+  @Option(
+      names = {"-r", "--region"},
+      paramLabel = "REGION",
+      description = "Its region, to choose one of several with this name.")
+  private @Nullable String region;
+
+  /** The name or id as the user typed it. */
+  public String name() {
+    return name;
+  }
+
+  /** The region, if the user named one. */
+  public Optional<String> region() {
+    return Optional.ofNullable(region);
+  }
+
+  /** Finds the object. */
+  public JsonNode find(RestClient client, ObjectFinder.Kind kind)
+      throws IOException, InterruptedException, CommandFailure {
+    return new ObjectFinder(client).find(kind, name, Optional.ofNullable(region));
+  }
+
+  /** Finds the object's id. */
+  public String id(RestClient client, ObjectFinder.Kind kind)
+      throws IOException, InterruptedException, CommandFailure {
+    return new ObjectFinder(client).id(kind, name, Optional.ofNullable(region));
+  }
+
+  /** Finds the id of an object to delete. */
+  public String idToDelete(RestClient client, ObjectFinder.Kind kind)
+      throws IOException, InterruptedException, CommandFailure {
+    return new ObjectFinder(client).idToDelete(kind, name, Optional.ofNullable(region));
+  }
+}

@@ -1,0 +1,37 @@
+package io.sealift.cli.argument;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.Reason;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.ShellWord;
+import io.sealift.client.RestClient;
+import io.sealift.client.RestFailure;
+import io.sealift.client.remote.RemoteImages;
+import java.io.IOException;
+import java.util.Optional;
+
+/** Finds the image for a VM or a URL. Its copy may still run. */
+public final class ReadableImage {
+  private ReadableImage() {}
+
+  /** Returns the image's description. Refuses an image that no read would succeed on. */
+  public static JsonNode find(RestClient client, String name, Optional<String> region)
+      throws IOException, InterruptedException, CommandFailure {
+    JsonNode image;
+    try {
+      image = new ObjectFinder(client).find(ObjectFinder.Kind.IMAGE, name, region);
+    } catch (RestFailure e) {
+      if (e.is(Reason.NOT_IN_REGION) && region.isPresent()) {
+        throw new CommandFailure(
+            ExitCode.NOT_FOUND,
+            "%s. You can read a version as soon as its copy is requested: sealift image copy %s --to %s"
+                .formatted(e.reason(), ShellWord.quoted(name), region.get()),
+            e);
+      }
+      throw e;
+    }
+    RemoteImages.requireReadable(client, image);
+    return image;
+  }
+}

@@ -1,0 +1,47 @@
+package io.sealift.cli.argument;
+
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.copy.RegionId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import picocli.CommandLine.Option;
+
+/**
+ * The option {@code --regions} of {@code init certificates}, and the check of typed region names.
+ */
+public final class RegionOption {
+  @Option(
+      names = "--regions",
+      required = true,
+      split = ",",
+      paramLabel = "REGION",
+      description = "All regions of the cluster.")
+  private List<String> regions = List.of();
+
+  /** The regions, in order. */
+  public List<RegionId> regions() throws CommandFailure {
+    return parse("--regions", regions);
+  }
+
+  /** The regions that an option names, in order. */
+  public static List<RegionId> parse(String option, List<String> names) throws CommandFailure {
+    Set<RegionId> ids = new TreeSet<>();
+    for (String name : names) {
+      ids.add(parse(option, name));
+    }
+    return new ArrayList<>(ids);
+  }
+
+  /** The region that an option or argument names. */
+  public static RegionId parse(String option, String name) throws CommandFailure {
+    try {
+      return new RegionId(name.strip());
+    } catch (IllegalArgumentException e) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "%s: '%s': %s".formatted(option, name, e.getMessage()), e);
+    }
+  }
+}

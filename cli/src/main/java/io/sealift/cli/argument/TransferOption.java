@@ -1,0 +1,50 @@
+package io.sealift.cli.argument;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.client.transfer.TransferOffer;
+import io.sealift.protocol.Transfer;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The option {@code --transfer} of copies, imports and exports. */
+public final class TransferOption {
+  private static final String FIELD = "transfer";
+
+  @Option(
+      names = "--transfer",
+      paramLabel = "MODE",
+      description =
+          "How blocks are sent; by default, an import follows its rule, and otherwise the cluster's"
+              + " settings decide. compact: finds moved data and compresses; plain: skips only"
+              + " equal blocks; auto: compact below 32 MB/s, else plain; full: all blocks, also"
+              + " those of an older version.")
+  private @Nullable Transfer transfer;
+
+  /** Adds the user's choice, if there is one. */
+  public void addTo(ObjectNode request) {
+    if (transfer != null) {
+      request.put(FIELD, transfer.word());
+    }
+  }
+
+  /** Returns the user's choice, or else the value in a coordinator's answer. */
+  public Transfer orThatOf(JsonNode answer) {
+    return transfer == null ? TransferOffer.transferIn(answer) : transfer;
+  }
+
+  /**
+   * Like {@link #orThatOf} for an export, where only this process can keep to the cluster's
+   * setting.
+   */
+  public Transfer within(JsonNode offer) throws CommandFailure {
+    Optional<String> refusal = orThatOf(offer).refusalUnder(TransferOffer.transferIn(offer));
+    if (refusal.isPresent()) {
+      throw new CommandFailure(ExitCode.REFUSED, "--transfer: " + refusal.get());
+    }
+    return orThatOf(offer);
+  }
+}

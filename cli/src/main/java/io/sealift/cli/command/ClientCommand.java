@@ -1,0 +1,202 @@
+package io.sealift.cli.command;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.GracefulStop;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.cli.terminal.ProgressBars;
+import io.sealift.cli.terminal.ProgressDisplay;
+import io.sealift.cli.terminal.ProgressLines;
+import io.sealift.cli.terminal.ShellWord;
+import io.sealift.cli.terminal.TerminalWidth;
+import io.sealift.cli.terminal.TimeLimit;
+import io.sealift.cli.terminal.Waits;
+import io.sealift.client.ClusterFinder;
+import io.sealift.client.RestClient;
+import io.sealift.client.download.Address;
+import io.sealift.protocol.ForeignText;
+import io.sealift.schedule.SteadyClock;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/** A command that calls a coordinator. Its failures end in one line, by {@link CommandFailures}. */
+public abstract class ClientCommand implements Callable<Integer> {
+  private static final Duration TIMEOUT = Duration.ofSeconds(8);
+
+  private static final String PROGRESS = "SEALIFT_PROGRESS";
+  private static final String TERMINAL = "SEALIFT_TERMINAL";
+
+  private final Map<String, String> environment;
+  private final Waits waits = new Waits(this::note);
+  private String advice = "";
+  private ProgressDisplay display = ProgressDisplay.SILENT;
+  private String clusterSource = "";
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+  @Mixin private ClientOptions options = new ClientOptions();
+  @Mixin private Printout printout = new Printout();
+
+  /** Creates a command that finds its cluster in this environment. */
+  protected ClientCommand(Map<String, String> environment) {
+    this.environment = Map.copyOf(environment);
+  }
+
+  /** Does the command's work. */
+  protected abstract ExitCode run(RestClient client, Printout printout)
+      throws IOException, InterruptedException, CommandFailure;
+
+  @Override
+  public final Integer call() throws IOException, InterruptedException, CommandFailure {
+    if (printsResultOnTerminal()) {
+      printout.fitTo(new TerminalWidth());
+    }
+    TimeLimit limit = new TimeLimit(timeout());
+    try (GracefulStop stop = GracefulStop.ofThisThread()) {
+      try (limit) {
+        ClusterFinder.Cluster cluster = options.cluster(environment, this::note);
+        clusterSource = cluster.source();
+        RestClient client =
+            new RestClient(cluster.settings(), TIMEOUT, this::note)
+                .withProxyOf(environment)
+                .unless(cluster.isStopped());
+        return run(client, printout).value();
+      } catch (IOException | InterruptedException | CommandFailure e) {
+        // Reported here, because after a signal the process ends as soon as the stop is closed.
+        Exception problem =
+            stop.isRequested()
+                ? new InterruptedException()
+                : limit.isOver() ? waits.timedOut(timeout().orElseThrow()) : e;
+        int exitCode = CommandFailures.report(problem, spec.commandLine());
+        if (!advice.isEmpty()) {
+          CommandFailures.print(err(), advice);
+        }
+        return exitCode;
+      }
+    }
+  }
+
+  /**
+   * Notes that the command can continue when it runs again with these further options. From now on,
+   * a failure prints that command line.
+   */
+  protected final void resumable(String... furtherOptions) {
+    advice =
+        Stream.of(
+                Stream.of(spec.root().name()),
+                spec.commandLine().getParseResult().originalArgs().stream(),
+                Stream.of(furtherOptions))
+            .flatMap(words -> words)
+            .map(Address::withoutSecrets)
+            .map(ShellWord::quoted)
+            .collect(Collectors.joining(" ", "to continue: ", ""));
+  }
+
+  /** Notes what to tell the user if the command ends early, for example by Ctrl-C. */
+  protected final void onEarlyEnd(String line) {
+    advice = line;
+  }
+
+  /** How long the command may take; without a limit by default. */
+  protected Optional<Duration> timeout() {
+    return Optional.empty();
+  }
+
+  /** What the command waits for. */
+  protected final Waits waits() {
+    return waits;
+  }
+
+  /** Notes that the command cannot continue later. */
+  protected final void notResumable() {
+    advice = "";
+  }
+
+  /** Where the cluster's address comes from, as {@code context berlin}. */
+  protected final String clusterSource() {
+    return isInteractive()
+        ? clusterSource.replace(" " + Path.of("").toAbsolutePath() + "/", " ")
+        : clusterSource;
+  }
+
+  /** The environment variables of the command. */
+  protected final Map<String, String> environment() {
+    return environment;
+  }
+
+  /** The command as picocli knows it. */
+  protected final CommandSpec spec() {
+    return spec;
+  }
+
+  /** Shows progress as bars on a terminal, as lines elsewhere, and not at all with --json. */
+  protected final ProgressDisplay progress() {
+    if (printout.asJson() && !environment.getOrDefault(PROGRESS, "").equals("always")) {
+      return ProgressDisplay.SILENT;
+    }
+    display =
+        isTerminal(environment)
+            ? new ProgressBars(err())
+            : new ProgressLines(err(), new SteadyClock());
+    return display;
+  }
+
+  /** Prints a line for people on standard error; with --json, only a warning. */
+  protected final void note(String line) {
+    if (!printout.asJson() || line.startsWith("warning: ")) {
+      display.note(
+          () -> {
+            err().println(ForeignText.printable(line));
+            err().flush();
+          });
+    }
+  }
+
+  /** Prints an image's notice about its version, if it has one. */
+  protected final void noteVersion(JsonNode image) {
+    if (image.has("notice")) {
+      note(image.path("notice").asText());
+    }
+  }
+
+  /** Suggests the next command to a person at a terminal. */
+  protected final void suggest(String purpose, String arguments) {
+    if (isInteractive()) {
+      note("%s: %s %s".formatted(purpose, spec.root().name(), arguments));
+    }
+  }
+
+  /** Whether a person reads the output at a terminal. */
+  protected final boolean isInteractive() {
+    return isTerminal(environment) && !printout.asJson();
+  }
+
+  /** Whether standard output, too, goes to a person's terminal, and not to a script. */
+  protected final boolean printsResultOnTerminal() {
+    try {
+      return isInteractive() && Files.isSameFile(Path.of("/dev/stdout"), Path.of("/dev/stderr"));
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /** Whether standard error is a terminal. The launcher checks it, because Java cannot. */
+  public static boolean isTerminal(Map<String, String> environment) {
+    return environment.getOrDefault(TERMINAL, "").equals("1");
+  }
+
+  private PrintWriter err() {
+    return spec.commandLine().getErr();
+  }
+}

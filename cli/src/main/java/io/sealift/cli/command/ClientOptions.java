@@ -1,0 +1,40 @@
+package io.sealift.cli.command;
+
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.client.ClusterFinder;
+import io.sealift.signature.AccessKey;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of every command that works with a cluster. */
+public final class ClientOptions {
+  @Option(
+      names = "--dir",
+      paramLabel = "DIR",
+      description = "Use the cluster that 'sealift up' runs in this directory.")
+  private @Nullable Path directory;
+
+  @Option(
+      names = "--context",
+      paramLabel = "NAME",
+      description = "Use a cluster that 'sealift login' saved.")
+  private @Nullable String context;
+
+  /** Finds the cluster that the command works with. A wait for its start goes to the notes. */
+  ClusterFinder.Cluster cluster(Map<String, String> environment, Consumer<String> notes)
+      throws CommandFailure, InterruptedException {
+    return new ClusterFinder(environment, notes)
+        .find(Optional.ofNullable(directory), Optional.ofNullable(context));
+  }
+
+  /** Finds the access key alone, for commands that call no coordinator. */
+  public AccessKey accessKey(Map<String, String> environment)
+      throws CommandFailure, InterruptedException {
+    return new ClusterFinder(environment)
+        .findAccessKey(Optional.ofNullable(directory), Optional.ofNullable(context));
+  }
+}

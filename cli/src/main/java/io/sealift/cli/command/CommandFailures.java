@@ -1,0 +1,160 @@
+package io.sealift.cli.command;
+
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.client.RestFailure;
+import io.sealift.client.download.Address;
+import io.sealift.protocol.ForeignText;
+import io.sealift.tls.CertificateProblem;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+import java.util.Optional;
+import picocli.CommandLine;
+
+/** Turns a failure into one line for people and an exit code. */
+public final class CommandFailures
+    implements CommandLine.IExecutionExceptionHandler, CommandLine.IParameterExceptionHandler {
+  private static final int NOT_FOUND = 404;
+
+  @Override
+  public int handleExecutionException(
+      Exception problem, CommandLine command, CommandLine.ParseResult parsed) throws Exception {
+    if (problem instanceof InterruptedException) {
+      Thread.currentThread().interrupt();
+    }
+    return report(problem, command);
+  }
+
+  /** Prints the failure, and returns the exit code. */
+  static int report(Exception problem, CommandLine command) {
+    String message =
+        problem instanceof RestFailure refusal
+            ? FieldNames.of(command.getParseResult()).translate(message(refusal))
+            : message(problem);
+    message.lines().forEach(line -> print(command.getErr(), line));
+    return exitCode(problem).value();
+  }
+
+  @Override
+  public int handleParseException(CommandLine.ParameterException problem, String[] args) {
+    CommandLine command = problem.getCommandLine();
+    print(command.getErr(), Address.withoutSecrets(message(problem), args));
+    if (problem instanceof CommandLine.UnmatchedArgumentException unmatched) {
+      nearest(unmatched)
+          .ifPresent(name -> print(command.getErr(), "did you mean %s?".formatted(name)));
+    }
+    print(command.getErr(), "try '%s --help'".formatted(command.getCommandSpec().qualifiedName()));
+    return ExitCode.USAGE.value();
+  }
+
+  private static String message(CommandLine.ParameterException problem) {
+    CommandLine command = problem.getCommandLine();
+    if (problem instanceof CommandLine.UnmatchedArgumentException unmatched
+        && !unmatched.isUnknownOption()) {
+      String word = firstLine(unmatched.getUnmatched().get(0));
+      return command.getSubcommands().isEmpty()
+          ? "unexpected argument \"%s\"%s"
+              .formatted(word, takesList(command) ? "; write a list with commas and no spaces" : "")
+          : "unknown command \"%s\"".formatted(word);
+    }
+    boolean isEarlyOption =
+        problem instanceof CommandLine.UnmatchedArgumentException
+            && !command.getSubcommands().isEmpty();
+    return firstLine(String.valueOf(problem.getMessage()))
+        + (isEarlyOption ? "; options follow the command" : "");
+  }
+
+  private static boolean takesList(CommandLine command) {
+    return command.getCommandSpec().args().stream()
+        .anyMatch(argument -> !argument.splitRegex().isEmpty());
+  }
+
+  // Picocli suggests something for every word, but people seldom mistype the first letter.
+  private static Optional<String> nearest(CommandLine.UnmatchedArgumentException problem) {
+    String given = problem.getUnmatched().get(0);
+    for (CommandLine group : problem.getCommandLine().getSubcommands().values()) {
+      if (group.getSubcommands().containsKey(given)) {
+        return Optional.of("'%s %s'".formatted(group.getCommandName(), given)); // "copy"
+      }
+    }
+    return problem.getSuggestions().stream()
+        .filter(name -> !given.isEmpty() && name.startsWith(given.substring(0, 1)))
+        .findFirst();
+  }
+
+  /** Prints a line for people, without terminal control characters. */
+  public static void print(PrintWriter err, String line) {
+    err.println("sealift: " + ForeignText.printable(line));
+    err.flush();
+  }
+
+  private static ExitCode exitCode(Exception problem) {
+    if (problem instanceof CommandFailure failure) {
+      return failure.exitCode();
+    }
+    if (problem instanceof RestFailure failure && failure.refused()) {
+      return failure.status() == NOT_FOUND ? ExitCode.NOT_FOUND : ExitCode.REFUSED;
+    }
+    if (problem instanceof NoSuchFileException) {
+      return ExitCode.NOT_FOUND;
+    }
+    return problem instanceof InterruptedException ? ExitCode.INTERRUPTED : ExitCode.FAILED;
+  }
+
+  /** Returns the text for people. */
+  public static String message(Exception problem) {
+    if (problem instanceof NoSuchFileException missing) {
+      return "no such file: " + missing.getFile();
+    }
+    if (problem instanceof AccessDeniedException denied) {
+      return "no permission: " + denied.getFile();
+    }
+    if (problem instanceof FileSystemException file) {
+      return "%s: %s".formatted(file.getFile(), reason(file));
+    }
+    if (problem instanceof UncheckedIOException unchecked && unchecked.getCause() != null) {
+      return message(unchecked.getCause());
+    }
+    if (problem instanceof InterruptedException) {
+      return "interrupted";
+    }
+    Optional<String> refused = CertificateProblem.of(problem);
+    if (refused.isPresent() && !String.valueOf(problem.getMessage()).contains(refused.get())) {
+      return "%s: the server's certificate %s"
+          .formatted(firstLine(String.valueOf(problem.getMessage())), refused.get());
+    }
+    if (problem instanceof CommandFailure) {
+      return String.valueOf(problem.getMessage());
+    }
+    String text = problem.getMessage() == null ? "" : firstLine(problem.getMessage());
+    boolean expected = problem instanceof IOException;
+    return expected && !text.isEmpty() ? text : problem.getClass().getSimpleName() + ": " + text;
+  }
+
+  /** For some errors, Java has only the exception's type. */
+  private static String reason(FileSystemException problem) {
+    if (problem.getReason() != null) {
+      return problem.getReason();
+    }
+    if (problem instanceof FileAlreadyExistsException) {
+      return "a file with this name exists";
+    }
+    if (problem instanceof DirectoryNotEmptyException) {
+      return "the directory is not empty";
+    }
+    return problem instanceof NotDirectoryException
+        ? "is not a directory"
+        : problem.getClass().getSimpleName();
+  }
+
+  private static String firstLine(String text) {
+    return text.lines().findFirst().orElse("");
+  }
+}

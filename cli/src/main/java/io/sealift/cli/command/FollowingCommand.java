@@ -1,0 +1,125 @@
+package io.sealift.cli.command;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.cli.argument.TimeArgument;
+import io.sealift.cli.terminal.Amounts;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.cli.terminal.ProgressDisplay;
+import io.sealift.cli.terminal.Wording;
+import io.sealift.client.JobWatcher;
+import io.sealift.client.RestClient;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+
+/** A command that can follow a job to its end. */
+public abstract class FollowingCommand extends ClientCommand {
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "TIME",
+      converter = Timeout.class,
+      description = "End with 1 after this time, as 90s or 2h. Nothing is cancelled.")
+  private @Nullable Duration timeout;
+
+  /** Reads a time with its unit. */
+  static final class Timeout implements ITypeConverter<Duration> {
+    @Override
+    public Duration convert(String text) {
+      return TimeArgument.parse(text, 1, 366);
+    }
+  }
+
+  /** Creates a command that finds its cluster in this environment. */
+  protected FollowingCommand(Map<String, String> environment) {
+    super(environment);
+  }
+
+  @Override
+  protected final Optional<Duration> timeout() {
+    return Optional.ofNullable(timeout);
+  }
+
+  /** Shows the job's progress, and returns the job when it has ended. */
+  protected final JsonNode follow(RestClient client, String jobId)
+      throws IOException, InterruptedException {
+    return follow(client, jobId, region -> true);
+  }
+
+  /**
+   * Follows the jobs of a copy, and prints their ends. Returns the first job that did not succeed,
+   * if there is one.
+   */
+  protected final JsonNode follow(RestClient client, StartedCopy copy, Printout printout)
+      throws IOException, InterruptedException {
+    List<JsonNode> ended = new ArrayList<>();
+    for (Map.Entry<String, Set<String>> each : copy.jobs().entrySet()) {
+      JsonNode job = follow(client, each.getKey(), each.getValue()::contains);
+      ended.add(printEnd(job, each.getKey(), printout) == ExitCode.DONE ? ended.size() : 0, job);
+    }
+    return ended.get(0);
+  }
+
+  private JsonNode follow(RestClient client, String jobId, Predicate<String> regions)
+      throws IOException, InterruptedException {
+    onEarlyEnd(
+        "still running: %1$s job watch %2$s, or %1$s job cancel %2$s"
+            .formatted(spec().root().name(), jobId));
+    try (ProgressDisplay display = progress()) {
+      return new JobWatcher(client, jobId, waits()).untilEnd(display, regions);
+    }
+  }
+
+  /** How little was sent, if the regions had older versions of the image. */
+  private static String sent(JsonNode job) {
+    long total = 0;
+    long sent = 0;
+    for (JsonNode target : job.path("targets")) {
+      total += target.path("bytesTotal").asLong();
+      sent += target.path("bytesTransferred").asLong();
+    }
+    boolean succeeded = JobWatcher.exitCode(job) == ExitCode.DONE;
+    return succeeded && sent < total
+        ? ", %s, %s sent".formatted(Amounts.bytes(total), Amounts.bytes(sent))
+        : "";
+  }
+
+  /** Prints how the job ended. */
+  protected final ExitCode printEnd(JsonNode job, String jobId, Printout printout) {
+    String name = job.has("name") ? Wording.version(job) : jobId;
+    printout.line(
+        "%s: %s%s".formatted(name, Wording.constant(job.path("state").asText()), sent(job)));
+    JobWatcher.failure(job).ifPresent(this::note);
+    if (job.path("kind").asText().equals("COPY")
+        && !spec().commandLine().getParseResult().hasMatchedOption("--transfer")) {
+      explainSmallSaving(
+          job.path("version").asInt(), job.path("targets").valueStream(), "--transfer compact");
+    }
+    return JobWatcher.exitCode(job);
+  }
+
+  /** Tells a person how to send less, if a later version has saved less than half. */
+  protected final void explainSmallSaving(int version, Stream<JsonNode> copies, String remedy) {
+    if (isInteractive()
+        && version > 1
+        && copies.anyMatch(
+            copy ->
+                copy.path("state").asText().equals("AVAILABLE")
+                    && 2 * copy.path("bytesTransferred").asLong()
+                        > copy.path("bytesTotal").asLong())) {
+      note(
+          "on a fast link, moved data is sent again by default; %s may send less"
+              .formatted(remedy));
+    }
+  }
+}

@@ -1,0 +1,88 @@
+package io.sealift.cli.command.account;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.cli.argument.ByteCount;
+import io.sealift.cli.argument.PathSteps;
+import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.terminal.Amounts;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.client.RestClient;
+import io.sealift.protocol.StrictJson;
+import java.io.IOException;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
+
+/** {@code account quota}: sets or removes a quota. */
+@Command(
+    name = "quota",
+    description = {
+      "Limit the bytes that an account stores in a region. Administrators only.",
+      "'account usage' shows the quotas."
+    })
+public final class AccountQuota extends ClientCommand {
+  @Parameters(index = "0", paramLabel = "ACCOUNT", description = "The account's id.")
+  private String accountId = "";
+
+  @Parameters(
+      index = "1",
+      paramLabel = "SIZE",
+      description = "As 500G or 2T. 0 allows no new data, and none removes the quota.")
+  private String size = "";
+
+  @Option(
+      names = {"-r", "--region"},
+      required = true,
+      paramLabel = "REGION",
+      description = "The region of the quota.")
+  private String region = "";
+
+  /** Creates a command that finds its cluster in this environment. */
+  public AccountQuota(Map<String, String> environment) {
+    super(environment);
+  }
+
+  @Override
+  protected ExitCode run(RestClient client, Printout printout)
+      throws IOException, InterruptedException, CommandFailure {
+    String path =
+        "/v1/accounts/%s/quotas/%s"
+            .formatted(
+                PathSteps.require("ACCOUNT", accountId), PathSteps.require("--region", region));
+    if (size.equals("none")) {
+      client.delete(path, Map.of());
+      printout.result(
+          StrictJson.mapper().createObjectNode().put("accountId", accountId).put("region", region));
+      printout.line("account %s has no quota in region %s".formatted(accountId, region));
+      return ExitCode.DONE;
+    }
+    long bytes = bytes();
+    JsonNode usage =
+        client.postRepeatable(
+            path, StrictJson.mapper().createObjectNode().put("quotaBytes", bytes));
+    long stored = usage.path("storedBytes").asLong();
+    printout.result(usage);
+    printout.line(
+        "account %s uses %s of %s in region %s%s"
+            .formatted(
+                accountId,
+                Amounts.bytes(stored),
+                Amounts.bytes(bytes),
+                region,
+                stored < bytes ? "" : "; its images stay, but it can store nothing more"));
+    return ExitCode.DONE;
+  }
+
+  private long bytes() throws CommandFailure {
+    try {
+      return size.equals("0") ? 0 : new ByteCount().convert(size);
+    } catch (TypeConversionException e) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "SIZE must be a size such as 500G, or 0, or none", e);
+    }
+  }
+}

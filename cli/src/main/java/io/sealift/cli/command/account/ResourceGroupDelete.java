@@ -1,0 +1,33 @@
+package io.sealift.cli.command.account;
+
+import io.sealift.cli.argument.PathSteps;
+import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.client.RestClient;
+import java.io.IOException;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code resource-group delete}. */
+@Command(name = "delete", aliases = "rm", description = "Delete an empty resource group.")
+public final class ResourceGroupDelete extends ClientCommand {
+  @Parameters(paramLabel = "GROUP", description = "The group's id.")
+  private String groupId = "";
+
+  /** Creates a command that finds its cluster in this environment. */
+  public ResourceGroupDelete(Map<String, String> environment) {
+    super(environment);
+  }
+
+  @Override
+  protected ExitCode run(RestClient client, Printout printout)
+      throws IOException, InterruptedException, CommandFailure {
+    String path = "/v1/resource-groups/" + PathSteps.require("GROUP", groupId);
+    printout.result(client.delete(path, Map.of()));
+    printout.line("deleted " + groupId);
+    return ExitCode.DONE;
+  }
+}

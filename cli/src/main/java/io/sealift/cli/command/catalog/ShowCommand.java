@@ -1,0 +1,39 @@
+package io.sealift.cli.command.catalog;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.cli.argument.ObjectArgument;
+import io.sealift.cli.argument.ObjectFinder;
+import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.Details;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.client.RestClient;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code show}: all about one image, snapshot or key. */
+@Command(name = "show")
+public final class ShowCommand extends ClientCommand {
+  private final ObjectFinder.Kind kind;
+
+  @Mixin private ObjectArgument object = new ObjectArgument();
+
+  /** Creates a command that shows objects of this kind. */
+  public ShowCommand(Map<String, String> environment, ObjectFinder.Kind kind) {
+    super(environment);
+    this.kind = kind;
+  }
+
+  @Override
+  protected ExitCode run(RestClient client, Printout printout)
+      throws IOException, InterruptedException, CommandFailure {
+    JsonNode found = object.find(client, kind);
+    printout.result(found);
+    new Details(Instant.now()).of(found).forEach(printout::data);
+    return ExitCode.DONE;
+  }
+}

@@ -1,0 +1,34 @@
+package io.sealift.cli.command.catalog;
+
+import io.sealift.cli.argument.ObjectArgument;
+import io.sealift.cli.argument.ObjectFinder;
+import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.client.RestClient;
+import java.io.IOException;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code snapshot delete}. */
+@Command(name = "delete", aliases = "rm", description = "Delete a snapshot.")
+public final class SnapshotDelete extends ClientCommand {
+
+  @Mixin private ObjectArgument object = new ObjectArgument();
+
+  /** Creates a command that finds its cluster in this environment. */
+  public SnapshotDelete(Map<String, String> environment) {
+    super(environment);
+  }
+
+  @Override
+  protected ExitCode run(RestClient client, Printout printout)
+      throws IOException, InterruptedException, CommandFailure {
+    String id = object.idToDelete(client, ObjectFinder.Kind.SNAPSHOT);
+    printout.result(client.delete("/v1/snapshots/" + id, Map.of()));
+    printout.line("deleted " + id);
+    return ExitCode.DONE;
+  }
+}

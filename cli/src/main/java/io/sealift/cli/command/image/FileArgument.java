@@ -1,0 +1,62 @@
+package io.sealift.cli.command.image;
+
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.client.download.Address;
+import io.sealift.client.input.PipedDisk;
+import io.sealift.disk.nbd.NbdAddress;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** The {@code FILE} of an import: a local file, standard input, a URL or an NBD export. */
+sealed interface FileArgument {
+  /** A file or a block device, or {@link PipedDisk#ARGUMENT} for standard input. */
+  record Local(Path path) implements FileArgument {
+    @Override
+    public Optional<String> fileName() {
+      return path.equals(PipedDisk.ARGUMENT)
+          ? Optional.empty()
+          : Optional.ofNullable(path.getFileName()).map(Path::toString);
+    }
+  }
+
+  /** The export of an NBD server. Its name, such as {@code vda}, is no name for an image. */
+  record Export(NbdAddress address) implements FileArgument {
+    @Override
+    public Optional<String> fileName() {
+      return Optional.empty();
+    }
+  }
+
+  /** A file to download. */
+  record Remote(Address address) implements FileArgument {
+    @Override
+    public Optional<String> fileName() {
+      return Optional.of(address.fileName()).filter(name -> !name.isEmpty());
+    }
+  }
+
+  /**
+   * The name without a directory. Standard input has none, nor has a URL that ends with a slash.
+   */
+  Optional<String> fileName();
+
+  /**
+   * Reads an argument. Picocli does not call this, because its messages would repeat a URL's
+   * secrets.
+   *
+   * @param label names the argument in a message
+   */
+  static FileArgument parse(String text, String label) throws CommandFailure {
+    try {
+      if (NbdAddress.isMeant(text.strip())) {
+        return new Export(NbdAddress.parse(text.strip()));
+      }
+      return Address.isUrl(text.strip())
+          ? new Remote(Address.parse(text.strip()))
+          : new Local(Path.of(text));
+    } catch (IllegalArgumentException e) {
+      throw new CommandFailure(ExitCode.USAGE, label + ": " + e.getMessage(), e);
+    }
+  }
+}

@@ -1,0 +1,139 @@
+package io.sealift.cli.command.image;
+
+import io.sealift.cli.argument.ByteCount;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.ProgressDisplay;
+import io.sealift.client.download.Address;
+import io.sealift.client.download.DownloadDirectory;
+import io.sealift.client.input.DiskInput;
+import io.sealift.client.input.FileRules;
+import io.sealift.client.input.InspectedFiles;
+import io.sealift.client.input.PipedDisk;
+import io.sealift.client.input.Workspace;
+import io.sealift.disk.image.ImageFormat;
+import io.sealift.disk.nbd.NbdAddress;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+/** The options that say how an import reads its files. */
+final class FileOptions {
+  @Option(
+      names = "--data-disk",
+      paramLabel = "FILE",
+      converter = DataDisk.class,
+      description = "Data disk, as a file or an NBD export; repeat the option for more.")
+  private List<DiskInput> dataDisks = new ArrayList<>();
+
+  @Option(
+      names = "--format",
+      paramLabel = "raw|qcow2|vmdk|vhd|vhdx|vdi",
+      description = "Format of the unpacked files; needed if names and contents do not agree.")
+  private @Nullable ImageFormat format;
+
+  @Option(
+      names = "--size",
+      paramLabel = "BYTES",
+      converter = ByteCount.class,
+      description = "Expected size of standard input; another size is refused.")
+  private @Nullable Long sizeBytes;
+
+  @Option(
+      names = "--max-unpacked",
+      paramLabel = "BYTES",
+      converter = ByteCount.class,
+      description = "Refuse compressed files that unpack to more; 100G by default.")
+  private long maxUnpackedBytes = Workspace.DEFAULT_UNPACKED_BYTES;
+
+  @Option(
+      names = "--allow-truncated",
+      description = "Import a raw disk that is shorter than its partition table says.")
+  private boolean allowsTruncated;
+
+  @Option(
+      names = "--temp-dir",
+      paramLabel = "DIR",
+      description = "Directory for downloads, unpacked and converted disks, and standard input.")
+  private @Nullable Path temporaryDirectory;
+
+  /** Reads the value of {@code --data-disk}. */
+  static final class DataDisk implements ITypeConverter<DiskInput> {
+    @Override
+    public DiskInput convert(String text) {
+      if (NbdAddress.isMeant(text)) {
+        try {
+          return new DiskInput.FromNbd(NbdAddress.parse(text));
+        } catch (IllegalArgumentException e) {
+          throw new TypeConversionException(e.getMessage());
+        }
+      }
+      if (text.isBlank() || Address.isUrl(text.strip())) {
+        throw new TypeConversionException("must be a local path or an NBD export");
+      }
+      return new DiskInput.FromFile(Path.of(text));
+    }
+  }
+
+  /** Refuses mistakes before a download or a conversion, which may take long. */
+  void check(FileArgument first) throws IOException, CommandFailure {
+    if (sizeBytes != null
+        && !first.equals(new FileArgument.Local(PipedDisk.ARGUMENT))
+        && !dataDisks.contains(new DiskInput.FromFile(PipedDisk.ARGUMENT))) {
+      throw new CommandFailure(ExitCode.USAGE, "--size: is only for standard input");
+    }
+    if (first instanceof FileArgument.Export && format != null && format != ImageFormat.RAW) {
+      throw new CommandFailure(ExitCode.USAGE, "--format: an NBD export must be raw");
+    }
+    for (DiskInput disk : dataDisks) {
+      if (disk instanceof DiskInput.FromFile file
+          && !file.path().equals(PipedDisk.ARGUMENT)
+          && Files.notExists(file.path())) {
+        throw new NoSuchFileException(file.path().toString());
+      }
+    }
+  }
+
+  List<DiskInput> dataDisks() {
+    return dataDisks;
+  }
+
+  Optional<ImageFormat> format() {
+    return Optional.ofNullable(format);
+  }
+
+  DownloadDirectory downloads(Map<String, String> environment) throws CommandFailure {
+    return temporaryDirectory == null
+        ? DownloadDirectory.inCache(environment, temporary())
+        : DownloadDirectory.in(temporaryDirectory);
+  }
+
+  /** Opens the first file, which has been fetched, and the data disks. */
+  InspectedFiles open(
+      ImportInput origin, InputStream input, ProgressDisplay display, Consumer<String> notes)
+      throws IOException, InterruptedException, CommandFailure {
+    return InspectedFiles.open(
+        Stream.concat(Stream.of(origin.disk()), dataDisks.stream()).toList(),
+        new FileRules(format(), allowsTruncated),
+        new Workspace(temporary(), maxUnpackedBytes, display, notes),
+        Optional.of(new PipedDisk(input, Optional.ofNullable(sizeBytes), origin.pipedChecksum())));
+  }
+
+  private Path temporary() {
+    return Objects.requireNonNullElse(
+        temporaryDirectory, Path.of(System.getProperty("java.io.tmpdir")));
+  }
+}

@@ -1,0 +1,276 @@
+package io.sealift.cli.command.image;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.cli.argument.ObjectArgument;
+import io.sealift.cli.argument.ObjectFinder;
+import io.sealift.cli.argument.TransferOption;
+import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.terminal.Amounts;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.cli.terminal.ProgressDisplay;
+import io.sealift.cli.terminal.Wording;
+import io.sealift.client.JobWatcher;
+import io.sealift.client.RestClient;
+import io.sealift.client.disk.LocalFileException;
+import io.sealift.client.disk.OutputDevice;
+import io.sealift.client.transfer.DiskDownload;
+import io.sealift.client.transfer.PartialDisk;
+import io.sealift.client.transfer.TransferOffer;
+import io.sealift.client.transfer.TransferRefusedException;
+import io.sealift.disk.layout.DiskLayout;
+import io.sealift.file.CompanionFile;
+import io.sealift.protocol.StrictJson;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code image export}: writes disks to files, or one disk to a block device or a stream. */
+@Command(
+    name = "export",
+    description = {
+      "Write the disks of an image to files, a block device or a pipe.",
+      "If the export stops, run the same command again to continue."
+    })
+public final class ImageExport extends ClientCommand {
+  @Mixin private ObjectArgument image = new ObjectArgument();
+
+  @Option(
+      names = "--disk",
+      paramLabel = "N",
+      description =
+          "Write only this disk; 0 is the system disk. By default all: NAME.qcow2,"
+              + " NAME-disk1.qcow2, and so on.")
+  private @Nullable Integer disk;
+
+  @Mixin private ExportOutput output = new ExportOutput();
+
+  @Mixin private TransferOption transfer = new TransferOption();
+
+  @Mixin private Connections connections = new Connections();
+
+  /** Creates a command that finds its cluster in this environment. */
+  public ImageExport(Map<String, String> environment) {
+    super(environment);
+  }
+
+  @Override
+  protected ExitCode run(RestClient client, Printout printout)
+      throws IOException, InterruptedException, CommandFailure {
+    if (disk != null && disk < 0) {
+      throw new CommandFailure(ExitCode.USAGE, "--disk: must be 0 or more");
+    }
+    try {
+      export(client, printout, output.check());
+      return ExitCode.DONE;
+    } catch (LocalFileException.InUse e) {
+      throw new CommandFailure(ExitCode.REFUSED, "--output: " + e.getMessage(), e);
+    }
+  }
+
+  private void export(RestClient client, Printout printout, ExportOutput.Kind kind)
+      throws IOException, InterruptedException, CommandFailure {
+    boolean isStream = kind == ExportOutput.Kind.STREAM;
+    if (isStream && printout.asJson()) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "--json: not with --output -, which writes the disk to standard output");
+    }
+    JsonNode found = image.find(client, ObjectFinder.Kind.IMAGE);
+    noteVersion(found);
+    DiskDownload.Route route = route(client, found, isStream ? 1 : connections.count);
+    List<DiskDownload> downloads = chooseDisks(route, found.path("imageId").asText(), kind);
+    UsedCluster cluster = UsedCluster.announce(client, clusterSource(), this::note);
+    long started = System.nanoTime();
+    switch (kind) {
+      case FILES -> toFiles(downloads, new ArrayList<>());
+      case DEVICE -> toDevice(downloads.get(0));
+      case STREAM -> toStream(downloads.get(0));
+    }
+    Duration elapsed = Duration.ofNanos(System.nanoTime() - started);
+    Path next = output.file(downloads.size());
+    if (kind == ExportOutput.Kind.FILES && disk == null && Files.exists(next)) {
+      note(
+          "warning: %s is left from another export; this version has no such disk".formatted(next));
+    }
+    printout.result(cluster.addTo(result(found, downloads)));
+    Consumer<String> lines = isStream ? this::note : printout::line;
+    for (int n = 0; n < downloads.size(); n++) {
+      long received = downloads.get(n).receivedBytes();
+      lines.accept(
+          "%s: size %s, received %s (%s)"
+              .formatted(
+                  isStream ? "standard output" : output.file(n),
+                  Amounts.bytes(downloads.get(n).disk().geometry().sizeBytes()),
+                  downloads.size() == 1
+                      ? Amounts.moved(received, elapsed)
+                      : Amounts.bytes(received),
+                  Wording.version(found)));
+    }
+  }
+
+  private DiskDownload.Route route(RestClient client, JsonNode found, int connectionCount)
+      throws IOException, InterruptedException, CommandFailure {
+    RestClient withLongTimeout = client.withTimeout(JobWatcher.TIMEOUT);
+    ObjectNode empty = StrictJson.mapper().createObjectNode();
+    String path = "/v1/images/%s/download".formatted(found.path("imageId").asText());
+    TransferOffer.Source offers =
+        () -> TransferOffer.read(withLongTimeout.postRepeatable(path, empty));
+    JsonNode answer = withLongTimeout.postRepeatable(path, empty);
+    return new DiskDownload.Route(
+        TransferOffer.read(answer),
+        offers,
+        connectionCount,
+        JobWatcher.TIMEOUT,
+        transfer.within(answer));
+  }
+
+  private List<DiskDownload> chooseDisks(
+      DiskDownload.Route route, String imageId, ExportOutput.Kind kind)
+      throws IOException, CommandFailure {
+    int count = route.first().disks().size();
+    if (disk != null) {
+      if (disk >= count) {
+        throw new CommandFailure(
+            ExitCode.NOT_FOUND,
+            "--disk: image %s has no disk %d, only 0 to %d".formatted(imageId, disk, count - 1));
+      }
+      return List.of(new DiskDownload(route, disk));
+    }
+    if (count > 1 && kind != ExportOutput.Kind.FILES) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "--disk: image %s has %d disks, and a stream or a device takes one; choose 0 to %d"
+              .formatted(imageId, count, count - 1));
+    }
+    for (int n = 1; n < count; n++) {
+      output.checkFile(output.file(n));
+    }
+    return IntStream.range(0, count).mapToObj(n -> new DiskDownload(route, n)).toList();
+  }
+
+  /**
+   * Receives the next disk, and keeps its file locked while the others follow. The files get their
+   * names only when all are complete, so that a failed transfer leaves no mix of two versions.
+   */
+  private void toFiles(List<DiskDownload> downloads, List<PartialDisk> complete)
+      throws IOException, InterruptedException, CommandFailure {
+    if (complete.size() == downloads.size()) {
+      publish(complete);
+      return;
+    }
+    DiskDownload download = downloads.get(complete.size());
+    Path target = output.file(complete.size());
+    Path file = CompanionFile.of(target, ".part");
+    DiskLayout layout = download.layout(output.format(), shown(ProgressDisplay.SILENT, download));
+    try (PartialDisk part = PartialDisk.open(file, download.disk(), layout)) {
+      // The export that had the file until now may have finished it.
+      output.checkFile(target);
+      resumable();
+      try (ProgressDisplay display = progress()) {
+        download.toFile(part, target, shown(display, download));
+      }
+      if (download.foundDamage()) {
+        note("%s differed from the image: these parts were received again".formatted(file));
+      }
+      complete.add(part);
+      toFiles(downloads, complete);
+    } catch (TransferRefusedException e) {
+      notResumable();
+      if (Files.exists(file)) {
+        note(
+            "%s has the received part of the disk: delete it if you do not need it"
+                .formatted(file));
+      }
+      throw e;
+    }
+  }
+
+  private void publish(List<PartialDisk> parts) throws IOException, CommandFailure {
+    // A VM may have started meanwhile.
+    for (int n = 0; n < parts.size(); n++) {
+      output.checkFile(output.file(n));
+    }
+    for (int n = 0; n < parts.size(); n++) {
+      try {
+        parts.get(n).publish(output.file(n), output.mayReplace());
+      } catch (FileAlreadyExistsException e) {
+        output.checkFile(output.file(n));
+        throw e;
+      }
+      onEarlyEnd(
+          "only %d of %d files have the new version; export again with --force"
+              .formatted(n + 1, parts.size()));
+    }
+  }
+
+  private void toDevice(DiskDownload download)
+      throws IOException, InterruptedException, CommandFailure {
+    long needed = download.disk().geometry().sizeBytes();
+    try (OutputDevice device = OutputDevice.open(output.path())) {
+      long size = device.sizeBytes();
+      if (size < needed) {
+        throw ExportOutput.refusal(
+            "%s has %d bytes, but the disk has %d; enlarge the device"
+                .formatted(output.path(), size, needed));
+      }
+      onEarlyEnd(
+          "%s is incomplete: start no VM from it; the same command continues"
+              .formatted(output.path()));
+      try (ProgressDisplay display = progress()) {
+        download.toDevice(device, shown(display, download));
+      }
+      if (size > needed) {
+        note(
+            "%s is larger than the disk: its last %s are unchanged"
+                .formatted(output.path(), Amounts.bytes(size - needed)));
+      }
+    }
+  }
+
+  private void toStream(DiskDownload download)
+      throws IOException, InterruptedException, CommandFailure {
+    onEarlyEnd("the disk on standard output is incomplete");
+    // Unlike System.out, a channel reports errors. Not closed: the process owns standard output.
+    FileChannel stream = new FileOutputStream(FileDescriptor.out).getChannel();
+    try (ProgressDisplay display = progress()) {
+      download.toStream(stream, output.format(), shown(display, download));
+    }
+  }
+
+  private ShownTransfer shown(ProgressDisplay display, DiskDownload download) {
+    String work = download.number() == 0 ? "export" : "export of disk " + download.number();
+    return new ShownTransfer(display, work, download::state, this::note);
+  }
+
+  private ObjectNode result(JsonNode found, List<DiskDownload> downloads) throws CommandFailure {
+    ObjectNode result =
+        found.<ObjectNode>deepCopy().retain("imageId", "region", "family", "version", "notice");
+    result.put("format", output.format().label());
+    result.put("receivedBytes", downloads.stream().mapToLong(DiskDownload::receivedBytes).sum());
+    ArrayNode disks = result.putArray("disks");
+    for (int n = 0; n < downloads.size(); n++) {
+      disks
+          .addObject()
+          .put("disk", downloads.get(n).number())
+          .put("output", output.file(n).toString());
+    }
+    return result;
+  }
+}

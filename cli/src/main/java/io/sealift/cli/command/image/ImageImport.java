@@ -1,0 +1,381 @@
+package io.sealift.cli.command.image;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.cli.command.FollowingCommand;
+import io.sealift.cli.terminal.Amounts;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.cli.terminal.ProgressDisplay;
+import io.sealift.cli.terminal.Wording;
+import io.sealift.client.JobWatcher;
+import io.sealift.client.RestClient;
+import io.sealift.client.RestFailure;
+import io.sealift.client.disk.LocalDisk;
+import io.sealift.client.disk.LocalFileException;
+import io.sealift.client.input.InspectedFiles;
+import io.sealift.client.transfer.ImageUpload;
+import io.sealift.client.transfer.TransferRefusedException;
+import io.sealift.protocol.Transfer;
+import io.sealift.protocol.VersionNumbers;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code image import}: creates an image in a region from disk image files. */
+@Command(
+    name = "import",
+    description = {
+      "Import a disk image file, a block device or standard input as the next version of its name.",
+      "If the newest version has the same content, nothing changes. If the import stops, run the"
+          + " same command again to continue."
+    })
+public final class ImageImport extends FollowingCommand {
+  /** How long a comparison with the newest version tries one region. */
+  private static final Duration COMPARE_TIMEOUT = Duration.ofSeconds(20);
+
+  private static final String ANOTHER_TOKEN = "a new import needs another --request-token";
+
+  @Parameters(
+      paramLabel = "FILE",
+      description = {
+        "A URL, a file, a block device, or - for standard input. The formats are raw, qcow2, vmdk,"
+            + " vhd, vhdx, vdi and OVA, also compressed as gz, xz, zst or bz2.",
+        "nbd+unix:///EXPORT?socket=PATH reads a snapshot of a running VM.",
+        "It is the system disk. An OVA gives all its disks."
+      })
+  private String argument = "";
+
+  private Path file = Path.of("");
+
+  @Mixin private ImportOptions options = new ImportOptions();
+
+  @Option(
+      names = "--wait",
+      description = "With a replication rule, wait until all required regions have the version.")
+  private boolean wait;
+
+  @Option(
+      names = "--request-token",
+      paramLabel = "TOKEN",
+      description = "Continue the import with this token.")
+  private @Nullable String requestToken;
+
+  @Mixin private FileOptions files = new FileOptions();
+
+  @Mixin private SourceOptions sourceOptions = new SourceOptions();
+
+  @Mixin private Connections connections = new Connections();
+
+  private final InputStream input;
+
+  /**
+   * Whether this run may join the job of another client, and leaves its job to one with other data.
+   */
+  private boolean yieldsJob;
+
+  /**
+   * Creates a command that finds its cluster in this environment, and reads {@code -} from the
+   * input.
+   */
+  public ImageImport(Map<String, String> environment, InputStream input) {
+    super(environment);
+    this.input = input;
+  }
+
+  @Override
+  protected ExitCode run(RestClient client, Printout printout)
+      throws IOException, InterruptedException, CommandFailure {
+    FileArgument given = FileArgument.parse(argument, "FILE");
+    files.check(given);
+    try (ImportInput origin =
+        sourceOptions.resolve(
+            given, environment(), () -> files.downloads(environment()), this::note)) {
+      return run(client, printout, given, origin);
+    }
+  }
+
+  private ExitCode run(RestClient client, Printout printout, FileArgument given, ImportInput origin)
+      throws IOException, InterruptedException, CommandFailure {
+    file = origin.path();
+    ObjectNode typed = options.typed(client, given);
+    origin
+        .describe(files.format(), files.dataDisks())
+        .ifPresent(described -> typed.set("importedFrom", described));
+    if (origin.address().isPresent() && files.dataDisks().isEmpty() && requestToken == null) {
+      ObjectNode request = options.resolved(client, typed, false, this::note);
+      Optional<NewestVersion.IsSame> same = NewestVersion.withSameFile(client, request, origin);
+      if (same.isPresent()) {
+        ObjectNode result = upToDate(client, printout, request, same.get());
+        origin.rememberEqual(typed, result);
+        return finish(client, printout, result);
+      }
+    } else if (!ImportState.exists(file, typed)) {
+      // First, because it may refuse, and the disks may be large.
+      options.resolved(client, typed, requestToken != null, this::note);
+    }
+    try (ProgressDisplay display = progress()) {
+      origin.fetch(display);
+    } catch (IOException | InterruptedException | CommandFailure e) {
+      if (origin.hasDownloaded()) {
+        resumable();
+      }
+      throw e;
+    }
+    InspectedFiles source;
+    try (ProgressDisplay display = progress()) {
+      source = files.open(origin, input, display, this::note);
+    } catch (CommandFailure e) {
+      throw origin.refused(e);
+    }
+    try (source) {
+      origin.requireUnchanged();
+      ObjectNode result = importDisks(client, printout, source, typed);
+      origin.imported();
+      origin.rememberEqual(typed, result);
+      return finish(client, printout, result);
+    }
+  }
+
+  private ExitCode finish(RestClient client, Printout printout, ObjectNode result)
+      throws IOException, InterruptedException, CommandFailure {
+    try {
+      if (wait && !result.path("withdrawn").asBoolean()) {
+        awaitRelease(client, result);
+      }
+    } finally {
+      printout.result(result);
+    }
+    return ExitCode.DONE;
+  }
+
+  private ObjectNode importDisks(
+      RestClient client, Printout printout, InspectedFiles source, ObjectNode typed)
+      throws IOException, InterruptedException, CommandFailure {
+    ImportState state =
+        requestToken == null
+            ? ImportState.of(file, typed, source.identities()).current(client, file, this::note)
+            : ImportState.ofToken(requestToken);
+    Optional<JsonNode> earlier = state.request();
+    if (earlier.isPresent()) {
+      return send(
+          client, printout, source, start(client, earlier.get(), state, Optional.empty()), state);
+    }
+    ObjectNode request = options.resolved(client, typed, requestToken != null, this::note);
+    source.bootMode().ifPresent(mode -> MachineOptions.addBootMode(request, mode, this::note));
+    ArrayNode disks = request.putArray("disks");
+    source.disks().forEach(disk -> disks.addObject().put("sizeBytes", disk.sizeBytes()));
+    yieldsJob = requestToken == null;
+    try {
+      return importIfNew(client, printout, source, request, state);
+    } catch (LocalFileException.Differs e) {
+      note("another client has put other data into this import; starting again as a new version");
+      yieldsJob = false;
+      return importIfNew(client, printout, source, request, state.renewed());
+    }
+  }
+
+  private ObjectNode importIfNew(
+      RestClient client,
+      Printout printout,
+      InspectedFiles source,
+      ObjectNode request,
+      ImportState state)
+      throws IOException, InterruptedException, CommandFailure {
+    NewestVersion.Verdict verdict;
+    try (ProgressDisplay display = progress()) {
+      verdict =
+          new NewestVersion(
+                  client.withTimeout(COMPARE_TIMEOUT),
+                  request,
+                  () ->
+                      new ImageUpload(
+                          source.disks(), connections.count, COMPARE_TIMEOUT, Transfer.AUTO),
+                  display,
+                  this::note)
+              .compare(yieldsJob);
+      display.remove(NewestVersion.WORK);
+    }
+    if (verdict instanceof NewestVersion.IsSame same) {
+      state.delete();
+      return upToDate(client, printout, request, same);
+    }
+    if (verdict instanceof NewestVersion.Continues unfinished) {
+      note("continuing " + Wording.version(unfinished.image()));
+      resumable();
+      return send(client, printout, source, unfinished.image(), state);
+    }
+    JsonNode accepted;
+    try {
+      accepted =
+          start(client, request, state, Optional.of(((NewestVersion.IsNew) verdict).after()));
+    } catch (RestFailure e) {
+      if (!e.field().equals("afterVersion")) {
+        throw e;
+      }
+      // Another client was faster, perhaps with the same file.
+      return importIfNew(client, printout, source, request, state);
+    }
+    return send(client, printout, source, accepted, state);
+  }
+
+  private ObjectNode upToDate(
+      RestClient client, Printout printout, ObjectNode request, NewestVersion.IsSame same)
+      throws IOException, InterruptedException, CommandFailure {
+    UnchangedImport.Follower follower =
+        started -> {
+          JsonNode job = follow(client, started, printout);
+          notResumable();
+          return job;
+        };
+    UsedCluster cluster = UsedCluster.announce(client, clusterSource(), this::note);
+    return cluster.addTo(
+        new UnchangedImport(client, result -> printId(printout, result), follower, this::note)
+            .finish(request, same));
+  }
+
+  private void awaitRelease(RestClient client, ObjectNode result)
+      throws IOException, InterruptedException, CommandFailure {
+    String name = result.path("family").asText();
+    onEarlyEnd("the rule goes on; see: %s image list %s".formatted(spec().root().name(), name));
+    JsonNode version;
+    try (ProgressDisplay display = progress()) {
+      version =
+          new ReleaseWatcher(
+                  client, name, result.path("version").asInt(), display, this::note, waits())
+              .await();
+    }
+    if (!version.path("rule").has("transfer")) {
+      explainSmallSaving(
+          result.path("version").asInt(),
+          version
+              .path("regions")
+              .valueStream()
+              .filter(copy -> !copy.path("region").equals(result.path("region"))),
+          "'sealift image replicate %s --transfer compact'".formatted(name));
+    }
+    result.setAll(version.<ObjectNode>deepCopy().retain("state", "regions"));
+  }
+
+  /** Uploads the disks of an accepted import, and returns the command's result. */
+  private ObjectNode send(
+      RestClient client,
+      Printout printout,
+      InspectedFiles source,
+      JsonNode accepted,
+      ImportState state)
+      throws IOException, InterruptedException, CommandFailure {
+    UsedCluster cluster = UsedCluster.announce(client, clusterSource(), this::note);
+    long started = System.nanoTime();
+    ImageUpload upload =
+        new ImageUpload(
+            source.disks(), connections.count, JobWatcher.TIMEOUT, options.transfer(accepted));
+    JsonNode job = upload(new ImportJob(client, accepted.path("jobId").asText()), upload, state);
+    state.delete();
+    notResumable();
+    ExitCode end = JobWatcher.exitCode(job);
+    if (end != ExitCode.DONE) {
+      throw new CommandFailure(
+          end,
+          "import %s: %s%s"
+              .formatted(
+                  Wording.constant(job.path("state").asText()),
+                  JobWatcher.failure(job).orElse("no reason given"),
+                  requestToken == null ? "" : "; " + ANOTHER_TOKEN));
+    }
+    Duration elapsed = Duration.ofNanos(System.nanoTime() - started);
+    ObjectNode result =
+        accepted.<ObjectNode>deepCopy().retain("imageId", "jobId", "family", "version");
+    cluster
+        .addTo(result)
+        .put("region", job.at("/targets/0/region").asText())
+        .put("sentBytes", upload.sentBytes())
+        .put("upToDate", false);
+    printId(printout, result);
+    long sizeBytes = source.disks().stream().mapToLong(LocalDisk::sizeBytes).sum();
+    note(
+        "Imported as %s: %ssent %s"
+            .formatted(
+                Wording.version(result),
+                // The lines of the regions follow with another size: that of the data.
+                wait && isInteractive() ? "" : "size %s, ".formatted(Amounts.bytes(sizeBytes)),
+                Amounts.moved(upload.sentBytes(), elapsed)));
+    if (result.path("version").asInt() == 1) {
+      suggest("copy it", "image copy %s --to REGION".formatted(result.path("family").asText()));
+    }
+    return result;
+  }
+
+  /** A script gets the bare id. */
+  private void printId(Printout printout, JsonNode result) {
+    printout.line((printsResultOnTerminal() ? "Image id: " : "") + result.path("imageId").asText());
+  }
+
+  private JsonNode start(
+      RestClient client, JsonNode request, ImportState state, Optional<Integer> after)
+      throws IOException, InterruptedException {
+    ObjectNode body = request.<ObjectNode>deepCopy().put("requestToken", state.token());
+    after.ifPresent(number -> body.put("afterVersion", number));
+    state.write(request, Optional.empty());
+    try {
+      JsonNode accepted =
+          client.withTimeout(JobWatcher.START_TIMEOUT).postRepeatable("/v1/imports", body);
+      if (after.isPresent()
+          && accepted.path("version").asInt() - after.get() > VersionNumbers.RESTORE_GAP) {
+        note(
+            "%s skips numbers, so that no number from before a restore is used twice"
+                .formatted(Wording.version(accepted)));
+      }
+      boolean found = state.write(request, Optional.of(accepted.path("jobId").asText()));
+      if (found || requestToken != null) {
+        resumable();
+      } else {
+        resumable("--request-token", state.token());
+      }
+      return accepted;
+    } catch (RestFailure e) {
+      if (e.refused()) {
+        state.withdraw(e);
+      }
+      throw e;
+    }
+  }
+
+  /** Returns the ended job. Cancels the job when another try cannot succeed. */
+  private JsonNode upload(ImportJob job, ImageUpload upload, ImportState state)
+      throws IOException, InterruptedException, CommandFailure {
+    try (ProgressDisplay display = progress()) {
+      JsonNode ended =
+          job.run(
+              upload, new ShownTransfer(display, "import", () -> "sending", this::note), waits());
+      display.remove("import");
+      return ended;
+    } catch (IOException e) {
+      boolean passing =
+          !(e instanceof LocalFileException
+              || e instanceof TransferRefusedException
+              || (e instanceof RestFailure refusal && refusal.refused()));
+      if (passing || (yieldsJob && e instanceof LocalFileException.Differs)) {
+        throw e;
+      }
+      notResumable();
+      state.delete();
+      throw new CommandFailure(
+          ExitCode.FAILED,
+          "%s; %s%s"
+              .formatted(
+                  e.getMessage(), job.cancel(), requestToken == null ? "" : "; " + ANOTHER_TOKEN),
+          e);
+    }
+  }
+}

@@ -1,0 +1,212 @@
+package io.sealift.cli.command.image;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.cli.argument.ReadableImage;
+import io.sealift.cli.argument.Regions;
+import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.cli.terminal.ShellWord;
+import io.sealift.cli.terminal.Wording;
+import io.sealift.client.RestClient;
+import io.sealift.client.remote.RemoteImages;
+import io.sealift.client.serve.NbdDisks;
+import io.sealift.client.serve.UrlSecret;
+import io.sealift.client.serve.UrlServer;
+import io.sealift.disk.nbd.NbdAddress;
+import io.sealift.disk.nbd.NbdServer;
+import io.sealift.file.AtomicFile;
+import io.sealift.protocol.StrictJson;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code image serve}: offers images by URL and over NBD, until the process is stopped. */
+@Command(
+    name = "serve",
+    description = {
+      "Offer images to hypervisors by URL, or read-only over NBD.",
+      "No file is written. While a copy runs, its source is read."
+    })
+public final class ImageServe extends ClientCommand {
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "NAME",
+      description =
+          "web serves all versions of this name, and web:7 only one. By default, all images that"
+              + " you may read in the region.")
+  private @Nullable String name;
+
+  @Option(
+      names = {"-r", "--region"},
+      paramLabel = "REGION",
+      description = "The region to read from. Needed if you can use several.")
+  private @Nullable String region;
+
+  @Mixin private UrlOptions urls = new UrlOptions();
+
+  @Option(
+      names = "--socket",
+      paramLabel = "PATH",
+      description = "Serve over NBD at this Unix socket, which only you can use.")
+  private @Nullable Path socket;
+
+  @Option(
+      names = "--socket-group",
+      paramLabel = "GROUP",
+      description = "Let this group use the socket, too.")
+  private @Nullable String socketGroup;
+
+  @Option(
+      names = "--url-file",
+      paramLabel = "FILE",
+      description =
+          "Write the URLs to this private file, and not to standard output. Keeps the secret out of"
+              + " a service's log.")
+  private @Nullable Path urlFile;
+
+  /** Creates a command that finds its cluster in this environment. */
+  public ImageServe(Map<String, String> environment) {
+    super(environment);
+  }
+
+  @Override
+  @SuppressWarnings("try") // The NBD server only has to run.
+  protected ExitCode run(RestClient client, Printout printout)
+      throws IOException, InterruptedException, CommandFailure {
+    urls.check();
+    if (socketGroup != null && socket == null) {
+      throw new CommandFailure(ExitCode.USAGE, "--socket-group: needs --socket");
+    }
+    String where = Regions.choose(client, Optional.ofNullable(region));
+    Optional<JsonNode> image = find(client, where);
+    String served = "%s in region %s".formatted(image.map(this::words).orElse("all images"), where);
+    JsonNode caller = client.get("/v1/sessions/current", Map.of());
+    if (caller.has("keyExpiresAt")) {
+      note(
+          "warning: all reads fail when the access key expires, at "
+              + caller.get("keyExpiresAt").asText());
+    }
+    try (RemoteImages images =
+            new RemoteImages(
+                client,
+                where,
+                other -> image.map(named -> words(named).equals(words(other))).orElse(true),
+                this::note);
+        NbdServer nbd =
+            socket == null
+                ? null
+                : NbdServer.start(socket, Optional.ofNullable(socketGroup), new NbdDisks(images));
+        UrlServer http =
+            socket == null || urls.areGiven()
+                ? new UrlServer(images, secret(caller, where, served))
+                : null) {
+      List<String> lines = new ArrayList<>(http == null ? List.of() : start(http, image));
+      if (socket != null) {
+        lines.addAll(addresses(socket, image));
+        suggest(
+            "to create a disk on it",
+            "disk create %s --region %s --output vm1.qcow2 --linked %s"
+                .formatted(
+                    Objects.requireNonNullElse(name, "NAME"),
+                    where,
+                    ShellWord.quoted(socket.toString())));
+      }
+      note("serving %s; Ctrl-C stops".formatted(served));
+      print(printout, lines);
+      awaitStop();
+      return ExitCode.DONE;
+    }
+  }
+
+  /** Refuses at once if the server could answer no request. */
+  private Optional<JsonNode> find(RestClient client, String where)
+      throws IOException, InterruptedException, CommandFailure {
+    if (name == null) {
+      Regions.requireInScope(client, where);
+      return Optional.empty();
+    }
+    JsonNode image = ReadableImage.find(client, name, Optional.of(where));
+    noteVersion(image);
+    return Optional.of(image);
+  }
+
+  /** Names an image's version, or only its name if all versions are served. */
+  private String words(JsonNode image) {
+    return followsReleases(image) ? Wording.family(image) : Wording.version(image);
+  }
+
+  private boolean followsReleases(JsonNode image) {
+    String given = String.valueOf(name).replaceFirst(":latest$", "");
+    return given.substring(given.indexOf('/') + 1).equals(image.path("family").asText());
+  }
+
+  private UrlSecret secret(JsonNode caller, String where, String served)
+      throws IOException, CommandFailure {
+
+    Path file =
+        urls.secretFile(
+            environment(),
+            String.join(
+                "\n",
+                caller.path("accountId").asText(),
+                caller.at("/scope/images").toString(),
+                Objects.toString(name, ""),
+                where));
+    String kind = Files.exists(file) ? "the" : "a new";
+    UrlSecret secret = UrlSecret.in(file);
+    note(
+        "the URLs contain %s secret from %s: anybody who has one can read %s"
+            .formatted(kind, file, served));
+    return secret;
+  }
+
+  private List<String> start(UrlServer server, Optional<JsonNode> image)
+      throws IOException, InterruptedException, CommandFailure {
+    String origin = urls.start(server);
+    List<String> paths =
+        new ArrayList<>(image.map(server::paths).orElse(List.of(server.listPath())));
+    image.filter(this::followsReleases).map(server::latestPaths).ifPresent(paths::addAll);
+    return paths.stream().map(origin::concat).toList();
+  }
+
+  private static List<String> addresses(Path socket, Optional<JsonNode> image) {
+    return image.map(NbdDisks::namesOf).orElse(List.of("")).stream()
+        .map(export -> new NbdAddress(export, socket.toAbsolutePath()).toString())
+        .toList();
+  }
+
+  private void print(Printout printout, List<String> lines) throws IOException {
+    if (urlFile != null) {
+      AtomicFile.writePrivate(urlFile, String.join("\n", lines) + "\n");
+      note("the URLs are in " + urlFile);
+      return;
+    }
+    ObjectNode result = StrictJson.mapper().createObjectNode();
+    lines.forEach(result.putArray("urls")::add);
+    printout.result(result);
+    lines.forEach(printout::line);
+  }
+
+  /** A signal interrupts this thread, which is the usual end of a server. */
+  private void awaitStop() {
+    try {
+      new CountDownLatch(1).await();
+    } catch (InterruptedException e) {
+      note("stopped");
+    }
+  }
+}

@@ -1,0 +1,172 @@
+package io.sealift.cli.command.image;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.ProgressDisplay;
+import io.sealift.client.disk.DiskFile;
+import io.sealift.client.download.Checksum;
+import io.sealift.client.download.Download;
+import io.sealift.client.input.DiskInput;
+import io.sealift.client.input.PipedDisk;
+import io.sealift.disk.image.DiskSource;
+import io.sealift.disk.image.ImageFormat;
+import io.sealift.disk.image.ImageRefusedException;
+import io.sealift.protocol.StrictJson;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Where the first file of an import comes from. This is known before the file is read. */
+final class ImportInput implements AutoCloseable {
+  private final FileArgument file;
+  private final Optional<Checksum> expected;
+
+  private final Optional<Download> download;
+
+  /** A local file as it was before its checksum was computed. */
+  private Optional<Map.Entry<Path, DiskFile.Identity>> checked = Optional.empty();
+
+  ImportInput(FileArgument file, Optional<Checksum> expected, Optional<Download> download) {
+    this.download = download;
+    this.file = file;
+    this.expected = expected;
+  }
+
+  /** The file's URL without credentials, query and fragment. */
+  Optional<String> address() {
+    return file instanceof FileArgument.Remote remote
+        ? Optional.of(remote.address().toString())
+        : Optional.empty();
+  }
+
+  /** The field {@code importedFrom} of the request. A local file without a checksum has none. */
+  Optional<ObjectNode> describe(Optional<ImageFormat> format, List<DiskInput> dataDisks) {
+    List<String> readAs = readAs(format, dataDisks);
+    ObjectNode described = StrictJson.mapper().createObjectNode();
+    expected.ifPresent(sum -> described.put("checksum", sum.toString()));
+    address().ifPresent(url -> described.put("address", url));
+    return Optional.of(described)
+        .filter(known -> !known.isEmpty())
+        .map(known -> readAs.isEmpty() ? known : known.put("readAs", String.join(", ", readAs)));
+  }
+
+  /** What decides, beside its bytes, which disks the file gives. */
+  private List<String> readAs(Optional<ImageFormat> format, List<DiskInput> dataDisks) {
+    List<String> choices = new ArrayList<>();
+    format.ifPresent(stated -> choices.add(stated.label()));
+    if (!dataDisks.isEmpty()) {
+      choices.add("with data disks");
+    }
+    return choices;
+  }
+
+  /** Where the file is, or will be after {@link #fetch}. For an export, it is the socket. */
+  Path path() {
+    if (file instanceof FileArgument.Export export) {
+      return export.address().socket();
+    }
+    return file instanceof FileArgument.Local local ? local.path() : download.orElseThrow().file();
+  }
+
+  DiskInput disk() {
+    return file instanceof FileArgument.Export export
+        ? new DiskInput.FromNbd(export.address())
+        : new DiskInput.FromFile(path());
+  }
+
+  /** The checksum for standard input, which is checked while it is read. */
+  Optional<Checksum> pipedChecksum() {
+    return expected.filter(any -> path().equals(PipedDisk.ARGUMENT));
+  }
+
+  /** Downloads the file if it has a URL, and checks its checksum. */
+  void fetch(ProgressDisplay display) throws IOException, InterruptedException, CommandFailure {
+    if (download.isPresent()) {
+      download.get().fetch(display);
+    } else if (expected.isPresent() && pipedChecksum().isEmpty()) {
+      Path whole = path();
+      if (Files.exists(whole) && !Files.isRegularFile(whole) && !DiskSource.isBlockDevice(whole)) {
+        throw new CommandFailure(
+            ExitCode.REFUSED, "%s is no file or block device; use - for a pipe".formatted(whole));
+      }
+      checked = Optional.of(Map.entry(whole, DiskFile.Identity.of(whole)));
+      expected.get().require(expected.get().actual(whole, display), whole.toString());
+    }
+  }
+
+  /** Refuses a file that has changed since {@link #fetch}. Call it when the file is open. */
+  void requireUnchanged() throws IOException, CommandFailure {
+    if (checked.isPresent()
+        && !DiskFile.Identity.of(checked.get().getKey()).equals(checked.get().getValue())) {
+      throw new CommandFailure(ExitCode.REFUSED, "%s changed during the import".formatted(path()));
+    }
+  }
+
+  /** Whether the next run can continue a download of this one. */
+  boolean hasDownloaded() {
+    return download.filter(Download::hasBytes).isPresent();
+  }
+
+  /**
+   * Remembers that this file equals an image which came from another one, so that the next run
+   * downloads nothing.
+   */
+  void rememberEqual(JsonNode request, JsonNode result) throws IOException {
+    if (download.isPresent() && result.path("upToDate").asBoolean()) {
+      download.get().remember(equality(request, result));
+    }
+  }
+
+  boolean isKnownAs(JsonNode request, JsonNode image) {
+    return download.filter(known -> known.remembers(equality(request, image))).isPresent();
+  }
+
+  private static String equality(JsonNode request, JsonNode image) {
+    return request.path("importedFrom") + " equals " + image.path("imageId");
+  }
+
+  /**
+   * Handles the refusal of the file. Names a download by its URL. A command in the message keeps
+   * the path.
+   */
+  CommandFailure refused(CommandFailure failure) throws IOException {
+    if (download.isPresent()
+        && expected.isEmpty()
+        && failure.getCause() instanceof ImageRefusedException) {
+      // It may have been damaged on its way, and the next run would use it again.
+      download.get().delete();
+    }
+    return address()
+        .map(
+            url ->
+                new CommandFailure(
+                    failure.exitCode(),
+                    String.valueOf(failure.getMessage())
+                        .replaceFirst(
+                            Pattern.quote(path().toString()), Matcher.quoteReplacement(url)),
+                    failure))
+        .orElse(failure);
+  }
+
+  /** Deletes a download after its import. */
+  void imported() throws IOException {
+    if (download.isPresent()) {
+      download.get().delete();
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    if (download.isPresent()) {
+      download.get().close();
+    }
+  }
+}

@@ -1,0 +1,138 @@
+package io.sealift.cli.command.image;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.cli.argument.KeyChoice;
+import io.sealift.cli.argument.LabelOptions;
+import io.sealift.cli.argument.ObjectFinder;
+import io.sealift.cli.argument.Regions;
+import io.sealift.cli.argument.TransferOption;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.client.RestClient;
+import io.sealift.client.input.Compression;
+import io.sealift.protocol.StrictJson;
+import io.sealift.protocol.Transfer;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/**
+ * The options that describe the new image of an import. They become the body of {@code POST
+ * /v1/imports}.
+ */
+final class ImportOptions {
+  private static final int MAX_NAME = 128;
+
+  private static final String KEY = "key";
+  private static final String BASE = "base";
+
+  @Option(
+      names = {"-r", "--region"},
+      paramLabel = "REGION",
+      description = "Region to import into; not needed if there is only one.")
+  private @Nullable String region;
+
+  @Option(
+      names = {"-n", "--name"},
+      paramLabel = "NAME",
+      description = "Name of the image, 2 to 128 characters; the file's name by default.")
+  private @Nullable String name;
+
+  @Mixin private LabelOptions labels = new LabelOptions();
+
+  @Option(
+      names = "--label",
+      paramLabel = "TEXT",
+      description = "Free text for the new version, such as a build number.")
+  private @Nullable String label;
+
+  @Option(
+      names = "--key",
+      paramLabel = "KEY",
+      description =
+          "The name or id of your key in that region, service or default; without it, the key of"
+              + " the replication rule, or the region's default key.")
+  private @Nullable String key;
+
+  @Option(
+      names = "--base",
+      paramLabel = "NAME",
+      description =
+          "Similar image in that region. Its equal blocks are not sent. By default, the nearest"
+              + " version of the same name.")
+  private @Nullable String base;
+
+  @Mixin private MachineOptions machine = new MachineOptions();
+
+  @Mixin private TransferOption transfer = new TransferOption();
+
+  /** The user's choice of the transfer, or else the one in a coordinator's answer. */
+  Transfer transfer(JsonNode accepted) {
+    return transfer.orThatOf(accepted);
+  }
+
+  /** The request without the disks, with the key and the base as the user typed them. */
+  ObjectNode typed(RestClient client, FileArgument file)
+      throws IOException, InterruptedException, CommandFailure {
+    if (name == null && file.fileName().isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "--name: is needed with "
+              + (file instanceof FileArgument.Local ? "standard input" : "this URL"));
+    }
+    ObjectNode request =
+        StrictJson.mapper()
+            .createObjectNode()
+            .put("region", Regions.choose(client, Optional.ofNullable(region)))
+            .put("name", name == null ? nameOf(file.fileName().orElseThrow()) : name);
+    labels.addTo(request);
+    machine.addTo(request);
+    Optional.ofNullable(label).ifPresent(text -> request.put("label", text));
+    return request.put(KEY, key).put(BASE, base);
+  }
+
+  /**
+   * The request without the disks, with the ids of the key and the base.
+   *
+   * @param isRepeated whether the user keeps the token, so that the base may be gone
+   */
+  ObjectNode resolved(
+      RestClient client, ObjectNode typed, boolean isRepeated, Consumer<String> notes)
+      throws IOException, InterruptedException, CommandFailure {
+    String chosen = typed.path("region").asText();
+    ObjectNode request = typed.deepCopy().remove(List.of(KEY, BASE));
+    if (key != null) {
+      KeyChoice.addTo(request, client, chosen, key);
+    }
+    transfer.addTo(request);
+    if (base != null) {
+      Optional<String> found =
+          new ObjectFinder(client)
+              .idOfOlderVersion(ObjectFinder.Kind.IMAGE, base, chosen, isRepeated);
+      if (found.isPresent()) {
+        request.put("baseId", found.get());
+      } else {
+        notes.accept(
+            "--base: region %s has no single image \"%s\"; Sealift chooses the older version"
+                .formatted(chosen, base));
+        base = null;
+      }
+    }
+    return request;
+  }
+
+  /** The name for the image of a file: {@code web} for {@code web.qcow2} and {@code web.raw.xz}. */
+  static String nameOf(String fileName) {
+    String stem =
+        Compression.unpackedName(fileName).replaceFirst("(?<=.)\\.[A-Za-z][A-Za-z0-9]*$", "");
+    // The coordinator refuses names that end like a version, or begin with "aliyun".
+    String allowed = stem.replaceAll("[^\\p{L}\\p{N}._-]+", "-");
+    String name = allowed.matches("(?!aliyun)\\p{L}.+") ? allowed : "image-" + allowed;
+    return name.substring(0, Math.min(name.length(), MAX_NAME));
+  }
+}

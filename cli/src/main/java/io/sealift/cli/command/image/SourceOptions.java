@@ -1,0 +1,124 @@
+package io.sealift.cli.command.image;
+
+import io.sealift.cli.argument.ByteCount;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.client.download.Checksum;
+import io.sealift.client.download.ChecksumList;
+import io.sealift.client.download.Download;
+import io.sealift.client.download.DownloadDirectory;
+import io.sealift.client.download.WebClient;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that say how an import checks and downloads its file. */
+final class SourceOptions {
+  @Option(
+      names = "--checksum",
+      paramLabel = "SUM",
+      description =
+          "Checksum of FILE: sha256:HEX, sha512:HEX, or the URL or path of a list such as"
+              + " SHA256SUMS.")
+  private @Nullable String checksum;
+
+  @Option(names = "--no-checksum", description = "Import from a URL without a checksum.")
+  private boolean noChecksum;
+
+  @Option(
+      names = "--max-download",
+      paramLabel = "BYTES",
+      converter = ByteCount.class,
+      description = "Refuse a larger download; 100G by default.")
+  private long maxDownloadBytes = 100L << 30;
+
+  /** Opens the directory for a download. */
+  interface Directory {
+    DownloadDirectory open() throws CommandFailure;
+  }
+
+  /** Finds the checksum that the file must have. It reads a list of checksums, but not the file. */
+  ImportInput resolve(
+      FileArgument file,
+      Map<String, String> environment,
+      Directory directory,
+      Consumer<String> notes)
+      throws IOException, InterruptedException, CommandFailure {
+    if (checksum != null && noChecksum) {
+      throw usage("--checksum and --no-checksum exclude each other");
+    }
+    if (checksum != null && file instanceof FileArgument.Export) {
+      throw usage("--checksum: is not for an NBD export");
+    }
+    if (checksum == null && !noChecksum && file instanceof FileArgument.Remote) {
+      throw usage("a URL needs --checksum sha256:HEX, --checksum URL-OF-A-LIST or --no-checksum");
+    }
+    Optional<Checksum> expected = checksum == null ? Optional.empty() : Checksum.parse(checksum);
+    if (checksum != null && expected.isEmpty()) {
+      expected = Optional.of(listed(checksum, file, new WebClient(environment, notes), notes));
+    }
+    Optional<Download> download = Optional.empty();
+    if (file instanceof FileArgument.Remote remote) {
+      download =
+          Optional.of(
+              new Download(
+                  remote.address(),
+                  expected,
+                  directory.open(),
+                  new WebClient(environment, notes),
+                  maxDownloadBytes,
+                  notes));
+    }
+    return new ImportInput(file, expected, download);
+  }
+
+  private static Checksum listed(
+      String text, FileArgument file, WebClient web, Consumer<String> notes)
+      throws IOException, InterruptedException, CommandFailure {
+    FileArgument list = FileArgument.parse(text, "--checksum");
+    byte[] content;
+    if (list instanceof FileArgument.Remote remote) {
+      if (!remote.address().isSecure()) {
+        notes.accept(
+            "warning: the checksums come over http, so they detect damage but no attack; use https"
+                + " or sha256:HEX");
+      }
+      content = web.read(remote.address(), ChecksumList.MAX_BYTES);
+    } else {
+      content = read(text);
+    }
+    try {
+      return ChecksumList.find(content, file.fileName().orElse(""));
+    } catch (CommandFailure e) {
+      String shown =
+          list instanceof FileArgument.Remote remote ? remote.address().toString() : text;
+      throw new CommandFailure(
+          e.exitCode(), "--checksum: %s %s".formatted(shown, e.getMessage()), e);
+    }
+  }
+
+  private static byte[] read(String list) throws IOException, CommandFailure {
+    if (!Files.exists(Path.of(list)) || Files.isDirectory(Path.of(list))) {
+      throw usage(
+          "--checksum: must be sha256: with 64 digits, sha512: with 128 digits, or the URL or path"
+              + " of a list");
+    }
+    try (InputStream stream = Files.newInputStream(Path.of(list))) {
+      byte[] content = stream.readNBytes(ChecksumList.MAX_BYTES + 1);
+      if (content.length > ChecksumList.MAX_BYTES) {
+        throw usage("--checksum: %s is too large for a list of checksums".formatted(list));
+      }
+      return content;
+    }
+  }
+
+  private static CommandFailure usage(String message) {
+    return new CommandFailure(ExitCode.USAGE, message);
+  }
+}

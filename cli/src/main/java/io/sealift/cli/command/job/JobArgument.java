@@ -1,0 +1,28 @@
+package io.sealift.cli.command.job;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.cli.argument.ObjectFinder;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.client.RestClient;
+import java.io.IOException;
+import java.util.Optional;
+import picocli.CommandLine.Parameters;
+
+/** The job that a command works on. */
+final class JobArgument {
+  @Parameters(
+      index = "0",
+      paramLabel = "JOB",
+      description = "The job's id, or the beginning of it.")
+  private String given = "";
+
+  /** Finds the job. */
+  JsonNode find(RestClient client) throws IOException, InterruptedException, CommandFailure {
+    return new ObjectFinder(client).find(ObjectFinder.Kind.JOB, given, Optional.empty());
+  }
+
+  /** Finds the job's id. */
+  String id(RestClient client) throws IOException, InterruptedException, CommandFailure {
+    return new ObjectFinder(client).id(ObjectFinder.Kind.JOB, given, Optional.empty());
+  }
+}

@@ -1,0 +1,60 @@
+package io.sealift.cli.command.job;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.cli.argument.Priority;
+import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.client.RestClient;
+import io.sealift.protocol.StrictJson;
+import java.io.IOException;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code job limit}: changes the rate limit or priority of a running job. */
+@Command(name = "limit", description = "Change a job's rate limit or priority while it runs.")
+public final class JobLimit extends ClientCommand {
+  @Mixin private JobArgument job = new JobArgument();
+
+  @Option(
+      names = "--max-rate",
+      paramLabel = "RATE",
+      converter = RateArgument.class,
+      description = "Bytes per second for each target, as 50M; none removes the limit.")
+  private @Nullable Long maxRate;
+
+  @Option(
+      names = "--priority",
+      paramLabel = "0-9",
+      converter = Priority.class,
+      description = "Higher runs first.")
+  private @Nullable Integer priority;
+
+  /** Creates a command that finds its cluster in this environment. */
+  public JobLimit(Map<String, String> environment) {
+    super(environment);
+  }
+
+  @Override
+  protected ExitCode run(RestClient client, Printout printout)
+      throws IOException, InterruptedException, CommandFailure {
+    if (maxRate == null && priority == null) {
+      throw new CommandFailure(ExitCode.USAGE, "give --max-rate, --priority or both");
+    }
+    ObjectNode body = StrictJson.mapper().createObjectNode();
+    if (maxRate != null) {
+      body.put("maxBytesPerSecond", maxRate);
+    }
+    if (priority != null) {
+      body.put("priority", priority);
+    }
+    String jobId = job.id(client);
+    printout.result(client.postRepeatable("/v1/jobs/%s/limit".formatted(jobId), body));
+    printout.line("changed " + jobId);
+    return ExitCode.DONE;
+  }
+}

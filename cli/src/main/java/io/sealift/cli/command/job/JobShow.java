@@ -1,0 +1,44 @@
+package io.sealift.cli.command.job;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.Details;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.client.RestClient;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code job show}: a job with its targets. */
+@Command(name = "show", description = "Show a job and its targets.")
+public final class JobShow extends ClientCommand {
+  @Mixin private JobArgument job = new JobArgument();
+
+  /** Creates a command that finds its cluster in this environment. */
+  public JobShow(Map<String, String> environment) {
+    super(environment);
+  }
+
+  @Override
+  protected ExitCode run(RestClient client, Printout printout)
+      throws IOException, InterruptedException, CommandFailure {
+    JsonNode found = job.find(client);
+    printout.result(found);
+    if (found.has("paused")) {
+      ((ObjectNode) found).put("state", "PAUSED").remove("paused");
+    }
+    for (JsonNode target : found.path("targets")) {
+      if (target.path("state").asText().equals("CREATING")) {
+        // It counts only finished segments, and would contradict the progress.
+        ((ObjectNode) target).remove("bytesTransferred");
+      }
+    }
+    new Details(Instant.now()).of(found).forEach(printout::line);
+    return ExitCode.DONE;
+  }
+}

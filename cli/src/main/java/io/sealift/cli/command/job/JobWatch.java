@@ -1,0 +1,32 @@
+package io.sealift.cli.command.job;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.cli.command.FollowingCommand;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.client.RestClient;
+import java.io.IOException;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code job watch}: follows a job to its end. */
+@Command(name = "watch", description = "Show a job's progress until it ends.")
+public final class JobWatch extends FollowingCommand {
+  @Mixin private JobArgument job = new JobArgument();
+
+  /** Creates a command that finds its cluster in this environment. */
+  public JobWatch(Map<String, String> environment) {
+    super(environment);
+  }
+
+  @Override
+  protected ExitCode run(RestClient client, Printout printout)
+      throws IOException, InterruptedException, CommandFailure {
+    String jobId = job.find(client).path("jobId").asText();
+    JsonNode ended = follow(client, jobId);
+    printout.result(ended);
+    return printEnd(ended, jobId, printout);
+  }
+}

@@ -1,0 +1,42 @@
+package io.sealift.cli.command.job;
+
+import io.sealift.cli.argument.ObjectFinder;
+import io.sealift.cli.argument.PathSteps;
+import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.client.RestClient;
+import io.sealift.protocol.StrictJson;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code operation cancel}. */
+@Command(
+    name = "cancel",
+    description = {
+      "Cancel a verification, an export or a rebuild.",
+      "A change of a key cannot be cancelled."
+    })
+public final class OperationCancel extends ClientCommand {
+  @Parameters(paramLabel = "OPERATION", description = "Its id, or the beginning of it.")
+  private String given = "";
+
+  /** Creates a command that finds its cluster in this environment. */
+  public OperationCancel(Map<String, String> environment) {
+    super(environment);
+  }
+
+  @Override
+  protected ExitCode run(RestClient client, Printout printout)
+      throws IOException, InterruptedException, CommandFailure {
+    String id = new ObjectFinder(client).id(ObjectFinder.Kind.OPERATION, given, Optional.empty());
+    String path = "/v1/operations/%s/cancel".formatted(PathSteps.require("operation", id));
+    printout.result(client.postRepeatable(path, StrictJson.mapper().createObjectNode()));
+    printout.line("cancelled " + id);
+    return ExitCode.DONE;
+  }
+}

@@ -1,0 +1,50 @@
+package io.sealift.cli.command.key;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.cli.argument.ObjectFinder;
+import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.client.RestClient;
+import io.sealift.protocol.StrictJson;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code key name}: names a key that has no name. */
+@Command(name = "name", description = "Give a name to a key that has none, as after a rebuild.")
+public final class KeyName extends ClientCommand {
+  @Parameters(
+      index = "0",
+      paramLabel = "KEY",
+      description = "Its id, or the id's first 12 characters.")
+  private String key = "";
+
+  @Parameters(
+      index = "1",
+      paramLabel = "NAME",
+      description = "Its name in its region, as in --to south=NAME.")
+  private String name = "";
+
+  /** Creates a command that finds its cluster in this environment. */
+  public KeyName(Map<String, String> environment) {
+    super(environment);
+  }
+
+  @Override
+  protected ExitCode run(RestClient client, Printout printout)
+      throws IOException, InterruptedException, CommandFailure {
+    String keyId = new ObjectFinder(client).id(ObjectFinder.Kind.KEY, key, Optional.empty());
+    JsonNode named =
+        client.postRepeatable(
+            "/v1/keys/%s/name".formatted(keyId),
+            StrictJson.mapper().createObjectNode().put("name", name));
+    printout.result(named);
+    printout.line(
+        "key %s is %s in region %s".formatted(keyId, name, named.path("region").asText()));
+    return ExitCode.DONE;
+  }
+}

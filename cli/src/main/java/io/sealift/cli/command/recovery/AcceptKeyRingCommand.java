@@ -1,0 +1,55 @@
+package io.sealift.cli.command.recovery;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.cli.argument.PathSteps;
+import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.command.Operations;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.client.RestClient;
+import io.sealift.protocol.StrictJson;
+import java.io.IOException;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code region accept-key-ring}: gives up keys that no backup has. */
+@Command(
+    name = "accept-key-ring",
+    description = {
+      "Give up a lost key ring, or the keys that an outdated one lacks.",
+      "Lists the keys and images that are lost. Changes nothing without --yes.",
+      "Administrators only."
+    })
+public final class AcceptKeyRingCommand extends ClientCommand {
+  @Parameters(paramLabel = "REGION", description = "The region whose keys were lost.")
+  private String region = "";
+
+  @Option(
+      names = {"-y", "--yes"},
+      description = "Give the listed keys and images up.")
+  private boolean yes;
+
+  /** Creates a command that finds its cluster in this environment. */
+  public AcceptKeyRingCommand(Map<String, String> environment) {
+    super(environment);
+  }
+
+  @Override
+  protected ExitCode run(RestClient client, Printout printout)
+      throws IOException, InterruptedException, CommandFailure {
+    JsonNode begun =
+        client.post(
+            "/v1/regions/%s/accept-key-ring".formatted(PathSteps.require("REGION", region)),
+            StrictJson.mapper().createObjectNode().put("dryRun", !yes));
+    AcceptStoreCommand.print(Operations.ended(this, client, begun, printout), printout);
+    if (!yes) {
+      throw new CommandFailure(
+          ExitCode.REFUSED, "nothing was given up: if no backup has these keys, add --yes");
+    }
+    printout.line("Start the region's agents again if they have stopped.");
+    return ExitCode.DONE;
+  }
+}

@@ -1,0 +1,67 @@
+package io.sealift.cli.command.region;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.cli.argument.RegionOption;
+import io.sealift.cli.argument.Regions;
+import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.client.RestClient;
+import io.sealift.copy.RegionId;
+import io.sealift.kafka.Principals;
+import io.sealift.protocol.StrictJson;
+import java.io.IOException;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code region add}: adds a region if it is new, and prints the command for its machine. */
+@Command(
+    name = "add",
+    description = {
+      "Add a region, and print the command that joins a machine to it.",
+      "For an existing region, it prints a new command: for a further agent, or after a certificate"
+          + " has expired.",
+      "Administrators only."
+    })
+public final class RegionAdd extends ClientCommand {
+  @Parameters(paramLabel = "REGION", description = "Name of the region.")
+  private String region = "";
+
+  /** Creates a command that finds its cluster in this environment. */
+  public RegionAdd(Map<String, String> environment) {
+    super(environment);
+  }
+
+  @Override
+  protected ExitCode run(RestClient client, Printout printout)
+      throws IOException, InterruptedException, CommandFailure {
+    RegionId id = RegionOption.parse("REGION", region);
+    boolean exists = Regions.all(client).contains(id.value());
+    JsonNode added =
+        client.postRepeatable(
+            "/v1/regions", StrictJson.mapper().createObjectNode().put("region", region));
+    String done = exists ? "Region %s exists.".formatted(id) : "Added region %s.".formatted(id);
+    if (!client.get("/v1/certificates", Map.of()).path("hasAuthority").asBoolean()) {
+      printout.result(added);
+      printout.line(
+          "%s This cluster signs no certificates, so there is no join token. With 'sealift up', restart it with all regions in --regions. Otherwise, start an agent with agent.region = %s, as the Kafka user %s (docs/sites.md)."
+              .formatted(done, id, added.path("principal").asText()));
+      String user = added.path("principal").asText();
+      if (!user.equals(Principals.agent(id))) {
+        note(
+            "If Kafka has access rules, first run 'sealift init kafka' with --regions %s --user %s. That also ends the access of the region's earlier users."
+                .formatted(id, user));
+      }
+      return ExitCode.DONE;
+    }
+    JsonNode token =
+        client.postRepeatable(
+            "/v1/regions/%s/join-tokens".formatted(id), StrictJson.mapper().createObjectNode());
+    note(done + " Run this as root on its machine. It works once, within an hour:");
+    printout.result(token);
+    printout.line(token.path("command").asText());
+    return ExitCode.DONE;
+  }
+}

@@ -1,0 +1,51 @@
+package io.sealift.cli.command.version;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.cli.argument.ObjectFinder;
+import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.client.RestClient;
+import java.io.IOException;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code image share}: lets other accounts read a name, a version or an image. */
+@Command(
+    name = "share",
+    description = {
+      "Let other accounts list, export and copy an image.",
+      "A share also covers later copies, and without a number later versions.",
+      "'image list' shows your shares."
+    })
+public final class ImageShare extends ClientCommand {
+  @Mixin private ShareArguments share = new ShareArguments();
+
+  /** Creates a command that finds its cluster in this environment. */
+  public ImageShare(Map<String, String> environment) {
+    super(environment);
+  }
+
+  @Override
+  protected ExitCode run(RestClient client, Printout printout)
+      throws IOException, InterruptedException, CommandFailure {
+    if (share.accounts().isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "name an account, as in: image share web partner; 'image list' shows your shares");
+    }
+    JsonNode answer = share.send(client, "addAccounts");
+    String image = answer.path("image").asText();
+    String extent =
+        image.matches(".*:[0-9]+") ? "in all regions" : "all versions, also future ones";
+    boolean isSingle = ObjectFinder.Kind.IMAGE.isWholeId(image);
+    printout.result(answer);
+    printout.line(
+        "%s is shared with %s (%s)"
+            .formatted(
+                image, String.join(", ", share.accounts()), isSingle ? "only this image" : extent));
+    return ExitCode.DONE;
+  }
+}

@@ -1,0 +1,49 @@
+package io.sealift.cli.command.version;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.client.RestClient;
+import io.sealift.protocol.StrictJson;
+import java.io.IOException;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code image unshare}: the owner withdraws a share, or its receiver drops it. */
+@Command(
+    name = "unshare",
+    description = {
+      "Stop sharing an image, or drop one that is shared with you.",
+      "Running exports and copies of these accounts end. Finished ones stay.",
+      "To drop a share, give OWNER/NAME and no account."
+    })
+public final class ImageUnshare extends ClientCommand {
+  @Mixin private ShareArguments share = new ShareArguments();
+
+  /** Creates a command that finds its cluster in this environment. */
+  public ImageUnshare(Map<String, String> environment) {
+    super(environment);
+  }
+
+  @Override
+  protected ExitCode run(RestClient client, Printout printout)
+      throws IOException, InterruptedException, CommandFailure {
+    if (share.accounts().isEmpty()) {
+      String image = share.reference(client);
+      printout.result(
+          client.post(
+              "/v1/shares/drop", StrictJson.mapper().createObjectNode().put("image", image)));
+      printout.line(image + " is no longer shared with you");
+    } else {
+      JsonNode answer = share.send(client, "removeAccounts");
+      printout.result(answer);
+      printout.line(
+          "%s is not shared with %s"
+              .formatted(answer.path("image").asText(), String.join(", ", share.accounts())));
+    }
+    return ExitCode.DONE;
+  }
+}

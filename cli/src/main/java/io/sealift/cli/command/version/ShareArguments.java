@@ -1,0 +1,74 @@
+package io.sealift.cli.command.version;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.cli.argument.ObjectFinder;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.client.RestClient;
+import io.sealift.protocol.StrictJson;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The images and accounts of {@code image share} and {@code image unshare}. */
+final class ShareArguments {
+  @Parameters(
+      index = "0",
+      paramLabel = "NAME",
+      description =
+          "web means all versions, web:7 one version in all regions, and an id one image.")
+  private String name = "";
+
+  @Parameters(
+      index = "1..*",
+      paramLabel = "ACCOUNT",
+      split = ",",
+      description = "Up to 10 other accounts.")
+  private List<String> accounts = new ArrayList<>();
+
+  @Option(
+      names = {"--with", "--to", "--from", "--account"},
+      paramLabel = "ACCOUNT",
+      split = ",",
+      hidden = true,
+      description = "The same as ACCOUNT.")
+  private List<String> moreAccounts = new ArrayList<>();
+
+  @Option(
+      names = {"-r", "--region"},
+      paramLabel = "REGION",
+      description = "Only the image of a version in this region.")
+  private @Nullable String region;
+
+  List<String> accounts() {
+    return Stream.concat(accounts.stream(), moreAccounts.stream()).distinct().toList();
+  }
+
+  /** The text for the API. */
+  String reference(RestClient client) throws IOException, InterruptedException, CommandFailure {
+    if (region == null) {
+      return Families.reference(client, name);
+    }
+    if (!name.matches(".*:([0-9]+|latest)") && !ObjectFinder.Kind.IMAGE.hasIdForm(name)) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "--region: needs a version, as %s:latest; a share of all versions holds in all regions"
+              .formatted(name));
+    }
+    return new ObjectFinder(client).id(ObjectFinder.Kind.IMAGE, name, Optional.of(region));
+  }
+
+  /** Sends the accounts in this field, and returns the answer. */
+  JsonNode send(RestClient client, String field)
+      throws IOException, InterruptedException, CommandFailure {
+    ObjectNode body = StrictJson.mapper().createObjectNode().put("image", reference(client));
+    accounts().forEach(body.putArray(field)::add);
+    return client.postRepeatable("/v1/shares", body);
+  }
+}

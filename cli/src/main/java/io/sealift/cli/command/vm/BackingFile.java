@@ -1,0 +1,71 @@
+package io.sealift.cli.command.vm;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.cli.command.CommandFailures;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.Wording;
+import io.sealift.client.serve.NbdDisks;
+import io.sealift.disk.nbd.NbdAddress;
+import io.sealift.disk.nbd.NbdClient;
+import java.io.IOException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** A disk of an image that a running server offers, so that a linked disk can read it. */
+record BackingFile(NbdAddress export, long sizeBytes) {
+  private static final int SECTOR_BYTES = 512;
+
+  /** Refuses a socket that does not serve the image's disk with this number. */
+  static BackingFile at(Path socket, JsonNode image, int number) throws CommandFailure {
+    NbdAddress export = new NbdAddress(NbdDisks.namesOf(image).get(number), socket);
+    long sizeBytes = image.path("disks").path(number).path("sizeBytes").asLong();
+    // QEMU 7.2 crashes in blockpull if the backing file ends within a sector.
+    if (sizeBytes % SECTOR_BYTES != 0) {
+      throw new CommandFailure(
+          ExitCode.REFUSED,
+          "--linked: the size of %s is no multiple of 512 bytes; create the disk without --linked"
+              .formatted(Wording.version(image)));
+    }
+    requireServed(export, image, sizeBytes);
+    return new BackingFile(export, sizeBytes);
+  }
+
+  private static void requireServed(NbdAddress export, JsonNode image, long sizeBytes)
+      throws CommandFailure {
+    // Other servers give their disk under any name.
+    Optional<String> problem =
+        problem(export, sizeBytes)
+            .or(
+                () ->
+                    problem(new NbdAddress("none", export.socket()), sizeBytes).isPresent()
+                        ? Optional.empty()
+                        : Optional.of("it belongs to another program"));
+    if (problem.isPresent()) {
+      throw new CommandFailure(
+          ExitCode.REFUSED,
+          "--linked: %s does not serve %s (%s); use the socket of 'sealift image serve --region %s --socket PATH'"
+              .formatted(
+                  export.socket(),
+                  Wording.version(image),
+                  problem.get(),
+                  image.path("region").asText()));
+    }
+  }
+
+  /** Waits as long as the server does, for example for the source of a copy. */
+  private static Optional<String> problem(NbdAddress export, long sizeBytes) {
+    try (SocketChannel channel =
+        SocketChannel.open(UnixDomainSocketAddress.of(export.socket().toAbsolutePath()))) {
+      NbdClient server = NbdClient.open(channel, export.export());
+      server.disconnect();
+      return server.isReadOnly() && server.sizeBytes() == sizeBytes
+          ? Optional.empty()
+          : Optional.of("it has another disk");
+    } catch (IOException e) {
+      return Optional.of(CommandFailures.message(e));
+    }
+  }
+}

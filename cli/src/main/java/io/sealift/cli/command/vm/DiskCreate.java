@@ -1,0 +1,216 @@
+package io.sealift.cli.command.vm;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.cli.argument.ObjectArgument;
+import io.sealift.cli.argument.ObjectFinder;
+import io.sealift.cli.argument.ReadableImage;
+import io.sealift.cli.argument.Regions;
+import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.cli.terminal.ProgressDisplay;
+import io.sealift.cli.terminal.Wording;
+import io.sealift.client.RestClient;
+import io.sealift.client.remote.RemoteImage;
+import io.sealift.client.remote.RemoteImages;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.FailureException;
+import io.sealift.copy.ImageId;
+import io.sealift.disk.image.VmDiskWriter;
+import io.sealift.protocol.ForeignText;
+import io.sealift.protocol.StrictJson;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code disk create}: writes the disks of a new VM. */
+@Command(
+    name = "create",
+    description = {
+      "Create an encrypted qcow2 disk for a VM from an image.",
+      "FILE.key gets the wrapped passphrase. Further disks are named as vm1-disk1.qcow2."
+    })
+public final class DiskCreate extends ClientCommand {
+  private static final String EXTENSION = ".qcow2";
+
+  @Mixin private ObjectArgument source = new ObjectArgument();
+
+  @Option(
+      names = {"--output", "-o"},
+      required = true,
+      paramLabel = "FILE",
+      description = "The new file, as vm1.qcow2. It must not exist.")
+  private Path output = Path.of("");
+
+  @Option(
+      names = "--linked",
+      paramLabel = "SOCKET",
+      description =
+          "Copy nothing: the disk reads the image from this socket of 'image serve'. It holds the"
+              + " image until 'disk detach'.")
+  private @Nullable Path socket;
+
+  @Option(
+      names = "--key",
+      paramLabel = "KEY",
+      description =
+          "Wrap the passphrase with this key of yours, or service. By default, with the image's"
+              + " key.")
+  private @Nullable String key;
+
+  @Option(names = "--plain", description = "Do not encrypt the disk.")
+  private boolean plain;
+
+  /** Creates a command that finds its cluster in this environment. */
+  public DiskCreate(Map<String, String> environment) {
+    super(environment);
+  }
+
+  @Override
+  protected ExitCode run(RestClient client, Printout printout)
+      throws IOException, InterruptedException, CommandFailure {
+    checkOptions();
+    JsonNode image = find(client);
+    boolean isOwn = image.has("keyName");
+    List<VmDiskFile> disks = new ArrayList<>();
+    try (NewDisks files = new NewDisks(new DiskHolds(client), this::note)) {
+      for (int number = 0; number < image.path("disks").size(); number++) {
+        files.reserve(file(number));
+      }
+      for (int number = 0; number < image.path("disks").size(); number++) {
+        disks.add(write(client, image, number));
+      }
+      files.publish(disks, socket != null && isOwn);
+    }
+    if (socket != null && !isOwn) {
+      note(
+          "warning: a shared image cannot be held; the disk stops working if its owner deletes or"
+              + " unshares "
+              + Wording.version(image));
+    }
+    if (image.path("bootMode").asText().toLowerCase(Locale.ROOT).startsWith("uefi")) {
+      note(
+          "warning: this image needs UEFI; add --boot uefi to virt-install, or -bios"
+              + " /usr/share/ovmf/OVMF.fd to QEMU");
+    }
+    new DiskReport(spec(), printout)
+        .print(disks, disk -> "created %s from %s".formatted(disk.path(), Wording.version(image)));
+    return ExitCode.DONE;
+  }
+
+  private void checkOptions() throws CommandFailure {
+    if (plain && key != null) {
+      throw new CommandFailure(ExitCode.USAGE, "--key: a disk with --plain has no key");
+    }
+    if (!output.toString().endsWith(EXTENSION)) {
+      throw new CommandFailure(ExitCode.USAGE, "--output: the name must end in " + EXTENSION);
+    }
+    if (!ForeignText.isPrintable(output.toAbsolutePath().toString())) {
+      throw new CommandFailure(ExitCode.USAGE, "--output: " + ForeignText.REFUSAL);
+    }
+  }
+
+  /** The disk depends on its region's key for its whole life, so the region is never guessed. */
+  private JsonNode find(RestClient client)
+      throws IOException, InterruptedException, CommandFailure {
+    Optional<String> region =
+        ObjectFinder.Kind.IMAGE.isWholeId(source.name())
+            ? source.region()
+            : Optional.of(Regions.choose(client, source.region()));
+    JsonNode image = ReadableImage.find(client, source.name(), region);
+    if (image.path("disks").isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.REFUSED,
+          "the copy of %s has failed; copy it again first".formatted(Wording.version(image)));
+    }
+    noteVersion(image);
+    return image;
+  }
+
+  private Path file(int number) {
+    return VmDiskFile.pathOf(output, number);
+  }
+
+  private VmDiskFile write(RestClient client, JsonNode image, int number)
+      throws IOException, InterruptedException, CommandFailure {
+    ImageId imageId = new ImageId(image.path("imageId").asText());
+    UUID diskId = UUID.randomUUID();
+    Optional<JsonNode> secret =
+        plain ? Optional.empty() : Optional.of(newKey(client, imageId, diskId));
+    VmDiskWriter writer =
+        new VmDiskWriter(
+            NewDisks.unfinished(file(number)),
+            secret.map(answer -> answer.required("passphrase").asText()));
+    if (socket == null) {
+      copy(client, image, number, writer);
+    } else {
+      BackingFile backing = BackingFile.at(socket, image, number);
+      writer.link(backing.export(), backing.sizeBytes());
+    }
+    secret.ifPresent(
+        answer ->
+            note(
+                "%s opens only with %s and key %s of region %s"
+                    .formatted(
+                        file(number),
+                        VmDiskFile.keyFileOf(file(number)),
+                        answer.path("keyName").asText(),
+                        image.path("region").asText())));
+    return new VmDiskFile(
+        file(number),
+        new VmDiskFile.KeyFile(
+            diskId,
+            imageId,
+            Wording.version(image),
+            image.path("region").asText(),
+            socket == null
+                ? Optional.empty()
+                : Optional.of(RemoteImages.contentIds(client, image).get(number)),
+            secret.map(
+                answer ->
+                    answer
+                        .required("wrapped")
+                        .propertyStream()
+                        .collect(
+                            Collectors.toMap(
+                                Map.Entry::getKey, field -> field.getValue().asText())))));
+  }
+
+  private JsonNode newKey(RestClient client, ImageId imageId, UUID diskId)
+      throws IOException, InterruptedException {
+    ObjectNode body = StrictJson.mapper().createObjectNode().put("diskId", diskId.toString());
+    if (key != null) {
+      body.put("key", key);
+    }
+    return client.postRepeatable("/v1/images/%s/disk-keys".formatted(imageId), body);
+  }
+
+  private void copy(RestClient client, JsonNode image, int number, VmDiskWriter writer)
+      throws IOException, InterruptedException, CommandFailure {
+    try (ProgressDisplay display = progress();
+        RemoteImages images =
+            new RemoteImages(client, image.path("region").asText(), any -> true, this::note);
+        RemoteImage opened = images.open(new ImageId(image.path("imageId").asText()))) {
+      String work = String.valueOf(file(number).getFileName());
+      new CopiedDisk(opened.disk(number))
+          .writeTo(writer, (done, total) -> display.report(work, "writing", done, total));
+    } catch (FailureException e) {
+      throw new CommandFailure(
+          e.code() == FailureCode.TICKET_REFUSED ? ExitCode.REFUSED : ExitCode.FAILED,
+          "cannot read %s: %s".formatted(Wording.version(image), e.getMessage()),
+          e);
+    }
+  }
+}

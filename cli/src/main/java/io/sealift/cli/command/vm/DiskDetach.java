@@ -1,0 +1,121 @@
+package io.sealift.cli.command.vm;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.client.RestClient;
+import io.sealift.protocol.StrictJson;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code disk detach}: removes the hold of a linked disk. It changes no file. */
+@Command(
+    name = "detach",
+    description = {
+      "Remove a linked disk's hold on its image. The VM may run.",
+      "First copy the image into the disk, for example with 'virsh blockpull'."
+    })
+public final class DiskDetach extends ClientCommand {
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "FILE",
+      description = "The disk. FILE.key must be next to it.")
+  private @Nullable Path file;
+
+  @Option(names = "--force", description = "Also if the disk is deleted, or still needs the image.")
+  private boolean force;
+
+  @Option(names = "--image", paramLabel = "ID", description = "With --hold: the id of the image.")
+  private @Nullable String imageId;
+
+  @Option(
+      names = "--hold",
+      paramLabel = "ID",
+      description = "In place of FILE, if the disk or its host is gone: a hold from 'image show'.")
+  private @Nullable String holdId;
+
+  /** Creates a command that finds its cluster in this environment. */
+  public DiskDetach(Map<String, String> environment) {
+    super(environment);
+  }
+
+  @Override
+  protected ExitCode run(RestClient client, Printout printout)
+      throws IOException, InterruptedException, CommandFailure {
+    DiskHolds holds = new DiskHolds(client);
+    if (file != null && imageId == null && holdId == null) {
+      detach(holds, VmDiskFile.read(file), printout);
+    } else if (file == null && imageId != null && holdId != null) {
+      if (!imageId.matches("m-[a-z0-9]+") || !holdId.matches("h-[a-z0-9]+")) {
+        throw new CommandFailure(
+            ExitCode.USAGE, "--image and --hold need the ids from 'image show'");
+      }
+      remove(holds, imageId, holdId, printout);
+    } else {
+      throw new CommandFailure(ExitCode.USAGE, "give either FILE, or --image and --hold");
+    }
+    return ExitCode.DONE;
+  }
+
+  private void detach(DiskHolds holds, VmDiskFile disk, Printout printout)
+      throws IOException, InterruptedException, CommandFailure {
+    if (!force) {
+      requireIndependent(disk);
+    }
+    String image = disk.content().imageId().value();
+    List<JsonNode> all =
+        holds
+            .of(disk)
+            .orElseThrow(
+                () ->
+                    new CommandFailure(
+                        ExitCode.NOT_FOUND,
+                        "there is no image %s for this access key; a deleted image has no holds"
+                            .formatted(image)));
+    for (JsonNode hold : all) {
+      if (DiskHolds.isOf(disk, hold)) {
+        remove(holds, image, hold.path("holdId").asText(), printout);
+        return;
+      }
+    }
+    if (!all.isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.REFUSED,
+          "the hold is for a disk that was at %s; if that disk is gone, run: sealift disk detach --image %s --hold %s"
+              .formatted(DiskHolds.placeOf(all.get(0)), image, all.get(0).path("holdId").asText()));
+    }
+    printout.result(StrictJson.mapper().createObjectNode().put("imageId", image));
+    printout.line(disk.path() + " holds no image");
+  }
+
+  private static void requireIndependent(VmDiskFile disk) throws IOException, CommandFailure {
+    if (Files.notExists(disk.path())) {
+      throw new CommandFailure(
+          ExitCode.NOT_FOUND,
+          "no such file: %s; if you deleted the disk, add --force".formatted(disk.path()));
+    }
+    if (disk.isLinked()) {
+      throw new CommandFailure(
+          ExitCode.REFUSED,
+          "%s still has a backing file; run 'virsh blockpull VM %s --wait' or QEMU's block-stream first"
+              .formatted(disk.path(), disk.place()));
+    }
+  }
+
+  private static void remove(DiskHolds holds, String image, String hold, Printout printout)
+      throws IOException, InterruptedException {
+    holds.remove(image, hold);
+    printout.result(
+        StrictJson.mapper().createObjectNode().put("imageId", image).put("holdId", hold));
+    printout.line("removed hold %s of image %s".formatted(hold, image));
+  }
+}

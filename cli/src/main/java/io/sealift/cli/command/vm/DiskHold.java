@@ -1,0 +1,87 @@
+package io.sealift.cli.command.vm;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.cli.argument.ReadableImage;
+import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.client.RestClient;
+import io.sealift.client.remote.RemoteImages;
+import io.sealift.disk.image.VmDiskWriter;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code disk hold}: adds the hold of an existing linked disk. */
+@Command(
+    name = "hold",
+    description =
+        "Hold a linked disk's image again: after you moved or copied the disk, or after a restore"
+            + " or rebuild.")
+public final class DiskHold extends ClientCommand {
+  @Parameters(paramLabel = "FILE", description = "The disk. FILE.key must be next to it.")
+  private Path file = Path.of("");
+
+  @Option(
+      names = "--linked",
+      paramLabel = "SOCKET",
+      description =
+          "First link the disk to this socket, and to the present copy of its version. Stop the VM"
+              + " before.")
+  private @Nullable Path socket;
+
+  /** Creates a command that finds its cluster in this environment. */
+  public DiskHold(Map<String, String> environment) {
+    super(environment);
+  }
+
+  @Override
+  protected ExitCode run(RestClient client, Printout printout)
+      throws IOException, InterruptedException, CommandFailure {
+    VmDiskFile disk = VmDiskFile.read(file);
+    if (!disk.isLinked()) {
+      throw new CommandFailure(ExitCode.REFUSED, file + " has no backing file, and needs no hold");
+    }
+    if (socket != null) {
+      disk = relink(client, disk, socket);
+    }
+    printout.result(new DiskHolds(client).add(disk));
+    printout.line("%s holds image %s".formatted(file, disk.content().imageId()));
+    return ExitCode.DONE;
+  }
+
+  /** Can be repeated after an interruption. */
+  private static VmDiskFile relink(RestClient client, VmDiskFile disk, Path socket)
+      throws IOException, InterruptedException, CommandFailure {
+    JsonNode image =
+        ReadableImage.find(client, disk.content().image(), Optional.of(disk.content().region()));
+    int number =
+        RemoteImages.contentIds(client, image).indexOf(disk.content().contentId().orElse(""));
+    if (number < 0) {
+      throw new CommandFailure(
+          ExitCode.REFUSED,
+          "%s is now another import than the one that %s was created from; nothing was changed"
+              .formatted(disk.content().image(), disk.path()));
+    }
+    new VmDiskWriter(disk.path(), disk.passphrase(client))
+        .relink(BackingFile.at(socket, image, number).export());
+    VmDiskFile moved = disk.moveTo(image);
+    if (!moved.content().imageId().equals(disk.content().imageId())) {
+      DiskHolds holds = new DiskHolds(client);
+      holds.add(moved);
+      for (JsonNode hold : holds.of(disk).orElse(List.of())) {
+        if (DiskHolds.isOf(disk, hold)) {
+          holds.remove(disk.content().imageId().value(), hold.path("holdId").asText());
+        }
+      }
+    }
+    return moved;
+  }
+}

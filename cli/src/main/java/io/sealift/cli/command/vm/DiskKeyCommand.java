@@ -1,0 +1,47 @@
+package io.sealift.cli.command.vm;
+
+import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.client.RestClient;
+import io.sealift.protocol.ForeignText;
+import io.sealift.protocol.StrictJson;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code disk key}: unwraps the passphrase of a VM's disk. */
+@Command(
+    name = "key",
+    description = "Print a disk's passphrase for libvirt or QEMU. Its key must be enabled.")
+public final class DiskKeyCommand extends ClientCommand {
+  @Parameters(paramLabel = "FILE", description = "The disk. FILE.key must be next to it.")
+  private Path file = Path.of("");
+
+  /** Creates a command that finds its cluster in this environment. */
+  public DiskKeyCommand(Map<String, String> environment) {
+    super(environment);
+  }
+
+  @Override
+  protected ExitCode run(RestClient client, Printout printout)
+      throws IOException, InterruptedException, CommandFailure {
+    String passphrase =
+        VmDiskFile.read(file)
+            .passphrase(client)
+            .orElseThrow(
+                () ->
+                    new CommandFailure(
+                        ExitCode.REFUSED,
+                        file + " was created with --plain, and has no passphrase"));
+    printout.result(StrictJson.mapper().createObjectNode().put("passphrase", passphrase));
+    if (!printout.asJson()) {
+      // A line feed would become a part of the passphrase.
+      spec().commandLine().getOut().append(ForeignText.printable(passphrase)).flush();
+    }
+    return ExitCode.DONE;
+  }
+}

@@ -1,0 +1,49 @@
+package io.sealift.cli.command.vm;
+
+import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.client.RestClient;
+import io.sealift.copy.ImageId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code disk show}: repeats the output of {@code disk create}. It only reads local files. */
+@Command(
+    name = "show",
+    description = "Show a VM's disks, and their commands and options for libvirt and QEMU.")
+public final class DiskShow extends ClientCommand {
+  @Parameters(
+      paramLabel = "FILE",
+      description = "The system disk. Further disks of its image beside it are shown, too.")
+  private Path file = Path.of("");
+
+  /** Creates a command that finds its cluster in this environment. */
+  public DiskShow(Map<String, String> environment) {
+    super(environment);
+  }
+
+  @Override
+  protected ExitCode run(RestClient client, Printout printout) throws IOException, CommandFailure {
+    List<VmDiskFile> disks = new ArrayList<>(List.of(VmDiskFile.read(file)));
+    while (Files.exists(VmDiskFile.keyFileOf(VmDiskFile.pathOf(file, disks.size())))) {
+      disks.add(VmDiskFile.read(VmDiskFile.pathOf(file, disks.size())));
+    }
+    ImageId image = disks.get(0).content().imageId();
+    disks.removeIf(disk -> !disk.content().imageId().equals(image));
+    new DiskReport(spec(), printout)
+        .print(
+            disks,
+            disk ->
+                "%s from %s in region %s"
+                    .formatted(disk.path(), disk.content().image(), disk.content().region()));
+    return ExitCode.DONE;
+  }
+}

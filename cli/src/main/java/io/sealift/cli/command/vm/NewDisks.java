@@ -1,0 +1,129 @@
+package io.sealift.cli.command.vm;
+
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.client.RestFailure;
+import io.sealift.file.AtomicFile;
+import io.sealift.file.CompanionFile;
+import io.sealift.file.Directories;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The files and holds of one {@code disk create}. Unless all disks were published, {@link #close}
+ * removes them again. It never replaces a file. Confined to one thread.
+ */
+final class NewDisks implements AutoCloseable {
+  private final DiskHolds holds;
+  private final Consumer<String> notes;
+  private final List<Path> temporary = new ArrayList<>();
+  private final List<VmDiskFile> held = new ArrayList<>();
+
+  NewDisks(DiskHolds holds, Consumer<String> notes) {
+    this.holds = holds;
+    this.notes = notes;
+  }
+
+  /** The file that has a disk's data until it is complete. */
+  static Path unfinished(Path disk) {
+    return CompanionFile.of(disk, ".creating");
+  }
+
+  /** Refuses a name that is taken, and creates its unfinished file. */
+  void reserve(Path disk) throws IOException, CommandFailure {
+    if (!Files.isDirectory(Directories.of(disk))) {
+      throw new CommandFailure(
+          ExitCode.NOT_FOUND, "--output: no such directory: " + Directories.of(disk));
+    }
+    for (Path file : List.of(disk, VmDiskFile.keyFileOf(disk))) {
+      if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+        throw taken(file);
+      }
+    }
+    try {
+      temporary.add(
+          Files.createFile(
+              unfinished(disk), PosixFilePermissions.asFileAttribute(AtomicFile.PRIVATE)));
+    } catch (FileAlreadyExistsException e) {
+      throw new CommandFailure(
+          ExitCode.REFUSED,
+          "--output: %s exists; delete it if no other 'disk create' is running"
+              .formatted(e.getFile()),
+          e);
+    }
+  }
+
+  private static CommandFailure taken(Path file) {
+    return new CommandFailure(
+        ExitCode.REFUSED,
+        "--output: %s exists; choose another name. To discard the old disk, run 'sealift disk detach FILE --force', then delete it and its key file"
+            .formatted(file));
+  }
+
+  /**
+   * Gives the written disks their names. Even after a crash, each disk and each hold has a key
+   * file.
+   */
+  void publish(List<VmDiskFile> disks, boolean needHolds)
+      throws IOException, InterruptedException, CommandFailure {
+    for (VmDiskFile disk : disks) {
+      try (FileChannel data = FileChannel.open(unfinished(disk.path()), StandardOpenOption.WRITE)) {
+        data.force(true);
+      }
+      Path keyFile = VmDiskFile.keyFileOf(disk.path());
+      if (!disk.createKeyFile()) {
+        throw taken(keyFile);
+      }
+      temporary.add(keyFile);
+      if (needHolds) {
+        // The request may have an effect although it fails.
+        held.add(disk);
+        holds.add(disk);
+      }
+    }
+    for (VmDiskFile disk : disks) {
+      try {
+        temporary.add(Files.createLink(disk.path(), unfinished(disk.path())));
+      } catch (FileAlreadyExistsException e) {
+        throw taken(disk.path());
+      }
+      Directories.sync(Directories.of(disk.path()));
+    }
+    held.clear();
+    temporary.retainAll(disks.stream().map(disk -> unfinished(disk.path())).toList());
+  }
+
+  @Override
+  public void close() throws IOException {
+    boolean wasInterrupted = Thread.interrupted();
+    for (Path file : temporary) {
+      Files.deleteIfExists(file);
+    }
+    try {
+      for (VmDiskFile disk : held) {
+        // Commands are decided in order. So a repetition waits for a request that is still on its
+        // way.
+        holds.remove(disk.content().imageId().value(), holds.add(disk).path("holdId").asText());
+      }
+    } catch (IOException | InterruptedException e) {
+      wasInterrupted |= e instanceof InterruptedException;
+      if (!(e instanceof RestFailure refusal && refusal.isAboutContent())) {
+        notes.accept(
+            "warning: a hold may remain; see 'sealift image show %s'"
+                .formatted(held.get(0).content().imageId()));
+      }
+    }
+    if (wasInterrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,147 @@
+package io.sealift.cli.command.vm;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.Wording;
+import io.sealift.client.RestClient;
+import io.sealift.client.RestFailure;
+import io.sealift.copy.ImageId;
+import io.sealift.disk.layout.Qcow2Layout;
+import io.sealift.file.AtomicFile;
+import io.sealift.file.CompanionFile;
+import io.sealift.file.Directories;
+import io.sealift.protocol.JsonMessageCodec;
+import io.sealift.protocol.MessageFormatException;
+import io.sealift.protocol.StrictJson;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * A VM's disk, and the content of its key file. That file has no secret.
+ *
+ * @param path as the user named it
+ */
+record VmDiskFile(Path path, KeyFile content) {
+  private static final JsonMessageCodec<KeyFile> CODEC = JsonMessageCodec.lenient(KeyFile.class);
+  private static final int MAX_KEY_FILE_BYTES = 16 << 10;
+
+  /**
+   * @param diskId also the UUID of the disk's secret in libvirt
+   * @param image the version, as {@code web:7}
+   * @param contentId names the bytes of a linked disk's backing file
+   * @param wrapped the wrapped passphrase, as the API gave it; empty for a plain disk
+   */
+  @JsonInclude(JsonInclude.Include.NON_ABSENT)
+  record KeyFile(
+      UUID diskId,
+      ImageId imageId,
+      String image,
+      String region,
+      Optional<String> contentId,
+      Optional<Map<String, String>> wrapped) {}
+
+  /** The file of a VM's disk with this number, beside its system disk {@code NAME.qcow2}. */
+  static Path pathOf(Path system, int number) {
+    return Path.of(
+        Wording.diskName(system.toString().replaceFirst("\\.qcow2$", ""), number) + ".qcow2");
+  }
+
+  static Path keyFileOf(Path disk) {
+    return CompanionFile.of(disk, ".key");
+  }
+
+  /** Reads the key file of a disk. The disk itself may be missing or unreadable. */
+  static VmDiskFile read(Path disk) throws IOException, CommandFailure {
+    Path file = keyFileOf(disk);
+    try (InputStream input = Files.newInputStream(file)) {
+      return new VmDiskFile(disk, CODEC.decode(input.readNBytes(MAX_KEY_FILE_BYTES)));
+    } catch (NoSuchFileException e) {
+      throw new CommandFailure(
+          ExitCode.NOT_FOUND,
+          "no such file: %s; 'disk create' writes it, and it must stay next to the disk"
+              .formatted(file),
+          e);
+    } catch (MessageFormatException e) {
+      throw new CommandFailure(
+          ExitCode.REFUSED,
+          "%s is not the key file of a disk: %s".formatted(file, e.getMessage()),
+          e);
+    }
+  }
+
+  /** Returns false if the key file exists already. */
+  boolean createKeyFile() throws IOException {
+    return AtomicFile.create(
+        keyFileOf(path),
+        CODEC.encode(content),
+        PosixFilePermissions.asFileAttribute(AtomicFile.PRIVATE));
+  }
+
+  /** Replaces the key file in one step, so that it names another copy of the image. */
+  VmDiskFile moveTo(JsonNode image) throws IOException {
+    KeyFile moved =
+        new KeyFile(
+            content.diskId(),
+            new ImageId(image.path("imageId").asText()),
+            Wording.version(image),
+            image.path("region").asText(),
+            content.contentId(),
+            content.wrapped());
+    AtomicFile.writePrivate(keyFileOf(path), CODEC.encode(moved));
+    return new VmDiskFile(path, moved);
+  }
+
+  /** The same path for all ways to name the disk's directory. */
+  Path place() throws IOException {
+    return Directories.of(path).toRealPath().resolve(path.getFileName());
+  }
+
+  /** Whether the disk has a backing file. It takes no lock, so a VM may run. */
+  boolean isLinked() throws IOException, CommandFailure {
+    // The header begins with the magic number, the version and the offset of the backing file's
+    // name.
+    int length = 2 * Long.BYTES;
+    try (InputStream input = Files.newInputStream(path)) {
+      ByteBuffer header = ByteBuffer.wrap(input.readNBytes(length));
+      if (header.limit() < length || header.getInt() != Qcow2Layout.MAGIC) {
+        throw new CommandFailure(ExitCode.REFUSED, path + " is not a qcow2 file");
+      }
+      return header.getLong(Long.BYTES) != 0;
+    }
+  }
+
+  /** Asks the region to unwrap the passphrase. Empty for a plain disk. */
+  Optional<String> passphrase(RestClient client)
+      throws IOException, InterruptedException, CommandFailure {
+    if (content.wrapped().isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(
+          client
+              .postRepeatable(
+                  "/v1/disk-keys/unwrap", StrictJson.mapper().valueToTree(content.wrapped().get()))
+              .required("passphrase")
+              .asText());
+    } catch (RestFailure e) {
+      if (e.field().equals("ciphertextBlob")) {
+        throw new CommandFailure(
+            ExitCode.REFUSED,
+            "cannot unwrap %s: it belongs to another account or cluster, was altered, or the region's key ring lacks its key"
+                .formatted(keyFileOf(path)),
+            e);
+      }
+      throw e;
+    }
+  }
+}

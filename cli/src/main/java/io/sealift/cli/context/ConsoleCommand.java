@@ -1,0 +1,69 @@
+package io.sealift.cli.context;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.client.RestClient;
+import io.sealift.protocol.StrictJson;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code console}: signs a browser in, without showing it the access key. */
+@Command(
+    name = "console",
+    description = {
+      "Open the web console, signed in.",
+      "The link works once, for two minutes, and gives the rights of your access key."
+    })
+public final class ConsoleCommand extends ClientCommand {
+  @Option(names = "--no-browser", description = "Only print the link.")
+  private boolean noBrowser;
+
+  /** Creates a command that finds its cluster and its browser in this environment. */
+  public ConsoleCommand(Map<String, String> environment) {
+    super(environment);
+  }
+
+  @Override
+  protected ExitCode run(RestClient client, Printout printout)
+      throws IOException, InterruptedException {
+    JsonNode answer =
+        client.postRepeatable("/v1/sign-in-links", StrictJson.mapper().createObjectNode());
+    // Browsers do not send the part after #, so no proxy logs it.
+    URI link =
+        client
+            .endpoint()
+            .resolve(
+                "console/#/link/"
+                    + URLEncoder.encode(answer.path("linkToken").asText(), StandardCharsets.UTF_8));
+    boolean isOpening = !noBrowser && !printout.asJson() && open(link);
+    note(
+        "%s this link within two minutes. It signs you in as %s, once."
+            .formatted(
+                isOpening ? "If no browser shows the console, open" : "Open",
+                answer.path("accountId").asText()));
+    client
+        .authorities()
+        .ifPresent(file -> note("Your browser warns until it trusts %s.".formatted(file)));
+    printout.line(link.toString());
+    printout.result(
+        answer.<ObjectNode>deepCopy().retain("accountId", "expiresAt").put("url", link.toString()));
+    return ExitCode.DONE;
+  }
+
+  private boolean open(URI link) {
+    try {
+      return new UserBrowser(environment()).open(link);
+    } catch (IOException e) {
+      note("cannot start a browser: " + e.getMessage());
+      return false;
+    }
+  }
+}

@@ -1,0 +1,59 @@
+package io.sealift.cli.context;
+
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.client.ClusterFinder;
+import io.sealift.client.SavedContexts;
+import io.sealift.protocol.StrictJson;
+import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code context use} and {@code context delete}. */
+@Command
+public final class ContextAction implements Callable<Integer> {
+  /** What to do with a saved cluster. */
+  public enum Action {
+    USE("now using %s"),
+    DELETE("deleted %s");
+
+    private final String done;
+
+    Action(String done) {
+      this.done = done;
+    }
+  }
+
+  private final Map<String, String> environment;
+  private final Action action;
+
+  @Parameters(paramLabel = "NAME", description = "Name of the saved cluster.")
+  private String name = "";
+
+  @Mixin private Printout printout = new Printout();
+
+  /** Creates a command for the user with this environment. */
+  public ContextAction(Map<String, String> environment, Action action) {
+    this.environment = Map.copyOf(environment);
+    this.action = action;
+  }
+
+  @Override
+  public Integer call() throws IOException, CommandFailure {
+    SavedContexts contexts = SavedContexts.of(environment);
+    switch (action) {
+      case USE -> contexts.use(name);
+      case DELETE -> contexts.delete(name);
+    }
+    printout.result(StrictJson.mapper().createObjectNode().put("context", name));
+    printout.line(action.done.formatted(name));
+    if (action == Action.USE) {
+      new ClusterFinder(environment).overriding(name).ifPresent(printout::line);
+    }
+    return ExitCode.DONE.value();
+  }
+}

@@ -1,0 +1,181 @@
+package io.sealift.cli.context;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.cli.terminal.Wording;
+import io.sealift.client.ClientSettings;
+import io.sealift.client.ClusterFinder;
+import io.sealift.client.RestClient;
+import io.sealift.client.RestFailure;
+import io.sealift.client.SavedContexts;
+import io.sealift.protocol.StrictJson;
+import io.sealift.signature.AccessKey;
+import io.sealift.tls.TrustedAuthorities;
+import java.io.BufferedInputStream;
+import java.io.Console;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * {@code login}: checks an access key and saves it with the cluster's address. The secret comes
+ * from a prompt or from standard input, never from an argument: other users can read arguments.
+ */
+@Command(
+    name = "login",
+    description = {
+      "Save the address and access key of a cluster.",
+      "Commands use this cluster from now on. In a directory with your .sealift, they use the"
+          + " cluster there."
+    })
+public final class LoginCommand implements Callable<Integer> {
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+  private static final int MAX_INPUT_BYTES = 64 << 10;
+
+  private final Map<String, String> environment;
+  private final InputStream input;
+
+  @Parameters(paramLabel = "URL", description = "A coordinator's address, as https://host:8080.")
+  private String url = "";
+
+  @Option(
+      names = "--access-key",
+      paramLabel = "ID",
+      description =
+          "The access key's id. Without it, 'login' asks for it, or reads it from standard input.")
+  private @Nullable String accessKeyId;
+
+  @Option(
+      names = "--ca",
+      paramLabel = "FILE",
+      description = "The cluster's ca.pem, to trust the certificate of an https address.")
+  private String authorities = "";
+
+  @Option(
+      names = "--context",
+      paramLabel = "NAME",
+      description =
+          "Name to save the cluster under; by default its host name, with the port if needed.")
+  private @Nullable String context;
+
+  @Mixin private Printout printout = new Printout();
+
+  /** Creates a command that reads a secret from this input when there is no terminal. */
+  public LoginCommand(Map<String, String> environment, InputStream input) {
+    this.environment = Map.copyOf(environment);
+    this.input = input;
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException, CommandFailure {
+    URI endpoint = ClientSettings.endpoint("URL", url);
+    SavedContexts contexts = SavedContexts.of(environment);
+    String ca =
+        authorities.isBlank()
+            ? environment.getOrDefault(ClientSettings.AUTHORITIES, "")
+            : authorities;
+    Optional<Path> trusted = ClientSettings.authorities("--ca", ca);
+    requireServer(endpoint, trusted);
+    ClientSettings settings = new ClientSettings(endpoint, accessKey(), trusted);
+    JsonNode session =
+        new RestClient(settings, TIMEOUT, note -> {})
+            .withProxyOf(environment)
+            .get("/v1/sessions/current", Map.of());
+    String name = context == null ? contexts.nameFor(settings) : context;
+    Optional<String> replaced =
+        contexts.accessKeyId(name).filter(id -> !id.equals(settings.accessKey().id()));
+    contexts.save(name, settings);
+    String account = session.path("accountId").asText();
+    printout.result(
+        StrictJson.mapper()
+            .createObjectNode()
+            .put("context", name)
+            .put("endpoint", endpoint.toString())
+            .put("accountId", account)
+            .put("role", session.path("role").asText()));
+    printout.line(
+        "Logged in to %s as %s. Saved as context '%s'.".formatted(endpoint, account, name));
+    new ClusterFinder(environment).overriding(name).ifPresent(printout::line);
+    if (session.has("scope")) {
+      printout.line("This access key can only %s.".formatted(Wording.scope(session.get("scope"))));
+    }
+    replaced.ifPresent(
+        id ->
+            printout.line(
+                "It replaces access key %s. With --context, you can save several keys."
+                    .formatted(id)));
+    return ExitCode.DONE.value();
+  }
+
+  /** Checks the address before the user types a secret. */
+  private void requireServer(URI endpoint, Optional<Path> trusted)
+      throws IOException, InterruptedException {
+    Optional<SSLContext> trust =
+        trusted.isPresent()
+            ? Optional.of(TrustedAuthorities.context(trusted.get()))
+            : Optional.empty();
+    try {
+      JsonNode unused =
+          RestClient.anonymous(endpoint, trust, Duration.ZERO)
+              .withProxyOf(environment)
+              .get("/health/live", Map.of());
+    } catch (RestFailure e) {
+      // A server answers. The next request shows whether it accepts the access key.
+    }
+  }
+
+  // The launcher sets jdk.console, so that newer Javas return null without a terminal, too.
+  @SuppressWarnings("SystemConsoleNull")
+  private AccessKey accessKey() throws IOException, CommandFailure {
+    @Nullable Console console = System.console();
+    return console == null ? fromInput() : fromTerminal(console);
+  }
+
+  private AccessKey fromTerminal(Console console) throws CommandFailure {
+    String id = accessKeyId == null ? console.readLine("Access key ID: ") : accessKeyId;
+    char @Nullable [] secret = console.readPassword("Access key secret (not shown): ");
+    return given(id, secret == null ? "" : new String(secret));
+  }
+
+  /** Reads a secret, or a file like {@code administrator.env} with the id and the secret. */
+  private AccessKey fromInput() throws IOException, CommandFailure {
+    // Without the buffer, Java would seek in a pipe.
+    String text =
+        new String(
+            new BufferedInputStream(input).readNBytes(MAX_INPUT_BYTES), StandardCharsets.UTF_8);
+    Map<String, String> variables = new HashMap<>(ClusterFinder.read(text));
+    if (variables.containsKey(ClientSettings.ACCESS_KEY_SECRET)) {
+      if (accessKeyId != null) {
+        variables.put(ClientSettings.ACCESS_KEY_ID, accessKeyId);
+      }
+      return ClientSettings.accessKey(variables);
+    }
+    return given(accessKeyId, text);
+  }
+
+  private static AccessKey given(@Nullable String id, String secret) throws CommandFailure {
+    if (id == null || id.isBlank()) {
+      throw new CommandFailure(ExitCode.USAGE, "--access-key: name the access key's id");
+    }
+    if (secret.isBlank()) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "no secret: type it at the prompt, or send it to standard input");
+    }
+    return new AccessKey(id.strip(), secret.strip());
+  }
+}

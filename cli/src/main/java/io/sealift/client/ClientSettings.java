@@ -1,0 +1,105 @@
+package io.sealift.client;
+
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.signature.AccessKey;
+import io.sealift.tls.TrustedAuthorities;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+
+/**
+ * The address of a cluster and the access key that signs its requests. {@link ClusterFinder} finds
+ * them.
+ *
+ * @param authorities a PEM file with the trusted authorities of an HTTPS endpoint; the JDK's
+ *     without it
+ */
+public record ClientSettings(URI endpoint, AccessKey accessKey, Optional<Path> authorities) {
+  /** Environment: the coordinator's address, as {@code http://host:port}. */
+  public static final String ENDPOINT = "SEALIFT_ENDPOINT";
+
+  /** Environment: the access key's id. */
+  public static final String ACCESS_KEY_ID = "SEALIFT_ACCESS_KEY_ID";
+
+  /** Environment: the access key's secret. */
+  public static final String ACCESS_KEY_SECRET = "SEALIFT_ACCESS_KEY_SECRET";
+
+  /** Environment: a PEM file with the trusted authorities of an HTTPS endpoint. */
+  public static final String AUTHORITIES = "SEALIFT_CA";
+
+  /** Environment: the directory of a cluster of {@code sealift up}. */
+  public static final String DIRECTORY = "SEALIFT_DIR";
+
+  /** The file in that directory with the address and the access key. */
+  public static final String FILE = "client.env";
+
+  /** Settings for an HTTP endpoint, or an HTTPS endpoint that the JDK trusts. */
+  public ClientSettings(URI endpoint, AccessKey accessKey) {
+    this(endpoint, accessKey, Optional.empty());
+  }
+
+  /** Reads settings out of variables with the names above. */
+  static ClientSettings of(Map<String, String> variables) throws CommandFailure {
+    return new ClientSettings(
+        endpoint(ENDPOINT, required(variables, ENDPOINT)),
+        accessKey(variables),
+        authorities(AUTHORITIES, variables.getOrDefault(AUTHORITIES, "")));
+  }
+
+  /** Reads the access key out of variables with the names above. */
+  public static AccessKey accessKey(Map<String, String> variables) throws CommandFailure {
+    return new AccessKey(
+        required(variables, ACCESS_KEY_ID), required(variables, ACCESS_KEY_SECRET));
+  }
+
+  private static String required(Map<String, String> variables, String name) throws CommandFailure {
+    String value = variables.getOrDefault(name, "");
+    if (value.isBlank()) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          name + " is not set: set it, or choose a cluster with --dir or --context");
+    }
+    return value;
+  }
+
+  /**
+   * Reads an address. The console's address works, too. Any other path is refused.
+   *
+   * @param name of the option or variable that has it, for the message of a refusal
+   */
+  public static URI endpoint(String name, String text) throws CommandFailure {
+    try {
+      URI uri = URI.create(text.contains("://") ? text : "http://" + text);
+      boolean web = "http".equals(uri.getScheme()) || "https".equals(uri.getScheme());
+      if (web && uri.getHost() != null && uri.getUserInfo() == null) {
+        if (!String.valueOf(uri.getPath()).matches("/*|/console(/.*)?")) {
+          throw new CommandFailure(
+              ExitCode.USAGE,
+              name
+                  + ": must have no path; behind a proxy, Sealift needs its own host name or port");
+        }
+        return uri.resolve("/");
+      }
+    } catch (IllegalArgumentException e) {
+      throw new CommandFailure(ExitCode.USAGE, name + ": must be http://host:port", e);
+    }
+    throw new CommandFailure(ExitCode.USAGE, name + ": must be http://host:port");
+  }
+
+  /** Checks that the file, if one is named, has certificates. */
+  public static Optional<Path> authorities(String name, String file) throws CommandFailure {
+    if (file.isBlank()) {
+      return Optional.empty();
+    }
+    try {
+      SSLContext unused = TrustedAuthorities.context(Path.of(file));
+      return Optional.of(Path.of(file));
+    } catch (IOException e) {
+      throw new CommandFailure(ExitCode.USAGE, "%s: %s".formatted(name, e.getMessage()), e);
+    }
+  }
+}

@@ -1,0 +1,263 @@
+package io.sealift.client;
+
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.schedule.Backoff;
+import io.sealift.schedule.Retries;
+import io.sealift.signature.AccessKey;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the cluster that a command talks to. The first match wins:
+ *
+ * <ol>
+ *   <li>the option {@code --dir} or {@code --context};
+ *   <li>{@code SEALIFT_DIR} or {@code SEALIFT_ENDPOINT};
+ *   <li>{@code .sealift} in the working directory or the nearest parent;
+ *   <li>the current saved context.
+ * </ol>
+ *
+ * <p>Without an option, variables of the environment replace single values of the match.
+ */
+public final class ClusterFinder {
+  /** The directory that {@code sealift up} uses by default. */
+  public static final String DEFAULT_DIRECTORY = ".sealift";
+
+  private static final int MAX_FILE_BYTES = 64 << 10;
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
+  private static final List<String> OVERRIDES =
+      List.of(
+          ClientSettings.ENDPOINT,
+          ClientSettings.ACCESS_KEY_ID,
+          ClientSettings.ACCESS_KEY_SECRET,
+          ClientSettings.AUTHORITIES);
+
+  private final Map<String, String> environment;
+  private final Path workingDirectory;
+  private final Consumer<String> notes;
+
+  /** Searches from the working directory of this process, and waits silently. */
+  public ClusterFinder(Map<String, String> environment) {
+    this(environment, note -> {});
+  }
+
+  /**
+   * Searches from the working directory of this process.
+   *
+   * @param notes receives a line if the search waits for a cluster that is starting
+   */
+  public ClusterFinder(Map<String, String> environment, Consumer<String> notes) {
+    this(environment, Path.of("").toAbsolutePath(), notes);
+  }
+
+  ClusterFinder(Map<String, String> environment, Path workingDirectory, Consumer<String> notes) {
+    this.environment = Map.copyOf(environment);
+    this.workingDirectory = workingDirectory;
+    this.notes = notes;
+  }
+
+  /**
+   * A cluster that was found.
+   *
+   * @param source where its settings come from, as {@code context berlin}
+   * @param isStopped whether it is known not to listen at its address now
+   */
+  public record Cluster(ClientSettings settings, String source, BooleanSupplier isStopped) {}
+
+  /** The directory is present if the address comes from it. */
+  private record Variables(Map<String, String> values, String source, Optional<Path> directory) {
+    Variables(Map<String, String> values, String source) {
+      this(values, source, Optional.empty());
+    }
+  }
+
+  /**
+   * Finds the cluster. If {@code sealift up} is starting it, waits for that.
+   *
+   * @param directory that {@code --dir} names
+   * @param context that {@code --context} names
+   */
+  public Cluster find(Optional<Path> directory, Optional<String> context)
+      throws CommandFailure, InterruptedException {
+    Variables found = variables(directory, context);
+    if (found.source().isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          ("no cluster found: no .sealift in %s or above it, and no saved cluster in use\n"
+                  + "start one with 'sealift up', name its directory with --dir or SEALIFT_DIR, or"
+                  + " use 'sealift login URL'")
+              .formatted(workingDirectory));
+    }
+    ClientSettings settings = ClientSettings.of(found.values());
+    Optional<ClusterSignal> listening =
+        found
+            .directory()
+            .map(root -> ClusterSignal.listening(root, settings.endpoint().getPort()))
+            .filter(ClusterSignal::isInUse);
+    return new Cluster(
+        settings, found.source(), () -> listening.isPresent() && !listening.get().isSet());
+  }
+
+  /** Finds the access key alone, for commands that call no coordinator. */
+  public AccessKey findAccessKey(Optional<Path> directory, Optional<String> context)
+      throws CommandFailure, InterruptedException {
+    return ClientSettings.accessKey(variables(directory, context).values());
+  }
+
+  private Variables variables(Optional<Path> directory, Optional<String> context)
+      throws CommandFailure, InterruptedException {
+    if (directory.isPresent() && context.isPresent()) {
+      throw new CommandFailure(ExitCode.USAGE, "--dir and --context: use only one of them");
+    }
+    if (directory.isPresent() || context.isPresent()) {
+      Variables named =
+          directory.isPresent()
+              ? ofDirectory(directory.get())
+              : ofContext(context.get(), SavedContexts.of(environment));
+      String authorities = environment.getOrDefault(ClientSettings.AUTHORITIES, "");
+      named.values().putIfAbsent(ClientSettings.AUTHORITIES, authorities);
+      return named;
+    }
+    Variables found = implied();
+    String address = environment.getOrDefault(ClientSettings.ENDPOINT, "");
+    if (!address.isBlank() && !address.equals(found.values().get(ClientSettings.ENDPOINT))) {
+      found = new Variables(found.values(), found.source());
+    }
+    for (String name : OVERRIDES) {
+      String value = environment.getOrDefault(name, "");
+      if (!value.isBlank()) {
+        found.values().put(name, value);
+      }
+    }
+    return found;
+  }
+
+  /** The directory that {@code SEALIFT_DIR} names. An empty value names none. */
+  public static Optional<Path> namedDirectory(Map<String, String> environment) {
+    return Optional.ofNullable(environment.get(ClientSettings.DIRECTORY))
+        .filter(name -> !name.isBlank())
+        .map(Path::of);
+  }
+
+  /**
+   * Finds {@code .sealift} of a cluster in the working directory or the nearest parent.
+   *
+   * @throws CommandFailure if it is not one of the {@link OwnDirectories}
+   */
+  public Optional<Path> nearestDirectory() throws CommandFailure {
+    Optional<Path> found = nearest();
+    if (found.isPresent()) {
+      new OwnDirectories(environment).requireOwnOrNew(found.get());
+    }
+    return found;
+  }
+
+  private Optional<Path> nearest() {
+    for (@Nullable Path at = workingDirectory; at != null; at = at.getParent()) {
+      Path directory = at.resolve(DEFAULT_DIRECTORY);
+      if (OwnDirectories.isMarked(directory)
+          || Files.exists(directory.resolve(ClientSettings.FILE))) {
+        return Optional.of(directory);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Returns a line if commands here would not use this saved cluster, although it is the current
+   * one.
+   */
+  public Optional<String> overriding(String context) {
+    return Stream.of(ClientSettings.DIRECTORY, ClientSettings.ENDPOINT)
+        .filter(name -> !environment.getOrDefault(name, "").isBlank())
+        .findFirst()
+        .or(() -> nearest().map(Path::toString))
+        .map(
+            source ->
+                "Here, commands still use %s, unless you add --context %s."
+                    .formatted(source, context));
+  }
+
+  private Variables implied() throws CommandFailure, InterruptedException {
+    Optional<Path> named = namedDirectory(environment);
+    if (named.isPresent()) {
+      return ofDirectory(named.get());
+    }
+    if (!environment.getOrDefault(ClientSettings.ENDPOINT, "").isBlank()) {
+      return new Variables(new HashMap<>(), ClientSettings.ENDPOINT);
+    }
+    Optional<Path> nearest = nearestDirectory();
+    if (nearest.isPresent()) {
+      Variables found = ofDirectory(nearest.get());
+      new OwnDirectories(environment).requireOwnClientSettings(nearest.get());
+      return found;
+    }
+    SavedContexts contexts = SavedContexts.of(environment);
+    return contexts.current().isPresent()
+        ? ofContext(contexts.current().get(), contexts)
+        : new Variables(new HashMap<>(), "");
+  }
+
+  private static Variables ofContext(String name, SavedContexts contexts) throws CommandFailure {
+    return new Variables(new HashMap<>(contexts.variables(name)), "context " + name);
+  }
+
+  private void awaitStart(Path directory) throws InterruptedException, CommandFailure {
+    ClusterSignal starting = ClusterSignal.starting(directory);
+    if (starting.isSet()) {
+      notes.accept("waiting for the cluster in %s to start".formatted(directory));
+      Retries retries = new Retries(Backoff.NEARBY, START_TIMEOUT);
+      while (starting.isSet()) {
+        if (retries.isOver()) {
+          throw new CommandFailure(
+              ExitCode.FAILED,
+              "the cluster in %s is still starting after %d minutes; see the output of sealift up"
+                  .formatted(directory, START_TIMEOUT.toMinutes()));
+        }
+        retries.pause();
+      }
+    }
+  }
+
+  private Variables ofDirectory(Path directory) throws CommandFailure, InterruptedException {
+    awaitStart(directory);
+    Path file = directory.resolve(ClientSettings.FILE);
+    try {
+      if (Files.size(file) > MAX_FILE_BYTES || !Files.isRegularFile(file)) {
+        throw new CommandFailure(
+            ExitCode.USAGE, "cannot read %s: too large, or not a regular file".formatted(file));
+      }
+      return new Variables(
+          read(Files.readString(file)), "directory " + directory, Optional.of(directory));
+    } catch (IOException e) {
+      String advice =
+          Files.isDirectory(directory.resolve("regions"))
+              ? "to start this cluster, run sealift up"
+              : "check the path; for an installed cluster, log in and name no directory";
+      throw new CommandFailure(ExitCode.USAGE, "cannot read %s: %s".formatted(file, advice), e);
+    }
+  }
+
+  /** Reads lines {@code NAME=value}. */
+  public static Map<String, String> read(String text) {
+    Map<String, String> values = new HashMap<>();
+    for (String line : text.lines().toList()) {
+      int equals = line.indexOf('=');
+      if (equals > 0 && !line.startsWith("#")) {
+        values.put(line.substring(0, equals).strip(), line.substring(equals + 1).strip());
+      }
+    }
+    return values;
+  }
+}

@@ -1,0 +1,100 @@
+package io.sealift.client;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells other processes a fact about the cluster of a directory. The signal is a lock on one byte
+ * of a file, so the kernel ends it when the process ends. Safe for use by many threads.
+ */
+public final class ClusterSignal implements Closeable {
+  /**
+   * The locked byte of each file that this process has locked. Closing any other channel to such a
+   * file would release the lock.
+   */
+  private static final Map<Path, Long> OWN = new HashMap<>();
+
+  private final Path file;
+  private final long position;
+  private @Nullable FileChannel channel;
+  private @Nullable Path locked;
+
+  private ClusterSignal(Path file, long position) {
+    this.file = file;
+    this.position = position;
+  }
+
+  /** The cluster is starting, so commands should wait for it. */
+  public static ClusterSignal starting(Path directory) {
+    return new ClusterSignal(directory.resolve("start.lock"), 0);
+  }
+
+  /** The cluster listens on this port. Otherwise, any user of the machine may listen there. */
+  public static ClusterSignal listening(Path directory, int port) {
+    return new ClusterSignal(directory.resolve("port.lock"), port);
+  }
+
+  /** Sets the signal until {@link #close}. A failure is logged, and stops no cluster. */
+  public ClusterSignal set() {
+    synchronized (OWN) {
+      try {
+        channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        FileLock unused = channel.lock(position, 1, false);
+        locked = file.toRealPath();
+        OWN.put(locked, position);
+      } catch (IOException e) {
+        // Not a field: commands that only look must not pay for the start of the log.
+        LoggerFactory.getLogger(ClusterSignal.class).atWarn().setCause(e).log("cannot lock a file");
+      }
+    }
+    return this;
+  }
+
+  /** Whether a cluster has ever set this kind of signal in the directory. */
+  public boolean isInUse() {
+    return Files.isRegularFile(file);
+  }
+
+  /** Whether any process sets the signal now. False if the file cannot be read. */
+  public boolean isSet() {
+    if (!isInUse()) {
+      return false;
+    }
+    synchronized (OWN) {
+      try {
+        @Nullable Long own = OWN.get(file.toRealPath());
+        return own != null ? own == position : isLockedByAnotherProcess();
+      } catch (IOException e) {
+        return false;
+      }
+    }
+  }
+
+  private boolean isLockedByAnotherProcess() throws IOException {
+    try (FileChannel probe = FileChannel.open(file)) {
+      return probe.tryLock(position, 1, true) == null;
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    synchronized (OWN) {
+      if (locked != null) {
+        OWN.remove(locked, position);
+        locked = null;
+      }
+      if (channel != null) {
+        channel.close();
+      }
+    }
+  }
+}

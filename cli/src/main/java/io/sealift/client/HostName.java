@@ -1,0 +1,20 @@
+package io.sealift.client;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** This machine's name. Java's own way needs a name service, which a container may lack. */
+public final class HostName {
+  private static final Path FILE = Path.of("/proc/sys/kernel/hostname");
+
+  private HostName() {}
+
+  /** Empty if the system does not tell it. */
+  public static Optional<String> read() throws IOException {
+    return Files.exists(FILE)
+        ? Files.readAllLines(FILE).stream().findFirst().map(String::strip)
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,173 @@
+package io.sealift.client;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.file.AtomicFile;
+import io.sealift.file.Directories;
+import io.sealift.protocol.StrictJson;
+import io.sealift.signature.AccessKey;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The clusters that a user has logged in to, by name, with their access keys. They are in {@code
+ * contexts.json} in the user's configuration directory, which only the user can read.
+ */
+public final class SavedContexts {
+  private static final String CURRENT = "current";
+  private static final String CONTEXTS = "contexts";
+
+  private final Optional<Path> file;
+  private final Optional<String> current;
+  private final SortedMap<String, Map<String, String>> contexts;
+
+  private SavedContexts(
+      Optional<Path> file,
+      Optional<String> current,
+      SortedMap<String, Map<String, String>> contexts) {
+    this.file = file;
+    this.current = current;
+    this.contexts = contexts;
+  }
+
+  /** Reads the contexts of the user with this environment. */
+  public static SavedContexts of(Map<String, String> environment) throws CommandFailure {
+    Optional<Path> file = directory(environment).map(own -> own.resolve("contexts.json"));
+    SortedMap<String, Map<String, String>> contexts = new TreeMap<>();
+    if (file.isEmpty() || !Files.exists(file.get())) {
+      return new SavedContexts(file, Optional.empty(), contexts);
+    }
+    try {
+      JsonNode saved = StrictJson.mapper().readTree(Files.readAllBytes(file.get()));
+      for (Map.Entry<String, JsonNode> context : saved.path(CONTEXTS).properties()) {
+        Map<String, String> variables = new TreeMap<>();
+        context
+            .getValue()
+            .properties()
+            .forEach(variable -> variables.put(variable.getKey(), variable.getValue().asText()));
+        contexts.put(context.getKey(), variables);
+      }
+      String current = saved.path(CURRENT).asText("");
+      return new SavedContexts(
+          file, contexts.containsKey(current) ? Optional.of(current) : Optional.empty(), contexts);
+    } catch (JsonProcessingException e) {
+      throw new CommandFailure(
+          ExitCode.FAILED, "%s is damaged: delete it, and log in again".formatted(file.get()), e);
+    } catch (IOException e) {
+      throw new CommandFailure(ExitCode.FAILED, "cannot read " + file.get(), e);
+    }
+  }
+
+  /** The user's configuration directory, which may not exist yet. Empty without a home. */
+  public static Optional<Path> directory(Map<String, String> environment) {
+    String configuration = environment.getOrDefault("XDG_CONFIG_HOME", "");
+    String home = environment.getOrDefault("HOME", "");
+    if (configuration.isBlank() && home.isBlank()) {
+      return Optional.empty();
+    }
+    Path directory = configuration.isBlank() ? Path.of(home, ".config") : Path.of(configuration);
+    return Optional.of(directory.resolve("sealift"));
+  }
+
+  /** The context that commands use when nothing else names a cluster. */
+  public Optional<String> current() {
+    return current;
+  }
+
+  /** All contexts by name, as variables for {@link ClientSettings}. */
+  public SortedMap<String, Map<String, String>> all() {
+    return Collections.unmodifiableSortedMap(contexts);
+  }
+
+  /** The variables of a context that must exist. */
+  public Map<String, String> variables(String name) throws CommandFailure {
+    Map<String, String> variables = contexts.get(name);
+    if (variables == null) {
+      throw new CommandFailure(
+          ExitCode.NOT_FOUND,
+          contexts.isEmpty()
+              ? "no context '%s': there are none; 'sealift login URL' saves one".formatted(name)
+              : "no context '%s'; there are: %s"
+                  .formatted(name, String.join(", ", contexts.keySet())));
+    }
+    return variables;
+  }
+
+  /** The cluster's host, or its host and port if another cluster is saved under the host. */
+  public String nameFor(ClientSettings settings) {
+    URI endpoint = settings.endpoint();
+    Map<String, String> saved = contexts.get(endpoint.getHost());
+    return saved == null || endpoint.toString().equals(saved.get(ClientSettings.ENDPOINT))
+        ? endpoint.getHost()
+        : endpoint.getAuthority();
+  }
+
+  /** Returns the id of a context's access key, if there is such a context. */
+  public Optional<String> accessKeyId(String name) {
+    return Optional.ofNullable(contexts.get(name))
+        .map(saved -> saved.get(ClientSettings.ACCESS_KEY_ID));
+  }
+
+  /** Returns the settings with the access key that is saved for their address, if there is one. */
+  public ClientSettings withSavedKey(ClientSettings settings) {
+    Map<String, String> saved = contexts.getOrDefault(nameFor(settings), Map.of());
+    String id = saved.get(ClientSettings.ACCESS_KEY_ID);
+    String secret = saved.get(ClientSettings.ACCESS_KEY_SECRET);
+    return id == null || secret == null
+        ? settings
+        : new ClientSettings(
+            settings.endpoint(), new AccessKey(id, secret), settings.authorities());
+  }
+
+  /** Adds or replaces a context, and makes it the current one. */
+  public void save(String name, ClientSettings settings) throws IOException, CommandFailure {
+    Map<String, String> variables = new TreeMap<>();
+    variables.put(ClientSettings.ENDPOINT, settings.endpoint().toString());
+    variables.put(ClientSettings.ACCESS_KEY_ID, settings.accessKey().id());
+    variables.put(ClientSettings.ACCESS_KEY_SECRET, settings.accessKey().secret());
+    if (settings.authorities().isPresent()) {
+      variables.put(
+          ClientSettings.AUTHORITIES, settings.authorities().get().toAbsolutePath().toString());
+    }
+    contexts.put(name, variables);
+    write(Optional.of(name));
+  }
+
+  /** Makes a context the current one. */
+  public void use(String name) throws IOException, CommandFailure {
+    Map<String, String> unused = variables(name);
+    write(Optional.of(name));
+  }
+
+  /** Deletes a context with its access key. */
+  public void delete(String name) throws IOException, CommandFailure {
+    Map<String, String> unused = variables(name);
+    contexts.remove(name);
+    write(current.filter(kept -> !kept.equals(name)));
+  }
+
+  private void write(Optional<String> chosen) throws IOException, CommandFailure {
+    Path target =
+        file.orElseThrow(
+            () ->
+                new CommandFailure(
+                    ExitCode.USAGE, "HOME is not set: there is no place to save contexts"));
+    ObjectNode saved = StrictJson.mapper().createObjectNode();
+    chosen.ifPresent(name -> saved.put(CURRENT, name));
+    ObjectNode all = saved.putObject(CONTEXTS);
+    contexts.forEach((name, variables) -> variables.forEach(all.putObject(name)::put));
+    Directories.createPrivate(Objects.requireNonNull(target.getParent()));
+    AtomicFile.writePrivate(target, saved.toPrettyString() + "\n");
+  }
+}

@@ -1,0 +1,107 @@
+package io.sealift.client.disk;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Facts about block devices, from the files of Linux in /sys and /proc. Thread-safe. */
+public final class BlockDevice {
+  private static final Path STATISTICS = Path.of("/sys/dev/block");
+  static final Path MOUNTS = Path.of("/proc/self/mountinfo");
+  private static final Path DEVICES = Path.of("/sys/block");
+  private static final int WRITTEN = 6;
+  private static final int DISCARDED = 13;
+
+  private BlockDevice() {}
+
+  /**
+   * Returns how much was written to the device since it was attached. Returns a constant if sysfs
+   * is missing. The modification time is not enough: writes through a file system or another name
+   * do not change it.
+   */
+  static String written(Path device) throws IOException {
+    try (FileChannel channel = FileChannel.open(device, StandardOpenOption.READ)) {
+      // Data that is still in memory can already be read, but is not counted yet.
+      channel.force(false);
+    }
+    long number = (long) Files.getAttribute(device, "unix:rdev");
+    Path statistics = STATISTICS.resolve(majorAndMinor(number) + "/stat");
+    try {
+      String[] counts = Files.readString(statistics).strip().split("\\s+", -1);
+      String discarded = counts.length > DISCARDED ? counts[DISCARDED] : "0";
+      return "%s sectors written, %s discarded".formatted(counts[WRITTEN], discarded);
+    } catch (NoSuchFileException e) {
+      return "unknown";
+    }
+  }
+
+  /** Writes the number of a device as Linux shows it, such as {@code 8:1}. */
+  static String majorAndMinor(long number) {
+    long major = ((number >> 8) & 0xfff) | ((number >> 32) & ~0xfffL);
+    long minor = (number & 0xff) | ((number >> 12) & ~0xffL);
+    return major + ":" + minor;
+  }
+
+  /**
+   * Returns a loop device that uses this file. A VM on that device locks the device, not the file.
+   */
+  static Optional<Path> loopOf(Path file) throws IOException {
+    String name = file.toRealPath() + "\n";
+    for (String device : Objects.requireNonNullElse(DEVICES.toFile().list(), new String[0])) {
+      try {
+        if (Files.readString(DEVICES.resolve(device + "/loop/backing_file")).equals(name)) {
+          return Optional.of(Path.of("/dev", device));
+        }
+      } catch (IOException e) {
+        // It is no loop device, or was detached just now.
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Linux opens a read-only device for writing, and refuses only the writes. */
+  static boolean isReadOnly(Path device) throws IOException {
+    Path flag = STATISTICS.resolve(number(device) + "/ro");
+    return Files.exists(flag) && Files.readString(flag).startsWith("1");
+  }
+
+  /** Whether two device files name the same device, or a disk and one of its partitions. */
+  static boolean overlap(Path device, Path other) throws IOException {
+    return overlap(number(device), number(other));
+  }
+
+  private static boolean overlap(String one, String other) throws IOException {
+    if (!Files.exists(STATISTICS.resolve(one)) || !Files.exists(STATISTICS.resolve(other))) {
+      return one.equals(other);
+    }
+    Path first = STATISTICS.resolve(one).toRealPath();
+    Path second = STATISTICS.resolve(other).toRealPath();
+    return first.startsWith(second) || second.startsWith(first);
+  }
+
+  /**
+   * Whether the device or one of its partitions is mounted for writing. False if that is unknown.
+   */
+  public static boolean isMounted(Path device) throws IOException {
+    for (String mount :
+        Files.exists(MOUNTS) ? Files.readAllLines(MOUNTS, ISO_8859_1) : List.<String>of()) {
+      String[] fields = mount.split(" ", -1);
+      if (fields[5].startsWith("rw") && overlap(number(device), fields[2])) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static String number(Path device) throws IOException {
+    return majorAndMinor((long) Files.getAttribute(device, "unix:rdev"));
+  }
+}

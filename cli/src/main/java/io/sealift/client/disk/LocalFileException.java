@@ -1,0 +1,42 @@
+package io.sealift.client.disk;
+
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.FailureException;
+import java.io.IOException;
+
+/** Thrown when a local file cannot be read or written, or has changed. Retrying does not help. */
+public sealed class LocalFileException extends IOException {
+  public LocalFileException(String message) {
+    super(message);
+  }
+
+  public LocalFileException(String message, IOException cause) {
+    super(message, cause);
+  }
+
+  /** Carries this exception through code that copies share. {@link #of} returns it again. */
+  public FailureException asFailure() {
+    return new FailureException(FailureCode.FILE_REFUSED, String.valueOf(getMessage()), this);
+  }
+
+  /** Returns the problem of a local file that caused a failure, or else one that may pass. */
+  public static IOException of(FailureException failure) {
+    return failure.getCause() instanceof LocalFileException local
+        ? local
+        : new IOException(failure.getMessage(), failure);
+  }
+
+  /** The file has other bytes than an image that it was compared with. */
+  public static final class Differs extends LocalFileException {
+    public Differs(String message) {
+      super(message);
+    }
+  }
+
+  /** A VM, a file system or a loop device uses the file. */
+  public static final class InUse extends LocalFileException {
+    InUse(String message) {
+      super(message);
+    }
+  }
+}

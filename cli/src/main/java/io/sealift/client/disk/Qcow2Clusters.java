@@ -1,0 +1,142 @@
+package io.sealift.client.disk;
+
+import io.sealift.copy.FailureException;
+import io.sealift.copy.SnapshotGeometry;
+import io.sealift.disk.FileDisk;
+import io.sealift.disk.layout.Qcow2Layout;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * The uncompressed clusters of a qcow2 file, at their places on its disk. Everything else reads as
+ * zeros, also a backing file and damage. So these bytes are only candidates: the caller must prove
+ * each block. Opens no other file. Safe for use by as many threads as its file.
+ */
+public final class Qcow2Clusters implements FileDisk.Bytes {
+  private static final int HEADER_BYTES = 48;
+  private static final int MIN_CLUSTER_BITS = 9;
+  private static final int MAX_CLUSTER_BITS = 21;
+  private static final long OFFSET_MASK = 0x00ff_ffff_ffff_fe00L;
+  private static final long COMPRESSED_OR_ZERO = (1L << 62) | 1;
+
+  // These limit the memory to about 50 MiB. Further clusters are left out.
+  private static final int MAX_TABLES = 1 << 20;
+  private static final int MAX_RUNS = 1 << 20;
+
+  private final FileDisk.Bytes file;
+  private final long sizeBytes;
+  private final List<Run> runs = new ArrayList<>();
+
+  /** A range of the disk that is in one piece in the file, {@code shift} bytes further on. */
+  private record Run(long start, long end, long shift) {}
+
+  private Qcow2Clusters(FileDisk.Bytes file, long sizeBytes) {
+    this.file = file;
+    this.sizeBytes = sizeBytes;
+  }
+
+  /** Reads the tables of a qcow2 file. Returns any other file as it is. */
+  public static FileDisk.Bytes of(FileDisk.Bytes file) throws FailureException {
+    ByteBuffer header = range(file, 0, HEADER_BYTES);
+    if (!header.hasRemaining() || header.getInt(0) != Qcow2Layout.MAGIC) {
+      return file;
+    }
+    int clusterBits = header.getInt(20);
+    long sizeBytes = Math.min(header.getLong(24), SnapshotGeometry.MAX_SIZE_BYTES);
+    if (clusterBits < MIN_CLUSTER_BITS || clusterBits > MAX_CLUSTER_BITS || sizeBytes < 1) {
+      return file;
+    }
+    int tables = (int) Math.min(MAX_TABLES, Integer.toUnsignedLong(header.getInt(36)));
+    Qcow2Clusters clusters = new Qcow2Clusters(file, sizeBytes);
+    clusters.addTables(range(file, header.getLong(40), tables * Long.BYTES), 1 << clusterBits);
+    return clusters;
+  }
+
+  /** Returns no bytes for a range outside the file. */
+  private static ByteBuffer range(FileDisk.Bytes file, long position, int length)
+      throws FailureException {
+    if (position < 0 || position > file.sizeBytes() - length) {
+      return ByteBuffer.allocate(0);
+    }
+    byte[] bytes = new byte[length];
+    file.read(position, bytes, 0, length);
+    return ByteBuffer.wrap(bytes);
+  }
+
+  private void addTables(ByteBuffer l1, int clusterBytes) throws FailureException {
+    // A damaged file may name the same clusters again and again.
+    long clustersLeft = file.sizeBytes() / clusterBytes;
+    long tableBytes = (long) clusterBytes / Long.BYTES * clusterBytes;
+    for (long start = 0; l1.hasRemaining() && clustersLeft > 0; start += tableBytes) {
+      long table = l1.getLong() & OFFSET_MASK;
+      if (table != 0) {
+        clustersLeft -= 1 + addClusters(range(file, table, clusterBytes), start, clusterBytes);
+      }
+    }
+  }
+
+  /** Returns the number of added clusters. */
+  private long addClusters(ByteBuffer l2, long start, int clusterBytes) {
+    long added = 0;
+    for (long at = start; l2.hasRemaining() && runs.size() < MAX_RUNS; at += clusterBytes) {
+      long entry = l2.getLong();
+      long offset = entry & OFFSET_MASK;
+      if ((entry & COMPRESSED_OR_ZERO) == 0 && offset != 0 && offset < file.sizeBytes()) {
+        add(new Run(at, at + Math.min(clusterBytes, file.sizeBytes() - offset), offset - at));
+        added++;
+      }
+    }
+    return added;
+  }
+
+  private void add(Run run) {
+    int last = runs.size() - 1;
+    if (last >= 0 && runs.get(last).end() == run.start() && runs.get(last).shift() == run.shift()) {
+      runs.set(last, new Run(runs.get(last).start(), run.end(), run.shift()));
+    } else {
+      runs.add(run);
+    }
+  }
+
+  /** Returns the first run that ends after this position, or an empty one after all disks. */
+  private Run runFrom(long position) {
+    int found =
+        Collections.binarySearch(
+            runs, new Run(0, position + 1, 0), Comparator.comparingLong(Run::end));
+    int index = found >= 0 ? found : -found - 1;
+    return index < runs.size() ? runs.get(index) : new Run(Long.MAX_VALUE, Long.MAX_VALUE, 0);
+  }
+
+  @Override
+  public long sizeBytes() {
+    return sizeBytes;
+  }
+
+  @Override
+  public long nextData(long position) {
+    return Math.max(position, runFrom(position).start());
+  }
+
+  @Override
+  public long endOfData(long position) {
+    return runFrom(position).end();
+  }
+
+  @Override
+  public void read(long position, byte[] into, int offset, int length) throws FailureException {
+    Arrays.fill(into, offset, offset + length, (byte) 0);
+    long end = position + length;
+    for (Run run = runFrom(position); run.start() < end; run = runFrom(run.end())) {
+      long from = Math.max(position, run.start());
+      file.read(
+          from + run.shift(),
+          into,
+          offset + (int) (from - position),
+          (int) (Math.min(end, run.end()) - from));
+    }
+  }
+}

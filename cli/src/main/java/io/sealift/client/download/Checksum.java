@@ -1,0 +1,100 @@
+package io.sealift.client.download;
+
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.ProgressDisplay;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * The SHA-256 or SHA-512 of a file.
+ *
+ * @param hex 64 or 128 hexadecimal digits; the length decides the algorithm
+ */
+public record Checksum(String hex) {
+  private static final int SHA256_DIGITS = 64;
+
+  /** Changes the digits to lower case. */
+  public Checksum {
+    hex = hex.toLowerCase(Locale.ROOT);
+    if (!hex.matches("[0-9a-f]{64}|[0-9a-f]{128}")) {
+      throw new IllegalArgumentException("a checksum has 64 or 128 hexadecimal digits");
+    }
+  }
+
+  /** Reads {@code sha256:HEX} or {@code sha512:HEX}; empty for any other text. */
+  public static Optional<Checksum> parse(String text) {
+    return text.matches("(?i)sha256:[0-9a-f]{64}|sha512:[0-9a-f]{128}")
+        ? Optional.of(new Checksum(text.substring(text.indexOf(':') + 1)))
+        : Optional.empty();
+  }
+
+  /** The checksum of the bytes that a digest from {@link #newDigest()} has seen. */
+  public static Checksum of(MessageDigest digest) {
+    return new Checksum(HexFormat.of().formatHex(digest.digest()));
+  }
+
+  /** An empty digest of this algorithm. */
+  public MessageDigest newDigest() {
+    return newDigest("SHA-" + bits());
+  }
+
+  static MessageDigest newDigest(String algorithm) {
+
+    try {
+      return MessageDigest.getInstance(algorithm);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /** Reads a file or a block device to its end, and returns its checksum of this algorithm. */
+  public Checksum actual(Path file, ProgressDisplay display)
+      throws IOException, InterruptedException {
+    MessageDigest digest = newDigest();
+    try (FileChannel channel = FileChannel.open(file)) {
+      long size = channel.size();
+      ByteBuffer piece = ByteBuffer.allocate(1 << 20);
+      for (long done = 0; channel.read(piece.clear()) >= 0; ) {
+        done += piece.position();
+        digest.update(piece.flip());
+        display.report("checksum", "reading", done, size);
+      }
+    } catch (ClosedByInterruptException e) {
+      throw new InterruptedException();
+    }
+    return of(digest);
+  }
+
+  /**
+   * Refuses a file with another checksum.
+   *
+   * @param shown the file's name for the message
+   */
+  public void require(Checksum actual, String shown) throws CommandFailure {
+    if (!equals(actual)) {
+      throw new CommandFailure(
+          ExitCode.REFUSED,
+          "%s has the wrong checksum: expected %s, found %s; nothing was imported"
+              .formatted(shown, this, actual));
+    }
+  }
+
+  int bits() {
+    return hex.length() == SHA256_DIGITS ? 256 : 512;
+  }
+
+  /** As {@code sha256:HEX}, in lower case. */
+  @Override
+  public String toString() {
+    return "sha" + bits() + ":" + hex;
+  }
+}

@@ -1,0 +1,66 @@
+package io.sealift.client.download;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * One entry of a list of checksums, or of an OVA's manifest.
+ *
+ * @param algorithm {@code SHA-1}, {@code SHA-256} or {@code SHA-512}
+ * @param name the file's path, without a leading {@code ./}
+ * @param hex as many digits as the algorithm gives, in any case
+ */
+public record ChecksumLine(String algorithm, String name, String hex) {
+  static final String SHA_1 = "SHA-1";
+
+  private static final Map<Integer, String> BY_DIGITS =
+      Map.of(40, SHA_1, 64, "SHA-256", 128, "SHA-512");
+  private static final String HEX = "(?<hex>[0-9a-fA-F]{40,128})";
+  private static final String NAME = "(?:\\./)?(?<name>.{1,4096})";
+  private static final Pattern GNU = Pattern.compile(HEX + "[ \\t]++\\*?" + NAME);
+  private static final Pattern BSD =
+      Pattern.compile("(?i)SHA(?:2?-)?(?<kind>1|256|512) ?\\(" + NAME + "\\) ?= ?" + HEX);
+
+  /** Decodes a whole list. Programs on Windows begin it with a byte order mark. */
+  public static String textOf(byte[] list) {
+    return new String(list, StandardCharsets.UTF_8).replace("\uFEFF", "");
+  }
+
+  /** Reads {@code HEX name}; empty for any other line. */
+  static Optional<ChecksumLine> gnu(String line) {
+    return of(GNU.matcher(line));
+  }
+
+  /** Reads {@code SHA256 (name) = HEX}; empty for any other line. */
+  public static Optional<ChecksumLine> bsd(String line) {
+    Matcher parts = BSD.matcher(line);
+    return of(parts).filter(entry -> entry.algorithm.equals("SHA-" + parts.group("kind")));
+  }
+
+  private static Optional<ChecksumLine> of(Matcher parts) {
+    if (!parts.matches()) {
+      return Optional.empty();
+    }
+    String hex = parts.group("hex");
+    return Optional.ofNullable(BY_DIGITS.get(hex.length()))
+        .map(algorithm -> new ChecksumLine(algorithm, parts.group("name"), hex));
+  }
+
+  /** Reads the stream to its end, and returns whether it has this checksum. */
+  public boolean matches(InputStream file) throws IOException {
+    MessageDigest digest = Checksum.newDigest(algorithm);
+    new DigestInputStream(new BufferedInputStream(file, 1 << 20), digest)
+        .transferTo(OutputStream.nullOutputStream());
+    return HexFormat.of().formatHex(digest.digest()).equalsIgnoreCase(hex);
+  }
+}

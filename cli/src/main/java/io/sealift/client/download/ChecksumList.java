@@ -1,0 +1,91 @@
+package io.sealift.client.download;
+
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Finds a file in a list of checksums, in GNU form ({@code HEX name}) or BSD form ({@code SHA256
+ * (name) = HEX}). Of a list with a PGP signature, only the signed text counts. The signature is not
+ * verified.
+ */
+public final class ChecksumList {
+  /** The size of the largest list. */
+  public static final int MAX_BYTES = 4 << 20;
+
+  private ChecksumList() {}
+
+  /**
+   * Returns the checksum of a file; SHA-512 if the list has both. An entry in a directory counts
+   * only if no entry has exactly this name.
+   *
+   * @param name the file's name without a directory; if it is empty, the list must have only one
+   *     checksum
+   * @throws CommandFailure if the list has no entry for the name, or entries that contradict each
+   *     other
+   */
+  public static Checksum find(byte[] list, String name) throws CommandFailure {
+    String text = ChecksumLine.textOf(list);
+    // As Alpine's NAME.sha512.
+    if (text.strip().matches("[0-9a-fA-F]{128}|[0-9a-fA-F]{64}")) {
+      return new Checksum(text.strip());
+    }
+    Set<Checksum> exact = new HashSet<>();
+    Set<Checksum> inDirectories = new HashSet<>();
+    boolean hasEntries = false;
+    for (Iterator<String> lines = signedLines(text).iterator(); lines.hasNext(); ) {
+      Optional<ChecksumLine> entry = entry(lines.next());
+      if (entry.isPresent()) {
+        hasEntries = true;
+        String listed = entry.get().name();
+        if (listed.equals(name)) {
+          exact.add(new Checksum(entry.get().hex()));
+        } else if (name.isEmpty() || listed.endsWith("/" + name)) {
+          inDirectories.add(new Checksum(entry.get().hex()));
+        }
+      }
+    }
+    if (!hasEntries) {
+      throw refused("is not a list of SHA-256 or SHA-512 checksums with file names");
+    }
+    Set<Checksum> found = exact.isEmpty() ? inDirectories : exact;
+    // In different directories, a SHA-256 and a SHA-512 may belong to different files.
+    long allowed = exact.isEmpty() ? 1 : found.stream().map(Checksum::bits).distinct().count();
+    if (found.size() > allowed) {
+      throw refused(
+          "has several checksums%s; give the right one as sha256:HEX or sha512:HEX"
+              .formatted(
+                  name.isEmpty() ? ", and the input has no file name" : " for \"" + name + "\""));
+    }
+    return found.stream()
+        .max(Comparator.comparingInt(Checksum::bits))
+        .orElseThrow(() -> refused("has no checksum for \"%s\"".formatted(name)));
+  }
+
+  private static Stream<String> signedLines(String text) {
+    String start = "-----BEGIN PGP SIGNED MESSAGE-----";
+    Stream<String> lines = text.lines().map(String::strip);
+    return text.lines().anyMatch(line -> line.strip().equals(start))
+        ? lines
+            .dropWhile(line -> !line.equals(start))
+            .dropWhile(line -> !line.isEmpty())
+            .takeWhile(line -> !line.equals("-----BEGIN PGP SIGNATURE-----"))
+            .map(line -> line.startsWith("- ") ? line.substring(2) : line)
+        : lines;
+  }
+
+  private static Optional<ChecksumLine> entry(String line) {
+    return ChecksumLine.gnu(line)
+        .or(() -> ChecksumLine.bsd(line))
+        .filter(entry -> !entry.algorithm().equals(ChecksumLine.SHA_1));
+  }
+
+  private static CommandFailure refused(String reason) {
+    return new CommandFailure(ExitCode.REFUSED, reason);
+  }
+}

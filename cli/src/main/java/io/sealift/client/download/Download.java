@@ -1,0 +1,300 @@
+package io.sealift.client.download;
+
+import io.sealift.cli.terminal.Amounts;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.ProgressDisplay;
+import io.sealift.file.Directories;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The download of one file. It continues after a broken connection, and in the next run of the same
+ * command. The file stays until {@link #delete}, and is locked until {@link #close}. Confined to
+ * one thread.
+ */
+public final class Download implements AutoCloseable {
+  private static final Pattern RANGE =
+      Pattern.compile("bytes ([0-9]{1,18})-[0-9]{1,18}/([0-9]{1,18})");
+  private static final int RANGE_NOT_SATISFIABLE = 416;
+  private static final int MAX_NAME = 150;
+
+  private final Address address;
+  private final Optional<Checksum> expected;
+  private final DownloadDirectory directory;
+  private final WebClient web;
+  private final long maxBytes;
+  private final Consumer<String> notes;
+  private final Path entry;
+  private Optional<FileChannel> lock = Optional.empty();
+
+  /** Whether the file has bytes from more than the last answer. */
+  private boolean isJoined;
+
+  private long receivedBytes;
+
+  /**
+   * Prepares a download, and sends nothing yet.
+   *
+   * @param maxBytes a larger file is refused
+   * @param notes receives lines for people
+   */
+  public Download(
+      Address address,
+      Optional<Checksum> expected,
+      DownloadDirectory directory,
+      WebClient web,
+      long maxBytes,
+      Consumer<String> notes) {
+    this.address = address;
+    this.expected = expected;
+    this.directory = directory;
+    this.web = web;
+    this.maxBytes = maxBytes;
+    this.notes = notes;
+    // A signed URL has a new query each time. Only a checksum can tell that the file is the same.
+    String url = address.target().toString();
+    this.entry =
+        directory.entry(expected.isPresent() ? url.split("\\?", 2)[0] : "unchecked " + url);
+  }
+
+  /** Where the file is after {@link #fetch}. Its name ends like the URL's path. */
+  public Path file() {
+    String name = address.fileName().replaceAll("[^A-Za-z0-9._+-]", "_");
+    String end = name.substring(Math.max(0, name.length() - MAX_NAME));
+    return entry.resolve(end.isEmpty() || end.startsWith(".") ? "download" + end : end);
+  }
+
+  /** Downloads the missing bytes, and checks the checksum. A file with a wrong one is deleted. */
+  public void fetch(ProgressDisplay display)
+      throws IOException, InterruptedException, CommandFailure {
+    lock = directory.lock(entry);
+    if (lock.isEmpty()) {
+      throw WebClient.failure(
+          ExitCode.REFUSED, address, "another import uses this download; wait until it ends");
+    }
+    receive(display);
+    if (expected.isEmpty()) {
+      return;
+    }
+    Checksum actual = expected.get().actual(file(), display);
+    if (!actual.equals(expected.get()) && isJoined) {
+      notes.accept("download: the continued file has the wrong checksum; starting again");
+      Files.delete(file());
+      receive(display);
+      actual = expected.get().actual(file(), display);
+    }
+    if (!actual.equals(expected.get())) {
+      delete();
+    }
+    expected.get().require(actual, address.toString());
+  }
+
+  private void receive(ProgressDisplay display)
+      throws IOException, InterruptedException, CommandFailure {
+    long started = System.nanoTime();
+    receivedBytes = 0;
+    try (PartialFile part = new PartialFile(file(), expected.map(Checksum::toString).orElse(""))) {
+      isJoined = part.size() > 0;
+      if (expected.isEmpty() || part.size() != part.total()) {
+        long unused = web.repeat(address, part::size, () -> attempt(part, display));
+      }
+    } catch (UncheckedIOException e) {
+      delete();
+      throw WebClient.failure(
+          ExitCode.FAILED,
+          address,
+          "cannot write in %s: %s; --temp-dir names another directory"
+              .formatted(entry, Objects.requireNonNull(e.getCause()).getMessage()));
+    } catch (CommandFailure e) {
+      if (Files.size(file()) == 0) {
+        delete();
+      }
+      throw e;
+    }
+    if (receivedBytes > 0) {
+      notes.accept(
+          "Downloaded %s: %s"
+              .formatted(
+                  address,
+                  Amounts.moved(receivedBytes, Duration.ofNanos(System.nanoTime() - started))));
+    }
+  }
+
+  /** Returns the size of the whole file. */
+  private long attempt(PartialFile part, ProgressDisplay display)
+      throws IOException, InterruptedException, CommandFailure {
+    if (part.size() > 0 && (expected.isPresent() || !part.validator().isEmpty())) {
+      // With one known byte, the range is valid even if the file is whole.
+      Map<String, String> headers =
+          new HashMap<>(Map.of("Range", "bytes=%d-".formatted(part.size() - 1)));
+      // Mirrors have different validators for one file. The checksum detects a changed one.
+      if (expected.isEmpty()) {
+        headers.put("If-Range", part.validator());
+      }
+      try (WebResponse response = web.get(address, headers)) {
+        if (response.status() != HttpURLConnection.HTTP_PARTIAL
+            && response.status() != RANGE_NOT_SATISFIABLE
+            && response.header("Content-Range").isEmpty()) {
+          return fromStart(response, part, display);
+        }
+        long total = continuedTotal(response, part);
+        if (total >= 0) {
+          isJoined = true;
+          notes.accept("download: continuing after " + Amounts.bytes(part.size()));
+          return copy(response, 1, total, part, display);
+        }
+      }
+    }
+    try (WebResponse response = web.get(address, Map.of())) {
+      return fromStart(response, part, display);
+    }
+  }
+
+  /** The size of the file if the answer continues it, or -1. Some servers ignore If-Range. */
+  private long continuedTotal(WebResponse response, PartialFile part) {
+    Matcher range = RANGE.matcher(response.header("Content-Range"));
+    if (response.status() != HttpURLConnection.HTTP_PARTIAL || !range.matches()) {
+      return -1;
+    }
+    long total = Long.parseLong(range.group(2));
+
+    boolean fits =
+        Long.parseLong(range.group(1)) == part.size() - 1
+            && (part.total() < 0 ? total >= part.size() : total == part.total())
+            && (expected.isPresent() || validator(response).equals(part.validator()));
+    return fits ? total : -1;
+  }
+
+  /** A weak ETag does not promise equal bytes. */
+  private static String validator(WebResponse response) {
+    String tag = response.header("ETag");
+    String found = tag.isEmpty() || tag.startsWith("W/") ? response.header("Last-Modified") : tag;
+    return found.matches("[ -~]{1,500}") ? found : "";
+  }
+
+  private long fromStart(WebResponse response, PartialFile part, ProgressDisplay display)
+      throws IOException, InterruptedException, CommandFailure {
+    WebClient.requireStatus(address, response, HttpURLConnection.HTTP_OK);
+    if (expected.isEmpty() && response.length() < 0 && !response.isChunked()) {
+      throw refused(
+          "the server does not tell the size, so a cut file would look whole; use --checksum");
+    }
+    if (expected.isEmpty()
+        && response
+            .header("Content-Type")
+            .matches("(?is)(text|application)/(.*\\+)?(html|json|xml)\\b.*")) {
+      throw refused(
+          "the server sent a web page or a message, not a disk; check the URL, or use --checksum");
+    }
+    // Some servers state the compression of a .gz file as its encoding.
+    if (!response.header("Content-Encoding").matches("(?i)|identity|aws-chunked|utf-?8")
+        && !address.fileName().matches("(?is).*\\.(gz|zst)")) {
+      throw refused(
+          "the server sends it with a Content-Encoding; download it with curl --compressed");
+    }
+    if (part.size() > 0) {
+      notes.accept("download: the file has changed, or the server cannot continue; starting again");
+    }
+    isJoined = false;
+    part.restart(validator(response), response.length());
+    return copy(response, 0, response.length(), part, display);
+  }
+
+  /**
+   * Appends the body.
+   *
+   * @param known the first bytes of the body, which the file has already
+   * @param total the size of the whole file, or -1
+   */
+  private long copy(
+      WebResponse response, int known, long total, PartialFile part, ProgressDisplay display)
+      throws IOException, InterruptedException, CommandFailure {
+    requireWithinLimit(total, part);
+    long free = entry.toFile().getUsableSpace();
+    if (total - part.size() > free) {
+      throw refused(
+          "it needs %s, but %s has %s free; --temp-dir names another directory"
+              .formatted(
+                  Amounts.bytes(total - part.size()), entry.getParent(), Amounts.bytes(free)));
+    }
+    int skip = known;
+    for (ByteBuffer piece = response.read(); piece.hasRemaining(); piece = response.read()) {
+      long size = part.size() + piece.position(skip).remaining();
+      skip = 0;
+      requireWithinLimit(size, part);
+      if (total >= 0 && size > total) {
+        part.restart("", -1);
+        throw refused("the server sent more bytes than it announced");
+      }
+      receivedBytes += piece.remaining();
+      part.append(piece);
+      display.report("download", "receiving", size, Math.max(0, total));
+    }
+    if (part.size() < total) {
+      throw new EOFException(
+          "the connection ended after %s of %s"
+              .formatted(Amounts.bytes(part.size()), Amounts.bytes(total)));
+    }
+    part.complete();
+    return part.size();
+  }
+
+  private void requireWithinLimit(long size, PartialFile part) throws CommandFailure {
+    if (size > maxBytes) {
+      part.restart("", -1);
+      throw refused(
+          "it is larger than %s; --max-download raises the limit"
+              .formatted(Amounts.bytes(maxBytes)));
+    }
+  }
+
+  private CommandFailure refused(String reason) {
+    return WebClient.failure(ExitCode.REFUSED, address, reason);
+  }
+
+  /** Remembers a fact about this file for later runs, until it is unused for a week. */
+  public void remember(String fact) throws IOException {
+    Files.setLastModifiedTime(
+        Files.createDirectories(directory.entry(fact)), FileTime.from(Instant.now()));
+  }
+
+  public boolean remembers(String fact) {
+    return Files.isDirectory(directory.entry(fact));
+  }
+
+  /** Whether this run has left bytes that the next run can use. */
+  public boolean hasBytes() {
+    return lock.isPresent() && file().toFile().length() > 0;
+  }
+
+  /** Deletes the file, and all files beside it. */
+  public void delete() throws IOException {
+    if (lock.isPresent()) {
+      Directories.delete(entry);
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    if (lock.isPresent()) {
+      lock.get().close();
+    }
+  }
+}

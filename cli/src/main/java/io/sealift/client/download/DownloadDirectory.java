@@ -1,0 +1,145 @@
+package io.sealift.client.download;
+
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.file.Directories;
+import io.sealift.signature.Hashes;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The private directory for a user's downloads. Each download has a subdirectory, and locks one
+ * byte of a common file. That file is never deleted, so two runs cannot lock different files of the
+ * same name. Confined to one thread.
+ */
+public final class DownloadDirectory {
+  /** A download that no run has used for this long is deleted. */
+  private static final Duration KEPT = Duration.ofDays(7);
+
+  /** The digits of a subdirectory's name, which is also the position of its lock. */
+  private static final int DIGITS = 15;
+
+  private final Path root;
+
+  private DownloadDirectory(Path root) {
+    this.root = root;
+  }
+
+  /** Opens the directory in the user's cache, or in the fallback if the cache cannot be used. */
+  public static DownloadDirectory inCache(Map<String, String> environment, Path fallback)
+      throws CommandFailure {
+    String cache = environment.getOrDefault("XDG_CACHE_HOME", "");
+    String home = environment.getOrDefault("HOME", "");
+    if (cache.isBlank() && home.isBlank()) {
+      return in(fallback);
+    }
+    Path parent = (cache.isBlank() ? Path.of(home, ".cache") : Path.of(cache)).resolve("sealift");
+    try {
+      return open(Files.createDirectories(parent).resolve("downloads"));
+    } catch (IOException e) {
+      return in(fallback);
+    }
+  }
+
+  /** Opens the directory below one that other users may share, such as {@code /tmp}. */
+  public static DownloadDirectory in(Path parent) throws CommandFailure {
+    Path root =
+        parent.resolve(
+            "sealift-downloads-" + System.getProperty("user.name").replaceAll("\\W", "_"));
+    try {
+      return open(root);
+    } catch (IOException e) {
+      throw new CommandFailure(
+          ExitCode.REFUSED,
+          "--temp-dir: cannot use %s as a private directory; name another one".formatted(root),
+          e);
+    }
+  }
+
+  private static DownloadDirectory open(Path root) throws IOException {
+
+    try {
+      Files.createDirectory(root, PosixFilePermissions.asFileAttribute(Directories.OWNER_ONLY));
+    } catch (FileAlreadyExistsException e) {
+      // From an earlier run, or from another user.
+    }
+    PosixFileAttributes found =
+        Files.readAttributes(root, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+    if (!found.isDirectory()
+        || !found.permissions().equals(Directories.OWNER_ONLY)
+        || !Directories.isOwn(root, root)) {
+      throw new AccessDeniedException(root.toString());
+    }
+    return new DownloadDirectory(root);
+  }
+
+  /** The subdirectory for a download. Its name does not reveal the key. */
+  Path entry(String key) {
+    return root.resolve(
+        Hashes.sha256Hex(key.getBytes(StandardCharsets.UTF_8)).substring(0, DIGITS));
+  }
+
+  /**
+   * Locks and creates a subdirectory, and deletes old ones.
+   *
+   * @return holds the lock until it is closed; empty if another run holds it
+   */
+  Optional<FileChannel> lock(Path entry) throws IOException {
+    FileChannel locks =
+        FileChannel.open(root.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    try {
+      if (tryLock(locks, entry) == null) {
+        locks.close();
+        return Optional.empty();
+      }
+      Instant now = Instant.now();
+      Files.setLastModifiedTime(Files.createDirectories(entry), FileTime.from(now));
+      deleteOlderThan(now.minus(KEPT), locks);
+      return Optional.of(locks);
+    } catch (IOException e) {
+      locks.close();
+      throw e;
+    }
+  }
+
+  private void deleteOlderThan(Instant limit, FileChannel locks) throws IOException {
+    try (DirectoryStream<Path> entries =
+        Files.newDirectoryStream(root, "[0-9a-f]".repeat(DIGITS))) {
+      for (Path entry : entries) {
+        if (entry.toFile().lastModified() < limit.toEpochMilli()) {
+          try (@Nullable FileLock lock = tryLock(locks, entry)) {
+            if (lock != null) {
+              Directories.delete(entry);
+            }
+          }
+        }
+      }
+    }
+  }
+
+  private static @Nullable FileLock tryLock(FileChannel locks, Path entry) throws IOException {
+    try {
+      return locks.tryLock(Long.parseLong(entry.getFileName().toString(), 16), 1, false);
+    } catch (OverlappingFileLockException e) {
+      return null;
+    }
+  }
+}

@@ -1,0 +1,257 @@
+package io.sealift.client.download;
+
+import io.sealift.cli.terminal.Amounts;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.client.Proxies;
+import io.sealift.schedule.Backoff;
+import io.sealift.schedule.Retries;
+import io.sealift.tls.CertificateProblem;
+import io.sealift.tls.TrustedAuthorities;
+import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.HttpURLConnection;
+import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gets files from web servers, through redirects and proxies. In this package, an {@link
+ * IOException} of a request means that another try may help, and a {@link CommandFailure} that it
+ * cannot. Confined to one thread.
+ */
+public final class WebClient {
+  private static final int MAX_REDIRECTS = 10;
+  private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
+  private static final Set<Integer> PASSING = Set.of(408, 429, 500, 502, 503, 504);
+  private static final String AUTHORITIES = "SSL_CERT_FILE";
+
+  private final Proxies proxies;
+  private final String authorities;
+  private final Duration stall;
+  private final Duration timeout;
+  private final Consumer<String> notes;
+  private @Nullable SSLSocketFactory trust;
+  private boolean wasAnswered;
+
+  /**
+   * Creates a client for people who wait. If the first connection fails, it does not try again.
+   *
+   * @param notes receives a line for each retry
+   */
+  public WebClient(Map<String, String> environment, Consumer<String> notes) {
+    this(environment, notes, Duration.ofSeconds(30), Duration.ofMinutes(2));
+  }
+
+  /**
+   * Creates a client with other times.
+   *
+   * @param stall ends a connection without progress
+   * @param timeout ends the retries without progress
+   */
+  WebClient(
+      Map<String, String> environment, Consumer<String> notes, Duration stall, Duration timeout) {
+    this.proxies = new Proxies(environment);
+    this.authorities = environment.getOrDefault(AUTHORITIES, "");
+    this.notes = notes;
+    this.stall = stall;
+    this.timeout = timeout;
+  }
+
+  /** One try of a download. */
+  interface Attempt<T> {
+    T run() throws IOException, InterruptedException, CommandFailure;
+  }
+
+  /** Reads a small file into memory, and refuses a larger one. */
+  public byte[] read(Address address, int maxBytes) throws InterruptedException, CommandFailure {
+    return repeat(
+        address,
+        () -> 0,
+        () -> {
+          try (WebResponse response = get(address, Map.of())) {
+            requireStatus(address, response, HttpURLConnection.HTTP_OK);
+            ByteArrayOutputStream content = new ByteArrayOutputStream();
+            for (ByteBuffer piece = response.read();
+                piece.hasRemaining();
+                piece = response.read()) {
+              content.write(piece.array(), piece.arrayOffset(), piece.limit());
+              if (content.size() > maxBytes) {
+                throw failure(
+                    ExitCode.REFUSED, address, "it is larger than " + Amounts.bytes(maxBytes));
+              }
+            }
+            if (content.size() < response.length()) {
+              throw new EOFException("the connection ended early");
+            }
+            return content.toByteArray();
+          }
+        });
+  }
+
+  /**
+   * Repeats an attempt until it succeeds, or makes no progress for too long.
+   *
+   * @param progress the bytes that have arrived; only a new maximum counts
+   */
+  <T> T repeat(Address address, LongSupplier progress, Attempt<T> attempt)
+      throws InterruptedException, CommandFailure {
+    Retries retries = new Retries(Backoff.CONNECTION, timeout);
+    long most = progress.getAsLong();
+    while (true) {
+      try {
+        return attempt.run();
+      } catch (IOException e) {
+        if (progress.getAsLong() > most) {
+          most = progress.getAsLong();
+          retries = new Retries(Backoff.CONNECTION, timeout);
+        }
+        if (retries.isOver()) {
+          throw failure(ExitCode.FAILED, address, reason(e));
+        }
+        notes.accept("download: %s; trying again".formatted(reason(e)));
+        retries.pause();
+      }
+    }
+  }
+
+  /** Returns the first answer that is no redirect. */
+  WebResponse get(Address address, Map<String, String> headers)
+      throws IOException, InterruptedException, CommandFailure {
+    Address current = address;
+    for (int redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
+      WebResponse response = request(address, current, headers);
+      if (!REDIRECTS.contains(response.status()) || response.header("Location").isEmpty()) {
+        return response;
+      }
+      try (response) {
+        current = current.redirected(response.header("Location"));
+      } catch (IllegalArgumentException e) {
+        throw failure(ExitCode.REFUSED, address, "a redirect is refused: " + e.getMessage());
+      }
+    }
+    throw failure(ExitCode.FAILED, address, "more than %d redirects".formatted(MAX_REDIRECTS));
+  }
+
+  private WebResponse request(Address address, Address current, Map<String, String> headers)
+      throws IOException, InterruptedException, CommandFailure {
+    HttpURLConnection connection;
+    String server;
+    try {
+      server = current.target().getHost() + proxies.route(current.target());
+      connection = proxies.open(current.target());
+    } catch (IOException e) {
+      throw new CommandFailure(ExitCode.USAGE, reason(e), e);
+    }
+    if (connection instanceof HttpsURLConnection secure) {
+      secure.setSSLSocketFactory(trust());
+    }
+    connection.setInstanceFollowRedirects(false);
+    connection.setRequestProperty("User-Agent", "sealift");
+    connection.setRequestProperty("Accept", "*/*");
+    connection.setRequestProperty("Accept-Encoding", "identity");
+    headers.forEach(connection::setRequestProperty);
+    current
+        .authorization()
+        .ifPresent(value -> connection.setRequestProperty("Authorization", value));
+    WebResponse response = new WebResponse(connection, stall);
+    try {
+      response.await();
+      wasAnswered = true;
+      return response;
+    } catch (InterruptedException e) {
+      response.close();
+      throw e;
+    } catch (IOException e) {
+      response.close();
+      String reason = "cannot reach %s: %s".formatted(server, reason(e));
+      if (isUntrusted(e) || (!wasAnswered && isUnreachable(e))) {
+        throw failure(ExitCode.FAILED, address, reason);
+      }
+      throw new IOException(reason, e);
+    }
+  }
+
+  /** Never the default of {@link HttpsURLConnection}, which may be the cluster's authority. */
+  private SSLSocketFactory trust() throws CommandFailure {
+    if (trust == null) {
+      try {
+        trust =
+            authorities.isBlank()
+                ? (SSLSocketFactory) SSLSocketFactory.getDefault()
+                : TrustedAuthorities.context(Path.of(authorities)).getSocketFactory();
+      } catch (IOException e) {
+        throw new CommandFailure(ExitCode.USAGE, AUTHORITIES + ": " + e.getMessage(), e);
+      }
+    }
+    return trust;
+  }
+
+  private static boolean isUntrusted(IOException problem) {
+    return problem instanceof SSLHandshakeException
+        && problem.getCause() instanceof CertificateException;
+  }
+
+  private static boolean isUnreachable(IOException problem) {
+    return problem instanceof UnknownHostException
+        || problem instanceof SSLException
+        || problem instanceof ConnectException
+        || String.valueOf(problem.getMessage()).startsWith("Unable to tunnel");
+  }
+
+  private static String reason(IOException problem) {
+    String text = Objects.requireNonNullElse(problem.getMessage(), "the connection failed");
+    Optional<String> refused = CertificateProblem.of(problem);
+    if (refused.isPresent()) {
+      return "its certificate " + refused.get();
+    }
+    if (isUntrusted(problem) && text.contains("PKIX path building")) {
+      return "its certificate is not trusted; "
+          + AUTHORITIES
+          + " can name a PEM file with its authority";
+    }
+    // Some messages of the JDK end with the whole URL.
+    return problem instanceof UnknownHostException
+        ? "unknown host " + text
+        : text.replaceAll("(://[^?\\s]*)\\?\\S*", "$1");
+  }
+
+  /** Fails for any other status. The message has none of the server's text. */
+  static void requireStatus(Address address, WebResponse response, int expected)
+      throws IOException, CommandFailure {
+    int status = response.status();
+    if (status == expected) {
+      return;
+    }
+    String reason =
+        status < 0 ? "the answer is not HTTP" : "the server answered with status " + status;
+    if (PASSING.contains(status)) {
+      throw new IOException(reason);
+    }
+    throw switch (status) {
+      case 404, 410 -> failure(ExitCode.NOT_FOUND, address, reason + " (not found)");
+      case 401, 403 -> failure(ExitCode.REFUSED, address, reason + " (access denied)");
+      case 407 -> failure(ExitCode.FAILED, address, Proxies.REFUSED);
+      default -> failure(ExitCode.FAILED, address, reason);
+    };
+  }
+
+  static CommandFailure failure(ExitCode code, Address address, String reason) {
+    return new CommandFailure(code, "cannot download %s: %s".formatted(address, reason));
+  }
+}

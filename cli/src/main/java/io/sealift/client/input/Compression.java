@@ -1,0 +1,129 @@
+package io.sealift.client.input;
+
+import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
+import io.sealift.disk.image.FileKind;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PushbackInputStream;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.commons.compress.compressors.bzip2.BZip2CompressorInputStream;
+import org.apache.commons.compress.compressors.gzip.GzipCompressorInputStream;
+import org.apache.commons.io.input.ProxyInputStream;
+import org.tukaani.xz.XZInputStream;
+
+/**
+ * The compressions that an import unpacks. A file may consist of several streams, as parallel
+ * compressors write it.
+ */
+public enum Compression {
+  GZIP(FileKind.GZIP, ".gz"),
+  XZ(FileKind.XZ, ".xz"),
+  ZSTD(FileKind.ZSTD, ".zst"),
+  BZIP2(FileKind.BZIP2, ".bz2");
+
+  /** Twice what {@code xz -9} needs. The library for zstd has a limit of 128 MiB by itself. */
+  private static final int XZ_MEMORY_KIB = 130 << 10;
+
+  private final FileKind kind;
+  private final String suffix;
+
+  Compression(FileKind kind, String suffix) {
+    this.kind = kind;
+    this.suffix = suffix;
+  }
+
+  static Optional<Compression> of(FileKind kind) {
+    return Stream.of(values()).filter(each -> each.kind == kind).findFirst();
+  }
+
+  static Optional<Compression> ofFileName(String name) {
+    return Stream.of(values())
+        .filter(each -> name.toLowerCase(Locale.ROOT).endsWith(each.suffix))
+        .findFirst();
+  }
+
+  /** Returns {@code web.raw} for {@code web.raw.gz}, and other names unchanged. */
+  public static String unpackedName(String name) {
+    return ofFileName(name)
+        .map(found -> name.substring(0, name.length() - found.suffix.length()))
+        .orElse(name);
+  }
+
+  String label() {
+    return kind.label();
+  }
+
+  String suffix() {
+    return suffix;
+  }
+
+  /**
+   * Returns the unpacked bytes. A read fails if the data is cut off or damaged, or if other bytes
+   * follow it.
+   */
+  InputStream unpack(InputStream packed) throws IOException {
+    Rationed rationed = new Rationed(packed);
+    InputStream buffered = new BufferedInputStream(rationed, 64 << 10);
+    InputStream plain =
+        switch (this) {
+          // Java's own class ignores a damaged second stream.
+          case GZIP ->
+              GzipCompressorInputStream.builder()
+                  .setInputStream(buffered)
+                  .setDecompressConcatenated(true)
+                  .get();
+          case XZ -> new XZInputStream(buffered, XZ_MEMORY_KIB);
+          case ZSTD -> new ZstdInputStreamNoFinalizer(new LastByteAlone(buffered));
+          case BZIP2 -> new BZip2CompressorInputStream(buffered, true);
+        };
+    return new ProxyInputStream(plain) {
+      @Override
+      protected void afterRead(int count) {
+        rationed.taken = 0;
+      }
+    };
+  }
+
+  /**
+   * Limits the input of one read. The library keeps a gzip header in memory, however long it is.
+   */
+  private static final class Rationed extends ProxyInputStream {
+    private static final int MAX_BYTES = 16 << 20;
+
+    private long taken;
+
+    Rationed(InputStream packed) {
+      super(packed);
+    }
+
+    @Override
+    protected void afterRead(int count) throws IOException {
+      taken += count;
+      if (taken > MAX_BYTES) {
+        throw new IOException("a header is too long");
+      }
+    }
+  }
+
+  /**
+   * The library for zstd misses a frame that is cut off, if the frame before it ended in the same
+   * read.
+   */
+  private static final class LastByteAlone extends PushbackInputStream {
+    LastByteAlone(InputStream packed) {
+      super(packed);
+    }
+
+    @Override
+    public int read(byte[] into, int offset, int length) throws IOException {
+      int count = super.read(into, offset, length);
+      if (count > 1) {
+        unread(into[offset + --count]);
+      }
+      return count;
+    }
+  }
+}

@@ -1,0 +1,186 @@
+package io.sealift.client.input;
+
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.client.disk.BlockDevice;
+import io.sealift.client.disk.DiskFile;
+import io.sealift.client.disk.LocalDisk;
+import io.sealift.client.disk.LocalFileException;
+import io.sealift.client.disk.NbdSnapshot;
+import io.sealift.client.disk.VmLock;
+import io.sealift.disk.image.DiskSource;
+import io.sealift.disk.image.FileKind;
+import io.sealift.disk.image.ImageInspector;
+import io.sealift.disk.image.ImageRefusedException;
+import io.sealift.disk.image.InspectedImage;
+import io.sealift.disk.nbd.NbdAddress;
+import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The inspected files of one import, as raw disks. Used by one thread. */
+public final class InspectedFiles implements AutoCloseable {
+  private static final int SECTOR_BYTES = 512;
+  private static final Path STANDARD_INPUT = Path.of("/dev/stdin");
+
+  private final FileRules rules;
+  private final Workspace workspace;
+  private final List<DiskFile.Identity> identities = new ArrayList<>();
+  private final List<RawDisk> raw = new ArrayList<>();
+  private final List<LocalDisk> disks = new ArrayList<>();
+  private Optional<String> bootMode = Optional.empty();
+
+  private InspectedFiles(FileRules rules, Workspace workspace) {
+    this.rules = rules;
+    this.workspace = workspace;
+  }
+
+  /**
+   * Inspects, unpacks, converts and opens the files. The result closes the workspace.
+   *
+   * @param piped is read for {@link PipedDisk#ARGUMENT}; without it, that is a file's name
+   * @throws CommandFailure if a file is refused, or cannot be converted
+   */
+  public static InspectedFiles open(
+      List<? extends DiskInput> inputs,
+      FileRules rules,
+      Workspace workspace,
+      Optional<PipedDisk> piped)
+      throws IOException, InterruptedException, CommandFailure {
+    InspectedFiles source = new InspectedFiles(rules, workspace);
+    try {
+      for (DiskInput input : inputs) {
+        if (input instanceof DiskInput.FromFile file) {
+          source.add(file.path(), piped.filter(any -> file.path().equals(PipedDisk.ARGUMENT)));
+        } else {
+          source.add(((DiskInput.FromNbd) input).address());
+        }
+      }
+      return source;
+    } catch (IOException | InterruptedException | CommandFailure e) {
+      source.close();
+      throw e;
+    }
+  }
+
+  /** The raw disks, in order. An OVA may give several. */
+  public List<LocalDisk> disks() {
+    return List.copyOf(disks);
+  }
+
+  /** Where the bytes of {@link #disks} are, until this is closed. NBD exports have no entry. */
+  public List<RawDisk> files() {
+    return List.copyOf(raw);
+  }
+
+  /** The identities of the user's files, in order. */
+  public List<DiskFile.Identity> identities() {
+    return List.copyOf(identities);
+  }
+
+  /** {@code BIOS} or {@code UEFI}, if the first file is an OVA that states it. */
+  public Optional<String> bootMode() {
+    return bootMode;
+  }
+
+  private void add(NbdAddress address) throws IOException, InterruptedException, CommandFailure {
+    try {
+      NbdSnapshot export = new NbdSnapshot(address);
+      disks.add(export);
+      rules.inspect(export);
+    } catch (ImageRefusedException e) {
+      throw new CommandFailure(ExitCode.REFUSED, "%s: %s".formatted(address, e.getMessage()), e);
+    } catch (IOException e) {
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      }
+      throw new CommandFailure(ExitCode.FAILED, String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private void add(Path file, Optional<PipedDisk> piped)
+      throws IOException, InterruptedException, CommandFailure {
+    String shown = piped.isPresent() ? PipedDisk.SHOWN : file.toString();
+    try {
+      if (piped.isPresent()) {
+        // The shell may have opened a file for it.
+        if (Files.isReadable(STANDARD_INPUT)) {
+          VmLock.requireUnwritten(STANDARD_INPUT);
+        }
+        add(piped.get().saveIn(workspace), shown);
+        return;
+      }
+      DiskFile.Identity identity = DiskFile.Identity.of(file);
+      identities.add(identity);
+      VmLock.requireUnwritten(file);
+      if (DiskSource.isBlockDevice(file) && BlockDevice.isMounted(file)) {
+        workspace.note(
+            "warning: %s is mounted, so the image may lack recent writes; unmount or freeze it"
+                .formatted(file));
+      }
+      add(DiskSource.whole(file), shown);
+      if (!DiskFile.Identity.of(file).equals(identity)) {
+        throw new CommandFailure(ExitCode.REFUSED, "%s changed during the import".formatted(file));
+      }
+    } catch (ImageRefusedException e) {
+      throw new CommandFailure(ExitCode.REFUSED, "%s: %s".formatted(shown, e.getMessage()), e);
+    } catch (LocalFileException.InUse e) {
+      throw new CommandFailure(ExitCode.REFUSED, String.valueOf(e.getMessage()), e);
+    } catch (ClosedByInterruptException e) {
+      throw new InterruptedException();
+    } catch (NoSuchFileException | AccessDeniedException e) {
+      throw e;
+    } catch (IOException e) {
+      throw new CommandFailure(
+          ExitCode.FAILED, "cannot convert %s: %s".formatted(shown, workspace.explain(e)), e);
+    }
+  }
+
+  private void add(DiskSource file, String shown)
+      throws IOException, InterruptedException, ImageRefusedException, CommandFailure {
+    for (RawDisk disk : disksOf(file, shown)) {
+      raw.add(disk);
+      disks.add(DiskFile.open(disk.file(), disk.sizeBytes()));
+    }
+  }
+
+  private List<RawDisk> disksOf(DiskSource file, String shown)
+      throws IOException, InterruptedException, ImageRefusedException, CommandFailure {
+    String name = shown.substring(shown.lastIndexOf('/') + 1);
+    DiskSource source = file;
+    Optional<FileKind> kind = new ImageInspector().otherThanRaw(source);
+    Optional<Compression> compression = rules.compression(shown, kind);
+    if (compression.isPresent()) {
+      source = workspace.unpacked(List.of(file), name, compression.get());
+      workspace.release(file.path());
+      kind = new ImageInspector().otherThanRaw(source);
+    }
+    FileRules own = disks.isEmpty() ? rules : rules.ofDataDisk(shown, kind);
+    if (own.isOva(shown, kind)) {
+      OvaArchive ova = new OvaArchive(source, workspace);
+      bootMode = disks.isEmpty() ? ova.bootMode() : bootMode;
+      return ova.disks(rules);
+    }
+    InspectedImage image = rules.inspect(source, own.formatOf(shown, kind));
+    if (image.sizeBytes() % SECTOR_BYTES != 0 && own.format().isEmpty() && !name.endsWith(".raw")) {
+      workspace.note(
+          "warning: %s does not end with a whole sector, so it may be cut off or no disk"
+              .formatted(name));
+    }
+    return List.of(new RawDisk(workspace.raw(image, name, image.sizeBytes()), image.sizeBytes()));
+  }
+
+  @Override
+  public void close() throws IOException {
+    for (LocalDisk disk : disks) {
+      disk.close();
+    }
+    workspace.close();
+  }
+}

@@ -1,0 +1,269 @@
+package io.sealift.client.input;
+
+import static io.sealift.disk.image.ImageRefusedException.refuseIf;
+
+import io.sealift.cli.terminal.Amounts;
+import io.sealift.client.Urls;
+import io.sealift.client.download.ChecksumLine;
+import io.sealift.client.input.OvfDescription.FileReference;
+import io.sealift.client.input.OvfDescription.VirtualDisk;
+import io.sealift.disk.image.ConversionException;
+import io.sealift.disk.image.DiskSource;
+import io.sealift.disk.image.FileKind;
+import io.sealift.disk.image.ImageFormat;
+import io.sealift.disk.image.ImageInspector;
+import io.sealift.disk.image.ImageRefusedException;
+import io.sealift.disk.image.InspectedImage;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/**
+ * An OVA: a tar archive with the description of a machine, its disks, and usually a manifest. It
+ * gives all disks of the description, or none.
+ */
+final class OvaArchive {
+  private static final int MAX_TEXT_BYTES = 8 << 20;
+
+  private final Workspace workspace;
+  private final Map<String, DiskSource> files;
+  private final OvfDescription description;
+  private final boolean hasManifest;
+
+  /** The disks in order, each with the names of its chunks or of its one file. */
+  private final Map<VirtualDisk, List<String>> disks = new LinkedHashMap<>();
+
+  /** Reads the description, and checks the files against it and the manifest. Parses no disk. */
+  OvaArchive(DiskSource archive, Workspace workspace) throws IOException, ImageRefusedException {
+    this.workspace = workspace;
+    files = withoutFolder(TarIndex.read(archive));
+    description =
+        new OvfDescription(
+            text(".ovf")
+                .orElseThrow(
+                    () ->
+                        new ImageRefusedException(
+                            "it has no OVF file; unpack the archive with tar, and import the disk's"
+                                + " file")));
+    Optional<byte[]> manifest = text(".mf");
+    hasManifest = manifest.isPresent();
+    for (VirtualDisk disk : description.disks()) {
+      try {
+        disks.put(disk, disk.file().isEmpty() ? List.of() : members(disk.file().get()));
+      } catch (ImageRefusedException e) {
+        throw about(disk, e);
+      }
+    }
+
+    if (manifest.isPresent()) {
+      check(OvaManifest.parse(manifest.get()).sums());
+    }
+  }
+
+  /** {@code tar cf vm.ova vm/} puts all files into one folder. */
+  private static Map<String, DiskSource> withoutFolder(Map<String, DiskSource> all) {
+    String folder =
+        all.keySet().stream()
+            .findFirst()
+            .map(name -> name.substring(0, name.lastIndexOf('/') + 1))
+            .orElse("");
+    if (!all.keySet().stream().allMatch(name -> name.startsWith(folder))) {
+      return all;
+    }
+    Map<String, DiskSource> inside = new LinkedHashMap<>();
+    all.forEach((name, file) -> inside.put(name.substring(folder.length()), file));
+    return inside;
+  }
+
+  Optional<String> bootMode() {
+    return description.bootMode();
+  }
+
+  /** Converts all disks, and names them to the user. Also names the files that are left out. */
+  List<RawDisk> disks(FileRules rules)
+      throws IOException, InterruptedException, ImageRefusedException {
+    List<RawDisk> raw = new ArrayList<>();
+    List<String> shown = new ArrayList<>();
+    Set<String> others = new LinkedHashSet<>(files.keySet());
+    for (Map.Entry<VirtualDisk, List<String>> each : disks.entrySet()) {
+      VirtualDisk disk = each.getKey();
+      try {
+        Path file =
+            disk.file().isEmpty()
+                ? workspace.blank(disk.capacityBytes())
+                : convert(disk, sources(each.getValue()), rules);
+        raw.add(new RawDisk(file, disk.capacityBytes()));
+      } catch (ImageRefusedException | ConversionException e) {
+        throw about(disk, e);
+      }
+      shown.add(
+          "disk %d: %s, %s"
+              .formatted(
+                  shown.size(),
+                  disk.file().isEmpty() ? "blank" : disk.name(),
+                  Amounts.bytes(disk.capacityBytes())));
+      each.getValue().forEach(others::remove);
+    }
+    shown.forEach(workspace::note);
+    if (!hasManifest) {
+      workspace.note("warning: the OVA has no manifest, so its disks are not checked");
+    }
+    if (description.isAttachedLater(disks.keySet().iterator().next())) {
+      workspace.note(
+          "warning: disk 0 becomes the system disk, but the machine attaches another one first");
+    }
+    others.removeIf(name -> name.matches("(?i).*\\.(ovf|mf|cert)"));
+    if (!others.isEmpty()) {
+      workspace.note(
+          "warning: the OVF file does not list these as disks, so they are not imported: "
+              + String.join(", ", others));
+    }
+    return raw;
+  }
+
+  private static ImageRefusedException about(VirtualDisk disk, Exception problem) {
+    return new ImageRefusedException("disk %s: %s".formatted(disk.name(), problem.getMessage()));
+  }
+
+  /** Reads the only file with this ending. The tar of macOS adds a file "._NAME" for each one. */
+  private Optional<byte[]> text(String ending) throws IOException, ImageRefusedException {
+    List<String> names =
+        files.keySet().stream()
+            .filter(
+                name -> name.toLowerCase(Locale.ROOT).endsWith(ending) && !name.startsWith("._"))
+            .toList();
+    refuseIf(names.size() > 1, "it has several %s files: %s", ending, String.join(", ", names));
+    if (names.isEmpty()) {
+      return Optional.empty();
+    }
+    DiskSource file = sources(names).get(0);
+    refuseIf(
+        file.sizeBytes() > MAX_TEXT_BYTES,
+        "%s is larger than %s",
+        names.get(0),
+        Amounts.bytes(MAX_TEXT_BYTES));
+    return Optional.of(JoinedParts.bytesOf(file));
+  }
+
+  private List<String> members(FileReference file) throws ImageRefusedException {
+    // A reference is a URL, but not all programs encode it.
+    String href = file.href().replaceFirst("^\\./", "");
+    List<String> names = stored(href).isEmpty() ? stored(decoded(href)) : stored(href);
+    refuseIf(
+        names.isEmpty(),
+        "its file is not in the archive, which may be cut off; get the file again");
+    refuseIf(
+        file.sizeBytes().isEmpty() && file.isChunked(),
+        "the OVF file states no size, so a chunk may be missing");
+    long size = JoinedParts.sizeBytes(sources(names));
+    // govc and Packer state wrong sizes. A manifest proves that a file is whole, but not that all
+    // chunks are there.
+    refuseIf(
+        file.sizeBytes().orElse(size) != size && (file.isChunked() || !hasManifest),
+        "the archive has %d bytes of it, but the OVF file states %d; get the file again, or unpack"
+            + " it with tar",
+        size,
+        file.sizeBytes().orElse(size));
+    return names;
+  }
+
+  /** Returns the name of a file, or the names of its chunks. Empty if the archive has neither. */
+  private List<String> stored(String name) {
+    return files.containsKey(name)
+        ? List.of(name)
+        : IntStream.range(0, files.size())
+            .mapToObj(chunk -> "%s.%09d".formatted(name, chunk))
+            .takeWhile(files::containsKey)
+            .toList();
+  }
+
+  private static String decoded(String href) {
+    try {
+      return Urls.decoded(href);
+    } catch (IllegalArgumentException e) {
+      return href;
+    }
+  }
+
+  private List<DiskSource> sources(List<String> names) {
+    return names.stream().map(files::get).toList();
+  }
+
+  /** A manifest lists each chunk of a file, or the whole file, or both. */
+  private void check(Map<String, ChecksumLine> sums) throws IOException, ImageRefusedException {
+    Set<String> checked = new HashSet<>();
+    for (Map.Entry<String, ChecksumLine> sum : sums.entrySet()) {
+      String name = sum.getKey();
+      List<String> members = stored(name);
+      refuseIf(
+          members.isEmpty(),
+          "%s is in the manifest, but not in the archive; get the file again",
+          name);
+      try (InputStream file = workspace.read(sources(members), name, "checking")) {
+        refuseIf(
+            !sum.getValue().matches(file),
+            "%s does not have the checksum that the manifest states; get the file again",
+            name);
+      }
+      checked.addAll(members);
+    }
+    for (Map.Entry<VirtualDisk, List<String>> disk : disks.entrySet()) {
+      refuseIf(
+          !checked.containsAll(disk.getValue()),
+          "disk %s: the manifest has no checksum for it",
+          disk.getKey().name());
+    }
+  }
+
+  private Path convert(VirtualDisk disk, List<DiskSource> parts, FileRules rules)
+      throws IOException, InterruptedException, ImageRefusedException {
+    DiskSource source = parts.get(0);
+    if (disk.file().orElseThrow().isGzip()) {
+      source = workspace.unpacked(parts, disk.name(), Compression.GZIP);
+    } else if (parts.size() > 1) {
+      source = workspace.joined(parts, disk.name());
+    }
+    InspectedImage image = rules.inspect(source, format(disk, source));
+    refuseIf(
+        image.sizeBytes() > disk.capacityBytes(),
+        "it has %d bytes, but the OVF file states a capacity of %d; unpack the archive with tar,"
+            + " and import the disk's file",
+        image.sizeBytes(),
+        disk.capacityBytes());
+    return workspace.raw(image, disk.name(), disk.capacityBytes());
+  }
+
+  /** The file's name decides, then the description, and only then the content. */
+  private ImageFormat format(VirtualDisk disk, DiskSource source)
+      throws IOException, ImageRefusedException {
+    Optional<FileKind> kind = new ImageInspector().otherThanRaw(source);
+    Optional<ImageFormat> format =
+        ImageFormat.ofFileName(Compression.unpackedName(disk.name()))
+            .or(disk::statedFormat)
+            .or(() -> kind.flatMap(FileKind::format));
+    if (format.orElse(ImageFormat.RAW) == ImageFormat.RAW
+        && source.sizeBytes() != disk.capacityBytes()) {
+      refuseIf(
+          kind.isPresent(),
+          "it is no raw disk, but looks like %s",
+          kind.map(FileKind::label).orElse(""));
+      refuseIf(format.isEmpty(), "its format is unknown");
+      refuseIf(
+          source.sizeBytes() < disk.capacityBytes()
+              && disk.file().flatMap(FileReference::sizeBytes).isEmpty()
+              && !hasManifest,
+          "it is shorter than its capacity, and nothing proves that it is whole");
+    }
+    return format.orElse(ImageFormat.RAW);
+  }
+}

@@ -1,0 +1,37 @@
+package io.sealift.client.input;
+
+import static io.sealift.disk.image.ImageRefusedException.refuseIf;
+
+import io.sealift.client.download.ChecksumLine;
+import io.sealift.disk.image.ImageRefusedException;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The checksums in the {@code .mf} file of an OVA: DMTF DSP0243, section 5.1. Older programs write
+ * SHA-1.
+ */
+record OvaManifest(Map<String, ChecksumLine> sums) {
+  static OvaManifest parse(byte[] text) throws ImageRefusedException {
+    Map<String, ChecksumLine> sums = new LinkedHashMap<>();
+    Iterator<String> lines =
+        ChecksumLine.textOf(text)
+            .lines()
+            .map(String::trim)
+            .filter(line -> !line.isEmpty())
+            .iterator();
+    while (lines.hasNext()) {
+      Optional<ChecksumLine> line = ChecksumLine.bsd(lines.next());
+      refuseIf(
+          line.isEmpty(),
+          "entry %d of its manifest is no SHA-1, SHA-256 or SHA-512 checksum",
+          sums.size() + 1);
+      ChecksumLine sum = line.orElseThrow();
+      refuseIf(sums.containsKey(sum.name()), "its manifest lists %s twice", sum.name());
+      sums.put(sum.name(), sum);
+    }
+    return new OvaManifest(sums);
+  }
+}

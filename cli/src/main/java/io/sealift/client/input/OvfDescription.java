@@ -1,0 +1,228 @@
+package io.sealift.client.input;
+
+import static io.sealift.disk.image.ImageRefusedException.refuseIf;
+
+import io.sealift.copy.SnapshotGeometry;
+import io.sealift.disk.image.ImageFormat;
+import io.sealift.disk.image.ImageRefusedException;
+import io.sealift.protocol.FileInspection;
+import io.sealift.protocol.ForeignText;
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The disks and the firmware of the machine in an OVF file: DMTF DSP0243, sections 7.1 and 9.1. */
+final class OvfDescription {
+  private static final Pattern UNITS =
+      Pattern.compile("(|kilo|mega|giga|tera)bytes?(?:\\*(2|10)\\^([0-9]{1,2}))?");
+  private static final List<String> PREFIXES = List.of("", "kilo", "mega", "giga", "tera");
+  private static final Pattern DISK_RESOURCE = Pattern.compile("(?:ovf:)?/disk/(.+)");
+
+  /** The resource types "disk drive" and "logical disk". */
+  private static final Set<String> HARD_DISKS = Set.of("17", "31");
+
+  private final List<XmlElement> elements;
+
+  /**
+   * A virtual disk.
+   *
+   * @param format a URL that names the file's format, or an empty text
+   * @param file empty for a blank disk
+   */
+  record VirtualDisk(String id, long capacityBytes, String format, Optional<FileReference> file) {
+    Optional<ImageFormat> statedFormat() {
+      if (format.contains("vmdk")) {
+        return Optional.of(ImageFormat.VMDK);
+      }
+      return format.contains("qcow") ? Optional.of(ImageFormat.QCOW2) : Optional.empty();
+    }
+
+    /** The name for messages. */
+    String name() {
+      return ForeignText.of(file.map(FileReference::href).orElse(id));
+    }
+  }
+
+  /**
+   * The file of a disk.
+   *
+   * @param sizeBytes of all chunks together, as they are stored
+   */
+  record FileReference(String href, Optional<Long> sizeBytes, boolean isGzip, boolean isChunked) {}
+
+  OvfDescription(byte[] xml) throws ImageRefusedException {
+    elements = XmlElement.parse(xml);
+    refuseIf(
+        named("VirtualSystem").count() > 1,
+        "it describes several machines; export each one as its own OVA");
+  }
+
+  /** Returns 1 to 17 disks, in the order of the description. */
+  List<VirtualDisk> disks() throws ImageRefusedException {
+    // oVirt names the section in an attribute.
+    List<XmlElement> listed =
+        Stream.concat(named("Disk"), named("SharedDisk"))
+            .filter(disk -> disk.parent().endsWith("Section"))
+            .toList();
+    refuseIf(
+        listed.isEmpty(),
+        "its OVF file describes no disk; unpack the archive with tar, and import the disk's file");
+    refuseIf(
+        listed.size() > FileInspection.MAX_DISKS,
+        "it has %d disks, and an image can have %d",
+        listed.size(),
+        FileInspection.MAX_DISKS);
+    Map<String, VirtualDisk> disks = new LinkedHashMap<>();
+    for (XmlElement disk : listed) {
+      String id = disk.attribute("diskId").orElse("number " + disks.size());
+      try {
+        refuseIf(disks.containsKey(id), "the OVF file describes it twice");
+        refuseIf(
+            disk.attribute("parentRef").isPresent(),
+            "it contains only changes to another disk; export the machine without snapshots");
+        disks.put(
+            id,
+            new VirtualDisk(id, capacity(disk), disk.attribute("format").orElse(""), file(disk)));
+      } catch (ImageRefusedException e) {
+        throw new ImageRefusedException("disk %s: %s".formatted(id, e.getMessage()));
+      }
+    }
+    for (Map<String, String> item : items()) {
+      String resource = item.getOrDefault("HostResource", "");
+      boolean isFile =
+          HARD_DISKS.contains(item.getOrDefault("ResourceType", "")) && resource.contains("/file/");
+      refuseIf(
+          isFile || diskOf(item).filter(id -> !disks.containsKey(id)).isPresent(),
+          "disk %s: the machine uses it, but the OVF file does not describe it",
+          diskOf(item).orElse(resource));
+    }
+    return List.copyOf(disks.values());
+  }
+
+  /** Whether another disk is the first one at this disk's controller. */
+  boolean isAttachedLater(VirtualDisk disk) {
+    List<Map<String, String>> drives =
+        items().stream().filter(item -> diskOf(item).isPresent()).toList();
+    return drives.stream()
+        .filter(own -> diskOf(own).equals(Optional.of(disk.id())))
+        .findFirst()
+        .filter(own -> !"0".equals(own.get("AddressOnParent")))
+        .filter(
+            own ->
+                drives.stream()
+                    .anyMatch(
+                        other ->
+                            "0".equals(other.get("AddressOnParent"))
+                                && Objects.equals(own.get("Parent"), other.get("Parent"))))
+        .isPresent();
+  }
+
+  /** The devices of the machine, each with the texts of its elements. */
+  private List<Map<String, String>> items() {
+    List<Map<String, String>> items = new ArrayList<>();
+    for (XmlElement element : elements) {
+      if (element.name().endsWith("Item")) {
+        items.add(new HashMap<>());
+      } else if (element.parent().endsWith("Item")) {
+        items.get(items.size() - 1).put(element.name(), element.text().toString().strip());
+      }
+    }
+    return items;
+  }
+
+  private static Optional<String> diskOf(Map<String, String> item) {
+    return Optional.of(DISK_RESOURCE.matcher(item.getOrDefault("HostResource", "")))
+        .filter(Matcher::matches)
+        .map(found -> found.group(1));
+  }
+
+  /** Returns {@code BIOS} or {@code UEFI}, if the extensions of VMware or VirtualBox state it. */
+  Optional<String> bootMode() {
+    return Stream.concat(
+            valuesOf(Stream.concat(named("Config"), named("ExtraConfig")), "firmware"),
+            named("Firmware").flatMap(firmware -> firmware.attribute("type").stream()))
+        .filter(firmware -> firmware.matches("(?i)bios|u?efi.*"))
+        .map(firmware -> firmware.equalsIgnoreCase("bios") ? "BIOS" : "UEFI")
+        .findFirst();
+  }
+
+  private long capacity(XmlElement disk) throws ImageRefusedException {
+    String amount = disk.attribute("capacity").orElse("");
+    if (amount.startsWith("${") && amount.endsWith("}")) {
+      amount =
+          valuesOf(named("Property"), amount.substring(2, amount.length() - 1))
+              .findFirst()
+              .orElse(amount);
+    }
+    String unit = disk.attribute("capacityAllocationUnits").orElse("byte");
+    Matcher units = UNITS.matcher(unit.replace(" ", "").toLowerCase(Locale.ROOT));
+    refuseIf(!units.matches(), "its capacity has the unknown unit \"%s\"", unit);
+    BigInteger bytes =
+        BigInteger.valueOf(number("capacity", amount))
+            .shiftLeft(10 * PREFIXES.indexOf(units.group(1)));
+    if (units.group(2) != null) {
+      bytes = bytes.multiply(new BigInteger(units.group(2)).pow(Integer.parseInt(units.group(3))));
+    }
+    refuseIf(
+        bytes.compareTo(BigInteger.valueOf(SnapshotGeometry.MAX_SIZE_BYTES)) > 0,
+        "its capacity is more than 32 TiB");
+    return bytes.longValueExact();
+  }
+
+  private Optional<FileReference> file(XmlElement disk) throws ImageRefusedException {
+    Optional<String> id = disk.attribute("fileRef");
+    if (id.isEmpty()) {
+      return Optional.empty();
+    }
+    List<XmlElement> files =
+        named("File")
+            .filter(file -> file.parent().equals("References") && file.attribute("id").equals(id))
+            .toList();
+    refuseIf(files.size() != 1, "the OVF file has %d files with the id %s", files.size(), id.get());
+    XmlElement file = files.get(0);
+    String compression = file.attribute("compression").orElse("identity");
+    refuseIf(
+        !Set.of("identity", "gzip").contains(compression),
+        "it has the unknown compression \"%s\"",
+        compression);
+    return Optional.of(
+        new FileReference(
+            file.attribute("href").orElse(id.get()),
+            size(file, "size"),
+            compression.equals("gzip"),
+            size(file, "chunkSize").isPresent()));
+  }
+
+  /** Some programs write 0 or -1 for a size that they do not know. */
+  private static Optional<Long> size(XmlElement file, String attribute)
+      throws ImageRefusedException {
+    Optional<String> text = file.attribute(attribute).filter(value -> !value.matches("0|-1"));
+    return text.isEmpty() ? Optional.empty() : Optional.of(number(attribute, text.get()));
+  }
+
+  private static long number(String attribute, String text) throws ImageRefusedException {
+    refuseIf(
+        !text.matches("0*+[0-9]{1,18}"), "its %s \"%s\" is no positive number", attribute, text);
+    return Long.parseLong(text);
+  }
+
+  private static Stream<String> valuesOf(Stream<XmlElement> settings, String key) {
+    return settings
+        .filter(setting -> setting.attribute("key").equals(Optional.of(key)))
+        .flatMap(setting -> setting.attribute("value").stream());
+  }
+
+  private Stream<XmlElement> named(String name) {
+    return elements.stream().filter(element -> element.name().equals(name));
+  }
+}

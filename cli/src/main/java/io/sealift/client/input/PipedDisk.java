@@ -1,0 +1,51 @@
+package io.sealift.client.input;
+
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.client.download.Checksum;
+import io.sealift.disk.image.DiskSource;
+import io.sealift.disk.image.ImageRefusedException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.Optional;
+
+/**
+ * A file on standard input. It is written to a temporary file first, because a retry reads segments
+ * again.
+ *
+ * @param sizeBytes the required size of the input. Without it, the failure of the program that
+ *     writes to the pipe looks like the end of the file
+ * @param checksum the required checksum of the input
+ */
+public record PipedDisk(InputStream input, Optional<Long> sizeBytes, Optional<Checksum> checksum) {
+  /** The file name that means standard input. */
+  public static final Path ARGUMENT = Path.of("-");
+
+  static final String SHOWN = "standard input";
+
+  DiskSource saveIn(Workspace workspace) throws IOException, ImageRefusedException, CommandFailure {
+    Optional<MessageDigest> digest = checksum.map(Checksum::newDigest);
+    // Ctrl-C ends a read from a channel.
+    InputStream stream = Channels.newInputStream(Channels.newChannel(input));
+    DiskSource saved =
+        workspace.saved(
+            into -> {
+              int length = stream.readNBytes(into, 0, into.length);
+              digest.ifPresent(sum -> sum.update(into, 0, length));
+              return length;
+            });
+    if (sizeBytes.isPresent() && sizeBytes.get() != saved.sizeBytes()) {
+      throw new CommandFailure(
+          ExitCode.REFUSED,
+          "standard input ended after %d bytes, but --size is %d"
+              .formatted(saved.sizeBytes(), sizeBytes.get()));
+    }
+    if (checksum.isPresent()) {
+      checksum.get().require(Checksum.of(digest.orElseThrow()), SHOWN);
+    }
+    return saved;
+  }
+}

@@ -1,0 +1,141 @@
+package io.sealift.client.input;
+
+import static io.sealift.disk.image.ImageRefusedException.refuseIf;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.sealift.disk.image.DiskSource;
+import io.sealift.disk.image.ImageRefusedException;
+import io.sealift.protocol.ForeignText;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
+import org.apache.commons.compress.archivers.tar.TarConstants;
+
+/**
+ * Finds the files of a tar archive without unpacking it. It refuses all that programs read in
+ * different ways: links, sparse files, folders with content, repeated names and stacked headers. So
+ * a check of the unpacked files holds for the import, too.
+ */
+final class TarIndex {
+  private static final int RECORD_BYTES = TarConstants.DEFAULT_RCDSIZE;
+
+  /** The library sees only this much for each file. So its memory is limited. */
+  private static final int MAX_HEADER_BYTES = 16 << 10;
+
+  private static final int MAX_FILES = 2_000;
+  private static final int CHECKED_END_BYTES = 1 << 20;
+  private static final String DAMAGED = "the archive is cut off or damaged; get the file again";
+
+  /** A file or folder, and the length of all its headers. */
+  private record Header(TarArchiveEntry entry, int lengthBytes) {}
+
+  private TarIndex() {}
+
+  /** Returns the files by their names, in the order of the archive. */
+  static Map<String, DiskSource> read(DiskSource archive)
+      throws IOException, ImageRefusedException {
+    Map<String, DiskSource> files = new LinkedHashMap<>();
+    long position = 0;
+    for (int count = 0; position < archive.sizeBytes(); count++) {
+      byte[] head = bytes(archive, position, MAX_HEADER_BYTES);
+      if (head[0] == 0) {
+        // Zeros in place of a header must not hide the manifest.
+        byte[] end = bytes(archive, position, CHECKED_END_BYTES);
+        refuseIf(!Arrays.equals(end, new byte[end.length]), DAMAGED);
+        break;
+      }
+      refuseIf(count == MAX_FILES, "the archive has more than %d files", MAX_FILES);
+      Header header = header(head);
+      String name = header.entry().getName().replaceFirst("^\\./", "");
+      long start = position + header.lengthBytes();
+      long size = header.entry().getSize();
+      refuseIf(
+          size > archive.sizeBytes() - start,
+          "the archive is cut off in %s; get the file again",
+          name);
+      if (header.entry().isDirectory()) {
+        refuseIf(size > 0, "the folder %s has a size", name);
+      } else {
+        refuseIf(!isPlain(name), "the archive has a file with the unsafe name \"%s\"", name);
+        refuseIf(files.containsKey(name), "the archive has two files named %s", name);
+        files.put(name, new DiskSource(archive.path(), archive.offset() + start, size));
+      }
+      position = start + padded(size);
+    }
+    return files;
+  }
+
+  @SuppressWarnings(
+      "checkstyle:IllegalCatch") // The library throws unchecked exceptions for some damage.
+  private static Header header(byte[] head) throws ImageRefusedException {
+    try (TarArchiveInputStream tar =
+        new TarArchiveInputStream(new ByteArrayInputStream(head), UTF_8.name())) {
+      TarArchiveEntry first = recordAt(head, 0);
+      int own = 0;
+      if (first.isPaxHeader() || first.isGNULongNameEntry()) {
+        refuseIf(first.getSize() > MAX_HEADER_BYTES / 2, "a header of the archive is too long");
+        own = RECORD_BYTES + (int) padded(first.getSize());
+      }
+      if (first.isPaxHeader()) {
+        requireRecords(new String(head, RECORD_BYTES, (int) first.getSize(), ISO_8859_1));
+      }
+      TarArchiveEntry plain = recordAt(head, own);
+      refuseIf(
+          !Set.of(TarConstants.LF_NORMAL, TarConstants.LF_OLDNORM, TarConstants.LF_DIR)
+                  .contains(plain.getLinkFlag())
+              || new String(head, 0, own, ISO_8859_1).contains("GNU.sparse"),
+          "%s is no plain file; pack the archive without links and without --sparse",
+          plain.getName());
+      return new Header(Objects.requireNonNull(tar.getNextEntry()), own + RECORD_BYTES);
+    } catch (IOException | RuntimeException e) {
+      throw new ImageRefusedException(DAMAGED);
+    }
+  }
+
+  /**
+   * Checks lines such as {@code 19 size=8589934592}. The library skips a wrong one, and tar stops
+   * at it.
+   */
+  private static void requireRecords(String text) throws ImageRefusedException {
+    for (String rest = text; !rest.isEmpty(); ) {
+      int length = Integer.parseInt(rest.substring(0, rest.indexOf(' ')));
+      refuseIf(!rest.substring(0, length).matches("(?s)[0-9]+ [!-<>-~]+=.*\n"), DAMAGED);
+      rest = rest.substring(length);
+    }
+  }
+
+  private static TarArchiveEntry recordAt(byte[] head, int offset) throws ImageRefusedException {
+    refuseIf(head.length < offset + RECORD_BYTES, DAMAGED);
+    TarArchiveEntry entry =
+        new TarArchiveEntry(Arrays.copyOfRange(head, offset, offset + RECORD_BYTES));
+    refuseIf(!entry.isCheckSumOK(), DAMAGED);
+    return entry;
+  }
+
+  /** Whether no other name means the same file. */
+  private static boolean isPlain(String name) {
+    return ForeignText.isPrintable(name)
+        && !name.contains("\\")
+        && Stream.of(name.split("/", -1)).noneMatch(Set.of("", ".", "..")::contains);
+  }
+
+  private static long padded(long size) {
+    return (size + RECORD_BYTES - 1) / RECORD_BYTES * RECORD_BYTES;
+  }
+
+  private static byte[] bytes(DiskSource archive, long position, int most) throws IOException {
+    return JoinedParts.bytesOf(
+        new DiskSource(
+            archive.path(),
+            archive.offset() + position,
+            Math.min(most, archive.sizeBytes() - position)));
+  }
+}

@@ -1,0 +1,85 @@
+package io.sealift.client.input;
+
+import io.sealift.disk.image.ImageRefusedException;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import javax.xml.parsers.ParserConfigurationException;
+import javax.xml.parsers.SAXParserFactory;
+import org.xml.sax.Attributes;
+import org.xml.sax.SAXException;
+import org.xml.sax.helpers.DefaultHandler;
+
+/**
+ * An element of an untrusted XML file. Names have no namespace, because the versions of OVF use
+ * different ones.
+ *
+ * @param parent the name of the element around it
+ */
+record XmlElement(String parent, String name, Map<String, String> attributes, StringBuilder text) {
+  private static final int MAX_ELEMENTS = 100_000;
+
+  Optional<String> attribute(String key) {
+    return Optional.ofNullable(attributes.get(key))
+        .map(String::strip)
+        .filter(value -> !value.isEmpty());
+  }
+
+  /**
+   * Returns all elements in the order of the file. A file with a document type is refused, so it
+   * can have no entities.
+   */
+  static List<XmlElement> parse(byte[] xml) throws ImageRefusedException {
+    Collector collector = new Collector();
+    try {
+      SAXParserFactory parsers = SAXParserFactory.newDefaultNSInstance();
+      parsers.setFeature("http://apache.org/xml/features/disallow-doctype-decl", true);
+      parsers.newSAXParser().parse(new ByteArrayInputStream(xml), collector);
+      return collector.all;
+    } catch (SAXException | IOException e) {
+      throw new ImageRefusedException("its OVF file cannot be read: " + e.getMessage());
+    } catch (ParserConfigurationException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  private static final class Collector extends DefaultHandler {
+    private final List<XmlElement> all = new ArrayList<>();
+    private final Deque<XmlElement> open = new ArrayDeque<>();
+
+    @Override
+    public void startElement(String uri, String name, String qualified, Attributes given)
+        throws SAXException {
+      if (all.size() == MAX_ELEMENTS) {
+        throw new SAXException("it has too many elements");
+      }
+      Map<String, String> attributes = new HashMap<>();
+      for (int i = 0; i < given.getLength(); i++) {
+        // A vendor's attribute must not replace the one of the element's own namespace.
+        if (given.getURI(i).equals(uri) || !attributes.containsKey(given.getLocalName(i))) {
+          attributes.put(given.getLocalName(i), given.getValue(i));
+        }
+      }
+      open.push(
+          new XmlElement(
+              open.isEmpty() ? "" : open.element().name(), name, attributes, new StringBuilder()));
+      all.add(open.element());
+    }
+
+    @Override
+    public void characters(char[] characters, int start, int length) {
+      open.element().text().append(characters, start, length);
+    }
+
+    @Override
+    public void endElement(String uri, String name, String qualified) {
+      open.pop();
+    }
+  }
+}

@@ -1,0 +1,213 @@
+package io.sealift.client.remote;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.client.transfer.AgentBusyException;
+import io.sealift.client.transfer.AgentClient;
+import io.sealift.client.transfer.ReadSession;
+import io.sealift.client.transfer.TransferOffer;
+import io.sealift.client.transfer.TransferRefusedException;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.FailureException;
+import io.sealift.copy.SnapshotId;
+import io.sealift.delta.BlockMapPage;
+import io.sealift.delta.SegmentSource;
+import io.sealift.disk.Blocks;
+import io.sealift.protocol.Transfer;
+import io.sealift.schedule.Backoff;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gets the blocks of one disk from the agent that a coordinator names. It changes to another agent
+ * or snapshot when needed. Safe for use by many threads.
+ */
+final class AgentBlocks implements BlockSource, AutoCloseable {
+  /** An expired ticket, or a restart of an agent, fails some tries that users need not see. */
+  private static final int SILENT_TRIES = 3;
+
+  /**
+   * An agent asks Vault once a minute. So a revoked token stops cached reads within two minutes.
+   */
+  private static final long CACHE_TRUSTED_NANOS = TimeUnit.SECONDS.toNanos(45);
+
+  private record Route(
+      AgentClient agent, TransferOffer.OfferedDisk disk, Transfer transfer, ReadSession session) {}
+
+  private final ImageAccess image;
+  private final int number;
+  private final BlockCache cache;
+  private final Lock opening = new ReentrantLock();
+  private final Lock routing = new ReentrantLock();
+  private final AtomicReference<@Nullable Route> route = new AtomicReference<>();
+  private volatile long answeredAtNanos = System.nanoTime();
+  private volatile Optional<RemoteDisk> disk = Optional.empty();
+
+  AgentBlocks(ImageAccess image, int number, BlockCache cache) {
+    this.image = image;
+    this.number = number;
+    this.cache = cache;
+  }
+
+  /** Returns the disk. Waits and fails like a read. The first call reads the block map. */
+  RemoteDisk disk() throws FailureException, InterruptedException {
+    for (int tries = 1; ; tries++) {
+      awaitRight();
+      try {
+        return open();
+      } catch (IOException e) {
+        recover(e, tries);
+      }
+    }
+  }
+
+  private RemoteDisk open() throws IOException, InterruptedException {
+    opening.lockInterruptibly();
+    try {
+      if (disk.isEmpty()) {
+        use(
+            way ->
+                disk =
+                    Optional.of(new RemoteDisk(way.disk().geometry(), blockMap(way), this, cache)));
+      }
+      return disk.orElseThrow();
+    } finally {
+      opening.unlock();
+    }
+  }
+
+  private static List<Blocks> blockMap(Route way) throws IOException, InterruptedException {
+    List<Blocks> map = new ArrayList<>();
+    for (int page : BlockMapPage.containing(way.disk().dataSegments())) {
+      map.addAll(way.agent().blockMap(way.disk(), page));
+    }
+    way.disk().requireFits(map);
+    return map;
+  }
+
+  @Override
+  public void awaitRight() throws FailureException, InterruptedException {
+    try {
+      var unused = image.lease().await();
+    } catch (FailureException e) {
+      disk.ifPresent(RemoteDisk::forget);
+      throw e;
+    }
+    if (disk.isPresent() && System.nanoTime() - answeredAtNanos > CACHE_TRUSTED_NANOS) {
+      confirmCache();
+    }
+  }
+
+  /** Drops the cached blocks, unless an agent can still open the disk. */
+  private void confirmCache() throws InterruptedException {
+    try {
+      use(way -> way.agent().blockMap(way.disk(), way.disk().geometry().segmentCount() - 1));
+    } catch (IOException e) {
+      disk.ifPresent(RemoteDisk::forget);
+      answeredAtNanos = System.nanoTime();
+    }
+  }
+
+  @Override
+  public void fetch(Blocks blocks, SegmentSource.Arrivals arrivals)
+      throws IOException, InterruptedException {
+    use(
+        way -> {
+          if (!way.disk().geometry().equals(blocks.geometry())) {
+            throw new TransferRefusedException("the copy has other blocks than its source");
+          }
+          way.session().read(blocks, way.transfer(), arrivals);
+        });
+  }
+
+  private interface Work {
+    void on(Route way) throws IOException, InterruptedException;
+  }
+
+  private void use(Work work) throws IOException, InterruptedException {
+    Route way = route();
+    try {
+      work.on(way);
+      answeredAtNanos = System.nanoTime();
+      image.agentAnswers();
+    } catch (AgentBusyException | TransferRefusedException e) {
+      throw e;
+    } catch (IOException e) {
+      route.compareAndSet(way, null);
+      way.session().close();
+      throw e;
+    }
+  }
+
+  private Route route() throws IOException, InterruptedException {
+    routing.lockInterruptibly();
+    try {
+      SnapshotId wanted = image.lease().await().get(number);
+      Route way = route.get();
+      if (way == null || !way.disk().snapshotId().equals(wanted)) {
+        closeRoute();
+        way = connect();
+        route.set(way);
+        if (!way.disk().snapshotId().equals(wanted)) {
+          image.lease().doubt();
+        }
+      }
+      return way;
+    } catch (FailureException e) {
+      throw new IOException(e.getMessage(), e);
+    } finally {
+      routing.unlock();
+    }
+  }
+
+  private Route connect() throws IOException, InterruptedException {
+    JsonNode answer = image.offer();
+    TransferOffer offer = TransferOffer.read(answer);
+    AgentClient agent = new AgentClient(offer);
+    TransferOffer.OfferedDisk offered = offer.disks().get(number);
+    try {
+      return new Route(agent, offered, TransferOffer.transferIn(answer), agent.read(offered));
+    } catch (IOException e) {
+      throw new IOException(
+          "cannot use the agent at %s: %s".formatted(offer.endpoint(), e.getMessage()), e);
+    }
+  }
+
+  @Override
+  public void recover(IOException problem, int tries)
+      throws FailureException, InterruptedException {
+    // A coordinator knows whether a right was withdrawn, or a repair has replaced the snapshot.
+    image.lease().doubt();
+    awaitRight();
+    if (problem instanceof TransferRefusedException && tries > 1) {
+      image.warn("a read failed: " + problem.getMessage());
+      throw new FailureException(
+          FailureCode.SOURCE_CORRUPT, String.valueOf(problem.getMessage()), problem);
+    }
+    if (tries > SILENT_TRIES) {
+      image.agentFails(problem);
+    }
+    if (tries > 1) {
+      TimeUnit.NANOSECONDS.sleep(Backoff.CONNECTION.after(tries - 1).toNanos());
+    }
+  }
+
+  private void closeRoute() {
+    Route old = route.getAndSet(null);
+    if (old != null) {
+      old.session().close();
+    }
+  }
+
+  @Override
+  public void close() {
+    disk.ifPresent(RemoteDisk::close);
+    closeRoute();
+  }
+}

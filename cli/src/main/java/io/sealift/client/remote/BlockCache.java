@@ -1,0 +1,154 @@
+package io.sealift.client.remote;
+
+import io.sealift.copy.FailureException;
+import io.sealift.delta.SegmentSource;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The plain blocks of all disks, in memory only. It drops the least recently used block, and reuses
+ * its array: a collector that moves each block would halve the speed of downloads. Safe for use by
+ * many threads.
+ */
+final class BlockCache {
+  private final long maxBytes;
+  private final Map<Key, Entry> entries = new HashMap<>();
+
+  // The least recently used is first.
+  private final Set<Entry> filled = new LinkedHashSet<>();
+  private long bytes;
+  private long aheadBytes;
+
+  private record Key(Object disk, int block) {}
+
+  /** A block that has arrived or was requested. */
+  static final class Entry {
+    private final Key key;
+    private final CompletableFuture<Optional<IOException>> ended = new CompletableFuture<>();
+    private byte[] plain = {};
+    private int aheadBytes;
+    private boolean wasRead;
+
+    private Entry(Key key) {
+      this.key = key;
+    }
+
+    /** Completes when the request has ended, with the problem of this block if it had one. */
+    CompletableFuture<Optional<IOException>> ended() {
+      return ended;
+    }
+
+    /** Copies a part of the block. Returns false if it has not arrived, or was dropped. */
+    synchronized boolean copy(int from, byte[] into, int offset, int length) {
+      if (plain.length > 0) {
+        System.arraycopy(plain, from, into, offset, length);
+      }
+      return plain.length > 0;
+    }
+
+    private synchronized byte[] swap(byte[] other) {
+      byte[] old = plain;
+      plain = other;
+      return old;
+    }
+  }
+
+  BlockCache(long maxBytes) {
+    this.maxBytes = maxBytes;
+  }
+
+  synchronized Optional<Entry> find(Object disk, int block) {
+    return Optional.ofNullable(entries.get(new Key(disk, block)));
+  }
+
+  /**
+   * Adds a missing block. The caller must {@link #fill} it or {@link #giveUp}.
+   *
+   * @param ahead its size if it is requested far ahead of its reader, and otherwise 0
+   */
+  synchronized Entry expect(Object disk, int block, int ahead) {
+    Entry entry = new Entry(new Key(disk, block));
+    entry.aheadBytes = ahead;
+    aheadBytes += ahead;
+    entries.put(entry.key, entry);
+    return entry;
+  }
+
+  /** Without this limit, many readers would push each other's blocks out before they read them. */
+  synchronized boolean hasRoomAhead() {
+    return aheadBytes < maxBytes / 4;
+  }
+
+  /** Notes a read. Returns true for the first read of the block. */
+  synchronized boolean use(Entry entry) {
+    if (filled.remove(entry)) {
+      filled.add(entry);
+    }
+    endAhead(entry);
+    boolean isFirst = !entry.wasRead;
+    entry.wasRead = true;
+    return isFirst;
+  }
+
+  synchronized boolean wasRead(Object disk, int block) {
+    return find(disk, block).filter(entry -> entry.wasRead).isPresent();
+  }
+
+  /** Stores a block that has arrived, in an array of this size. */
+  void fill(Entry entry, int size, SegmentSource.Opening block) throws FailureException {
+    byte[] plain = makeRoom(size);
+    block.into(plain);
+    synchronized (this) {
+      if (entries.get(entry.key) == entry) {
+        bytes += size - entry.swap(plain).length;
+        filled.add(entry);
+      }
+    }
+    entry.ended.complete(Optional.empty());
+  }
+
+  private synchronized byte[] makeRoom(int size) {
+    byte[] free = {};
+    while (bytes > maxBytes && free.length != size) {
+      free = remove(filled.iterator().next());
+    }
+    return free.length == size ? free : new byte[size];
+  }
+
+  /** Removes a block that has not arrived, and wakes its readers. */
+  synchronized void giveUp(Entry entry, Optional<IOException> problem) {
+    var unused = remove(entry);
+    entry.ended.complete(problem);
+  }
+
+  /** Wipes all blocks of a disk. */
+  synchronized void drop(Object disk) {
+    for (Entry entry : List.copyOf(entries.values())) {
+      if (entry.key.disk() == disk) {
+        Arrays.fill(remove(entry), (byte) 0);
+        entry.ended.complete(Optional.empty());
+      }
+    }
+  }
+
+  private byte[] remove(Entry entry) {
+    entries.remove(entry.key, entry);
+    filled.remove(entry);
+    endAhead(entry);
+    byte[] plain = entry.swap(new byte[0]);
+    bytes -= plain.length;
+    return plain;
+  }
+
+  private void endAhead(Entry entry) {
+    aheadBytes -= entry.aheadBytes;
+    entry.aheadBytes = 0;
+  }
+}

@@ -1,0 +1,23 @@
+package io.sealift.client.remote;
+
+import io.sealift.copy.FailureException;
+import io.sealift.delta.SegmentSource;
+import io.sealift.disk.Blocks;
+import java.io.IOException;
+
+/** The way to the blocks of one disk. Safe for use by many threads. */
+interface BlockSource {
+  /** Waits until reading is known to be allowed. Throws {@code TICKET_REFUSED} if it is not. */
+  void awaitRight() throws FailureException, InterruptedException;
+
+  /** Tries once to get up to {@link PartRequest#MAX_BYTES} of blocks, in ascending order. */
+  void fetch(Blocks blocks, SegmentSource.Arrivals arrivals)
+      throws IOException, InterruptedException;
+
+  /**
+   * Waits until another try makes sense, or throws if it never will.
+   *
+   * @param tries how often this reader has failed in a row, from 1
+   */
+  void recover(IOException problem, int tries) throws FailureException, InterruptedException;
+}

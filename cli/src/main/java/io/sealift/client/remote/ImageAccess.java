@@ -1,0 +1,113 @@
+package io.sealift.client.remote;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.cli.terminal.Wording;
+import io.sealift.client.RestClient;
+import io.sealift.client.RestFailure;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.FailureException;
+import io.sealift.copy.SnapshotId;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+
+/**
+ * Asks coordinators for the right to read one image, and tells the operator when something changes.
+ * Safe for use by many threads.
+ */
+final class ImageAccess {
+  private final RestClient client;
+  private final String path;
+  private final String name;
+  private final Consumer<String> notes;
+  private final ReadLease lease;
+  private final AtomicReference<String> lastWarning = new AtomicReference<>("");
+  private final AtomicBoolean waitsForAgent = new AtomicBoolean();
+
+  // Only the lease's thread uses it.
+  private String state = "";
+
+  ImageAccess(RestClient client, JsonNode image, Consumer<String> notes) {
+    this.client = client;
+    this.path = path(image);
+    this.name = Wording.version(image);
+    this.notes = notes;
+    this.lease = new ReadLease(this::ask, System::nanoTime);
+  }
+
+  static String path(JsonNode image) {
+    return "/v1/images/%s/read".formatted(image.path("imageId").asText());
+  }
+
+  ReadLease lease() {
+    return lease;
+  }
+
+  /** Returns an agent, and a new ticket for each disk. */
+  JsonNode offer() throws IOException, InterruptedException {
+    return client.postWithin(ReadLease.VALID, path);
+  }
+
+  private List<SnapshotId> ask() throws FailureException, IOException, InterruptedException {
+    try {
+      JsonNode place = client.getWithin(ReadLease.VALID, path);
+      String notice = place.path("notice").asText();
+      if (changes(notice)) {
+        note(notice.isEmpty() ? "reading from region " + place.path("region").asText() : notice);
+      }
+      return place
+          .path("snapshotIds")
+          .valueStream()
+          .map(id -> new SnapshotId(id.asText()))
+          .toList();
+    } catch (IOException e) {
+      boolean isRefused = e instanceof RestFailure failure && failure.isDecision();
+      String line = (isRefused ? "reads fail: " : "reads wait: ") + reason(e);
+      if (changes(line)) {
+        notes.accept("warning: " + name + ": " + line);
+      }
+      if (isRefused) {
+        throw new FailureException(FailureCode.TICKET_REFUSED, reason(e), e);
+      }
+      throw e;
+    }
+  }
+
+  private static String reason(IOException problem) {
+    return problem instanceof RestFailure refusal
+        ? refusal.reason()
+        : String.valueOf(problem.getMessage());
+  }
+
+  private boolean changes(String now) {
+    boolean isNew = !now.equals(state);
+    state = now;
+    return isNew;
+  }
+
+  void agentFails(IOException problem) {
+    if (!waitsForAgent.getAndSet(true)) {
+      warn("reads wait: " + reason(problem));
+    }
+  }
+
+  void agentAnswers() {
+    if (waitsForAgent.getAndSet(false)) {
+      lastWarning.set("");
+      note("reads continue");
+    }
+  }
+
+  /** Prints a warning, unless it repeats the last one. */
+  void warn(String line) {
+    if (!lastWarning.getAndSet(line).equals(line)) {
+      notes.accept("warning: " + name + ": " + line);
+    }
+  }
+
+  private void note(String line) {
+    notes.accept(name + ": " + line);
+  }
+}

@@ -1,0 +1,245 @@
+package io.sealift.client.remote;
+
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.FailureException;
+import io.sealift.copy.SnapshotGeometry;
+import io.sealift.delta.PartRequest;
+import io.sealift.disk.Blocks;
+import io.sealift.disk.FileDisk;
+import io.sealift.disk.image.ImageFormat;
+import io.sealift.disk.layout.DiskLayout;
+import io.sealift.disk.layout.Qcow2Layout;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * A disk in a region, which can be read at any position. Holes cost no request, and readers of one
+ * block share a request. Safe for use by many threads.
+ *
+ * <p>A read waits during an outage, without a limit. It fails with {@code TICKET_REFUSED} after a
+ * right was withdrawn, with {@code SOURCE_CORRUPT} at a damaged block, and with {@code CANCELLED}
+ * at an interrupt.
+ */
+public final class RemoteDisk implements FileDisk.Bytes {
+  /** Fewer than an agent gives one access key, so that a stalled host leaves places for others. */
+  private static final int CONNECTIONS = 4;
+
+  /** The most requests that run ahead of a reader who reads in order. */
+  private static final int REQUESTS_AHEAD = 3;
+
+  /** If a block arrives this quickly, fetching its neighbours costs more than it saves. */
+  private static final long NEAR_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  private final SnapshotGeometry geometry;
+  private final int blockBytes;
+  private final int blocksInRequest;
+
+  // Here the numbers of blocks count from the start of the disk.
+  private final BitSet data = new BitSet();
+  private final Qcow2Layout qcow2;
+  private final BlockSource source;
+  private final BlockCache cache;
+  private final ThreadPoolExecutor fetching =
+      new ThreadPoolExecutor(
+          CONNECTIONS,
+          CONNECTIONS,
+          1,
+          TimeUnit.MINUTES,
+          new LinkedBlockingQueue<>(),
+          task -> new Thread(task, "block-fetch"));
+  private volatile boolean isNear;
+
+  RemoteDisk(SnapshotGeometry geometry, List<Blocks> map, BlockSource source, BlockCache cache) {
+    this.geometry = geometry;
+    this.blockBytes = geometry.blockSizeBytes();
+    this.blocksInRequest = Math.max(1, PartRequest.MAX_BYTES / blockBytes);
+    this.qcow2 = new Qcow2Layout(geometry.sizeBytes(), map);
+    this.source = source;
+    this.cache = cache;
+    for (Blocks blocks : map) {
+      for (int block : blocks.numbers()) {
+        data.set(blockAt(geometry.blockOffset(blocks.segment(), block)));
+      }
+    }
+    fetching.allowCoreThreadTimeOut(true);
+  }
+
+  /** The layout of this disk as a raw or qcow2 file. */
+  public DiskLayout layout(ImageFormat format) {
+    return format == ImageFormat.RAW ? new DiskLayout.Raw(sizeBytes()) : qcow2;
+  }
+
+  @Override
+  public long sizeBytes() {
+    return geometry.sizeBytes();
+  }
+
+  @Override
+  public long nextData(long position) {
+    int block = data.nextSetBit(blockAt(position));
+    return Math.max(position, block < 0 ? sizeBytes() : (long) block * blockBytes);
+  }
+
+  @Override
+  public long endOfData(long position) {
+    return Math.min(sizeBytes(), (long) data.nextClearBit(blockAt(position)) * blockBytes);
+  }
+
+  @Override
+  public void read(long position, byte[] into, int offset, int length) throws FailureException {
+    Objects.checkFromToIndex(position, position + length, sizeBytes());
+    try {
+      source.awaitRight();
+      for (int done = 0; done < length; ) {
+        int block = blockAt(position + done);
+        int from = (int) ((position + done) % blockBytes);
+        int count = Math.min(length - done, blockBytes - from);
+        if (data.get(block)) {
+          copy(block, from, into, offset + done, count);
+        } else {
+          Arrays.fill(into, offset + done, offset + done + count, (byte) 0);
+        }
+        done += count;
+      }
+    } catch (InterruptedException | RejectedExecutionException e) {
+      throw interrupted(e);
+    }
+  }
+
+  static FailureException interrupted(Exception cause) {
+    Thread.currentThread().interrupt();
+    return new FailureException(FailureCode.CANCELLED, "the read was interrupted", cause);
+  }
+
+  private void copy(int block, int from, byte[] into, int offset, int length)
+      throws FailureException, InterruptedException {
+    int tries = 0;
+    for (BlockCache.Entry entry = entry(block);
+        !entry.copy(from, into, offset, length);
+        entry = entry(block)) {
+      Optional<IOException> problem = await(entry);
+      if (problem.isPresent()) {
+        source.recover(problem.get(), ++tries);
+      }
+      source.awaitRight();
+    }
+  }
+
+  /** Ends after a second, so that a waiting reader learns of a withdrawn right. */
+  private static Optional<IOException> await(BlockCache.Entry entry) throws InterruptedException {
+    try {
+      return entry.ended().get(1, TimeUnit.SECONDS);
+    } catch (TimeoutException e) {
+      return Optional.empty();
+    } catch (ExecutionException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  private synchronized BlockCache.Entry entry(int block) {
+    BlockCache.Entry entry =
+        cache
+            .find(this, block)
+            .orElseGet(
+                () -> request(block, isNear && readBefore(block, 2) < 2 ? 1 : blocksInRequest, 0));
+    if (cache.use(entry)) {
+      readAhead(block);
+    }
+    return entry;
+  }
+
+  /** Looks as far ahead as the reader has come in order. */
+  private void readAhead(int block) {
+    int run = readBefore(block, REQUESTS_AHEAD * blocksInRequest);
+    int next = data.nextSetBit(block + 1);
+    for (int left = run < blocksInRequest ? 0 : run;
+        left > 0 && next >= 0 && cache.hasRoomAhead();
+        left--) {
+      if (cache.find(this, next).isEmpty()) {
+        var unused = request(next, blocksInRequest, blockBytes);
+      }
+      next = data.nextSetBit(next + 1);
+    }
+  }
+
+  /** Counts the blocks right before this one that were read lately, up to a limit. */
+  private int readBefore(int block, int most) {
+    int count = 0;
+    for (int before = data.previousSetBit(block - 1);
+        count < most && cache.wasRead(this, before);
+        before = data.previousSetBit(before - 1)) {
+      count++;
+    }
+    return count;
+  }
+
+  /** Requests a missing block, and those that are missing among the next ones of its segment. */
+  private BlockCache.Entry request(int first, int count, int aheadBytes) {
+    int segment = (int) ((long) first * blockBytes / geometry.segmentSizeBytes());
+    int start = (int) geometry.firstBlock(segment);
+    BitSet numbers = new BitSet();
+    Queue<BlockCache.Entry> entries = new ArrayDeque<>();
+    for (int block = first;
+        block < Math.min(first + count, start + geometry.blocksIn(segment));
+        block++) {
+      if (data.get(block) && cache.find(this, block).isEmpty()) {
+        numbers.set(block - start);
+        entries.add(cache.expect(this, block, aheadBytes));
+      }
+    }
+    BlockCache.Entry wanted = entries.element();
+    fetching.execute(() -> fetch(new Blocks(geometry, segment, numbers), entries));
+    return wanted;
+  }
+
+  private void fetch(Blocks blocks, Queue<BlockCache.Entry> missing) {
+    long began = System.nanoTime();
+    IOException problem = new IOException("the request for blocks has ended early");
+    try {
+      source.fetch(
+          blocks,
+          (block, opening) -> {
+            if (System.nanoTime() - began < NEAR_NANOS) {
+              isNear = true;
+            }
+            cache.fill(missing.element(), blockBytes, opening);
+            missing.remove();
+          });
+    } catch (IOException e) {
+      problem = e;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      // Damage concerns only the first missing block. Readers of the others ask again.
+      for (BlockCache.Entry entry : missing) {
+        cache.giveUp(entry, entry == missing.peek() ? Optional.of(problem) : Optional.empty());
+      }
+    }
+  }
+
+  private int blockAt(long position) {
+    return Math.toIntExact(position / blockBytes);
+  }
+
+  /** Wipes the cached blocks. */
+  void forget() {
+    cache.drop(this);
+  }
+
+  void close() {
+    fetching.shutdownNow();
+    forget();
+  }
+}

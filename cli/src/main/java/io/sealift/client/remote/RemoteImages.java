@@ -1,0 +1,259 @@
+package io.sealift.client.remote;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.client.RestClient;
+import io.sealift.client.RestFailure;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.FailureException;
+import io.sealift.copy.ImageId;
+import io.sealift.schedule.Backoff;
+import io.sealift.schedule.Retries;
+import io.sealift.schedule.Schedule;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * The images of one region that an access key may read, also while their copies run. Readers of an
+ * image share its sessions and cached blocks. Safe for use by many threads.
+ *
+ * <p>Methods wait for a coordinator without a limit. They fail with {@code SOURCE_GONE} for an
+ * unknown image, and with {@code TICKET_REFUSED} after any other refusal.
+ */
+public final class RemoteImages implements AutoCloseable {
+  private static final long CACHE_BYTES = 128 << 20;
+
+  /** An image without readers stays open for up to twice this time. */
+  private static final Duration IDLE = Duration.ofMinutes(1);
+
+  private static final int NOT_FOUND = 404;
+
+  private static final class Opened {
+    final JsonNode description;
+    final ImageAccess access;
+    final List<AgentBlocks> disks = new ArrayList<>();
+    int readers;
+    boolean wasUsed;
+
+    Opened(JsonNode description, ImageAccess access) {
+      this.description = description;
+      this.access = access;
+    }
+
+    void close() {
+      disks.forEach(AgentBlocks::close);
+      access.lease().close();
+    }
+  }
+
+  private final RestClient client;
+  private final String region;
+  private final Predicate<JsonNode> chosen;
+  private final Consumer<String> notes;
+  private final BlockCache cache =
+      new BlockCache(Math.min(CACHE_BYTES, Runtime.getRuntime().maxMemory() * 2 / 3));
+  private final Map<ImageId, Opened> opened = new HashMap<>();
+  private final Lock retrying = new ReentrantLock();
+  private final AtomicReference<String> lastRefusal = new AtomicReference<>("");
+  private final Schedule sweep = new Schedule("idle-images");
+
+  /**
+   * Opens nothing yet.
+   *
+   * @param chosen selects images by their descriptions. All others count as unknown
+   * @param notes gets a line for people when reads wait, fail or change their region; on any thread
+   */
+  public RemoteImages(
+      RestClient client, String region, Predicate<JsonNode> chosen, Consumer<String> notes) {
+    this.client = client.withTimeout(Backoff.REQUEST.longest());
+    this.region = region;
+    this.chosen = chosen.and(image -> image.path("region").asText().equals(region));
+    this.notes = notes;
+    sweep.repeat(IDLE, IDLE, this::closeIdle);
+  }
+
+  /** Throws the refusal that each read of this image would get now. An outage is no refusal. */
+  public static void requireReadable(RestClient client, JsonNode image)
+      throws IOException, InterruptedException {
+    try {
+      client.withTimeout(Duration.ZERO).get(ImageAccess.path(image), Map.of());
+    } catch (RestFailure e) {
+      if (e.isDecision()) {
+        throw e;
+      }
+    }
+  }
+
+  /**
+   * Describes the images that are available or being copied, the newest first. Shared ones follow.
+   */
+  public List<JsonNode> list() throws FailureException {
+    List<JsonNode> images = new ArrayList<>();
+    for (String owner : List.of("self", "others")) {
+      get("/v1/images", Map.of("region", region, "owner", owner))
+          .path("images")
+          .valueStream()
+          .filter(chosen)
+          .filter(RemoteImages::isReadable)
+          .forEach(images::add);
+    }
+    return images;
+  }
+
+  /**
+   * Returns a name for the bytes of each disk. Unlike a version's number, it never means other
+   * bytes after a restore.
+   */
+  public static List<String> contentIds(RestClient client, JsonNode image)
+      throws IOException, InterruptedException {
+    return client
+        .get(ImageAccess.path(image), Map.of())
+        .required("contentIds")
+        .valueStream()
+        .map(JsonNode::asText)
+        .toList();
+  }
+
+  private static boolean isReadable(JsonNode image) {
+    return switch (image.path("status").asText()) {
+      case "AVAILABLE", "DAMAGED", "UNREACHABLE" -> true;
+      case "WAITING", "CREATING" -> image.has("sourceImageId");
+      default -> false;
+    };
+  }
+
+  /**
+   * Describes the image that a name such as {@code web:latest} or {@code ACCOUNT/web:7} means now.
+   */
+  public Optional<JsonNode> find(String reference) throws FailureException {
+    return ask("/v1/lookup", Map.of("image", reference, "region", region))
+        .map(found -> found.path("image"))
+        .filter(chosen);
+  }
+
+  /** Opens an image. The caller must close it. */
+  public RemoteImage open(ImageId id) throws FailureException {
+    synchronized (this) {
+      Opened known = opened.get(id);
+      if (known != null) {
+        return share(known);
+      }
+    }
+    JsonNode description =
+        ask("/v1/images/" + id, Map.of()).filter(chosen).orElseThrow(this::unknown);
+    int disks = description.path("disks").size();
+    if (disks == 0) {
+      // A failed copy has no disks, but its source may be readable.
+      disks = get(ImageAccess.path(description), Map.of()).path("snapshotIds").size();
+    }
+    return add(id, description, disks);
+  }
+
+  private synchronized RemoteImage add(ImageId id, JsonNode description, int disks) {
+    Opened image =
+        opened.computeIfAbsent(
+            id, any -> new Opened(description, new ImageAccess(client, description, notes)));
+    while (image.disks.size() < disks) {
+      image.disks.add(new AgentBlocks(image.access, image.disks.size(), cache));
+    }
+    return share(image);
+  }
+
+  private RemoteImage share(Opened image) {
+    image.readers++;
+    return new RemoteImage(image.description, List.copyOf(image.disks), () -> release(image));
+  }
+
+  private synchronized void release(Opened image) {
+    image.readers--;
+    image.wasUsed = true;
+  }
+
+  private synchronized void closeIdle() {
+    for (Iterator<Opened> all = opened.values().iterator(); all.hasNext(); ) {
+      Opened image = all.next();
+      if (image.readers == 0 && !image.wasUsed) {
+        image.close();
+        all.remove();
+      }
+      image.wasUsed = false;
+    }
+  }
+
+  // A coordinator's reason may name images that this server does not offer.
+  private FailureException unknown() {
+    return new FailureException(
+        FailureCode.SOURCE_GONE, "this server has no such image in region " + region);
+  }
+
+  private JsonNode get(String path, Map<String, String> query) throws FailureException {
+    return ask(path, query).orElseThrow(this::unknown);
+  }
+
+  private Optional<JsonNode> ask(String path, Map<String, String> query) throws FailureException {
+    try {
+      try {
+        return askOnce(path, query);
+      } catch (IOException e) {
+        return askAfterOutage(path, query);
+      }
+    } catch (InterruptedException e) {
+      throw RemoteDisk.interrupted(e);
+    }
+  }
+
+  /** Only one caller tries again and again. The others wait behind it. */
+  private Optional<JsonNode> askAfterOutage(String path, Map<String, String> query)
+      throws FailureException, InterruptedException {
+    retrying.lockInterruptibly();
+    try {
+      Retries retries = new Retries(Backoff.CONNECTION);
+      while (true) {
+        try {
+          return askOnce(path, query);
+        } catch (IOException e) {
+          retries.pause();
+        }
+      }
+    } finally {
+      retrying.unlock();
+    }
+  }
+
+  private Optional<JsonNode> askOnce(String path, Map<String, String> query)
+      throws FailureException, IOException, InterruptedException {
+    try {
+      return Optional.of(client.get(path, query));
+    } catch (RestFailure e) {
+      if (e.isDecision() && e.status() == NOT_FOUND) {
+        return Optional.empty();
+      }
+      if (!lastRefusal.getAndSet(e.reason()).equals(e.reason())) {
+        notes.accept("warning: " + e.reason());
+      }
+      if (e.isDecision()) {
+        throw new FailureException(FailureCode.TICKET_REFUSED, e.reason(), e);
+      }
+      throw e;
+    }
+  }
+
+  @Override
+  public void close() {
+    sweep.close();
+    synchronized (this) {
+      opened.values().forEach(Opened::close);
+      opened.clear();
+    }
+  }
+}

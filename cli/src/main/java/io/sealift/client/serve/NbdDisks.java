@@ -1,0 +1,77 @@
+package io.sealift.client.serve;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.client.remote.RemoteDisk;
+import io.sealift.client.remote.RemoteImage;
+import io.sealift.client.remote.RemoteImages;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.FailureException;
+import io.sealift.copy.ImageId;
+import io.sealift.disk.nbd.NbdExports;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/**
+ * The disks of a region's images as NBD exports. Their names are {@code IMAGE_ID/DISK}, so a name
+ * never changes its content. Safe for use by many threads.
+ */
+public record NbdDisks(RemoteImages images) implements NbdExports {
+  private static final Pattern NAME = Pattern.compile("(m-[a-z0-9]{1,32})/(\\d{1,2})");
+
+  /** The names of an image's exports; the system disk is first. */
+  public static List<String> namesOf(JsonNode image) {
+    return IntStream.range(0, image.path("disks").size())
+        .mapToObj(disk -> image.path("imageId").asText() + "/" + disk)
+        .toList();
+  }
+
+  @Override
+  public List<String> names() throws FailureException {
+    return images.list().stream().flatMap(image -> namesOf(image).stream()).toList();
+  }
+
+  @Override
+  public Export open(String name) throws FailureException {
+    Matcher parts = NAME.matcher(name);
+    if (!parts.matches()) {
+      throw new FailureException(
+          FailureCode.SOURCE_GONE, "name an export as IMAGE_ID/DISK; 'nbdinfo --list' shows them");
+    }
+    RemoteImage image = images.open(new ImageId(parts.group(1)));
+    try {
+      return new OpenDisk(image, image.disk(Integer.parseInt(parts.group(2))));
+    } catch (FailureException e) {
+      image.close();
+      throw e;
+    }
+  }
+
+  private record OpenDisk(RemoteImage image, RemoteDisk disk) implements Export {
+    @Override
+    public long sizeBytes() {
+      return disk.sizeBytes();
+    }
+
+    @Override
+    public void read(long position, byte[] into, int offset, int length) throws FailureException {
+      disk.read(position, into, offset, length);
+    }
+
+    @Override
+    public long nextData(long position) {
+      return disk.nextData(position);
+    }
+
+    @Override
+    public long endOfData(long position) {
+      return disk.endOfData(position);
+    }
+
+    @Override
+    public void close() {
+      image.close();
+    }
+  }
+}

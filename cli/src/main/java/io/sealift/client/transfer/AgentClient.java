@@ -1,0 +1,277 @@
+package io.sealift.client.transfer;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.cipher.TransferCipher;
+import io.sealift.client.HttpCall;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.FailureException;
+import io.sealift.delta.BlockMapPage;
+import io.sealift.delta.Pages;
+import io.sealift.delta.ReadRequest;
+import io.sealift.delta.RefusedByPeerException;
+import io.sealift.delta.SealedChannel;
+import io.sealift.delta.SegmentSender;
+import io.sealift.disk.Blocks;
+import io.sealift.disk.Disk;
+import io.sealift.http.BlockConnection;
+import io.sealift.protocol.Endpoint;
+import io.sealift.protocol.MessageFormatException;
+import io.sealift.protocol.SegmentTransfer;
+import io.sealift.protocol.StrictJson;
+import io.sealift.protocol.Transfer;
+import io.sealift.tls.CertificateTrust;
+import java.io.IOException;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSocketFactory;
+
+/**
+ * Uploads segments to an agent and downloads them. Each transfer has a new key, which the agent
+ * gets over TLS. The sealed blocks then cross the agent's block port, which has no TLS.
+ * Thread-safe.
+ */
+public final class AgentClient {
+  /** A connection without progress for this time counts as broken. */
+  private static final Duration STALL_LIMIT = Duration.ofSeconds(60);
+
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+
+  private static final int MAX_REASON_BYTES = 1000;
+  private static final int MAX_ANSWER_BYTES = 256 << 10;
+  private static final int OK = 200;
+  private static final int UNAUTHORIZED = 401;
+  private static final int REQUEST_TIMEOUT = 408;
+  private static final int CONFLICT = 409;
+
+  private static final int TOO_MANY = 429;
+  private static final int FIRST_SERVER_ERROR = 500;
+  private static final int NO_SPACE = 507;
+
+  private final SecureRandom random = new SecureRandom();
+
+  private final SSLSocketFactory trust;
+  private final Endpoint endpoint;
+  private final Duration stallLimit;
+
+  /** Calls the agent of this offer. */
+  public AgentClient(TransferOffer offer) {
+    this(offer, STALL_LIMIT);
+  }
+
+  AgentClient(TransferOffer offer, Duration stallLimit) {
+    endpoint = offer.endpoint();
+    this.stallLimit = stallLimit;
+    trust = CertificateTrust.pinned(offer.certificateSha256()).getSocketFactory();
+  }
+
+  /** The work of one transfer, on its channel. */
+  @FunctionalInterface
+  interface Conversation {
+    void on(SealedChannel channel) throws FailureException;
+  }
+
+  /**
+   * Sends the blocks of one segment that the agent asks for. Returns the id of the attempt, once
+   * the agent has stored all blocks durably.
+   */
+  String upload(
+      TransferOffer.OfferedDisk disk,
+      Disk file,
+      Blocks data,
+      Transfer transfer,
+      SegmentSender.Meter meter)
+      throws IOException, InterruptedException, FailureException {
+    StringBuilder attempt = new StringBuilder();
+    SegmentSender sender = new SegmentSender(file, data, Pages.of(disk.snapshotId()));
+    transfer(
+        disk,
+        path("uploads", disk, Integer.toString(data.segment())),
+        Optional.of(transfer),
+        channel -> attempt.append(new String(sender.serve(channel, meter), US_ASCII)));
+    return attempt.toString();
+  }
+
+  /** Starts the download of one segment that holds data, and lets the caller receive it. */
+  void download(TransferOffer.OfferedDisk disk, int segment, Conversation receiver)
+      throws IOException, InterruptedException, FailureException {
+    transfer(disk, path("downloads", disk, Integer.toString(segment)), Optional.empty(), receiver);
+  }
+
+  /** Announces the transfer of one segment with a new key, and runs it. */
+  private void transfer(
+      TransferOffer.OfferedDisk disk, String path, Optional<Transfer> transfer, Conversation work)
+      throws IOException, InterruptedException, FailureException {
+    byte[] key = new byte[TransferCipher.KEY_LENGTH];
+    try (AgentWire wire = AgentWire.open(announce(disk, path, transfer, key), path, timeouts());
+        SealedChannel channel =
+            new SealedChannel(
+                wire, TransferCipher.ofClient(key), AgentClient::requireNoInterrupt)) {
+      work.on(channel);
+    } catch (RefusedByPeerException e) {
+      throw refusal(e);
+    }
+  }
+
+  /** Starts a session that reads any blocks of a disk. */
+  public ReadSession read(TransferOffer.OfferedDisk disk) throws IOException, InterruptedException {
+    byte[] key = new byte[TransferCipher.KEY_LENGTH];
+    return new ReadSession(
+        announce(disk, ReadRequest.PREFIX + disk.snapshotId(), Optional.empty(), key), key);
+  }
+
+  /** Fills the array with a new key, and gives it to the agent. */
+  private SegmentTransfer.Ready announce(
+      TransferOffer.OfferedDisk disk, String path, Optional<Transfer> transfer, byte[] key)
+      throws IOException, InterruptedException {
+    random.nextBytes(key);
+    SegmentTransfer.Start start =
+        new SegmentTransfer.Start(
+            Optional.of(Base64.getEncoder().encodeToString(key)), Optional.empty(), transfer);
+    return ready(call("POST", path, disk, StrictJson.mapper().writeValueAsBytes(start)));
+  }
+
+  private BlockConnection.Timeouts timeouts() {
+    return new BlockConnection.Timeouts(CONNECT_TIMEOUT, stallLimit);
+  }
+
+  /** The agent chooses only the port. So it cannot send the client to another machine. */
+  SegmentTransfer.Ready ready(JsonNode answer) throws IOException {
+    try {
+      int port = Endpoint.parse(text(answer, "endpoint")).port();
+      return new SegmentTransfer.Ready(
+          new Endpoint(endpoint.host(), port), text(answer, "transferId"));
+    } catch (IllegalArgumentException e) {
+      throw new IOException("the agent's answer is malformed", e);
+    }
+  }
+
+  static void requireNoInterrupt() throws FailureException {
+    if (Thread.currentThread().isInterrupted()) {
+      throw new FailureException(FailureCode.CANCELLED, "the transfer was interrupted");
+    }
+  }
+
+  /**
+   * Returns the digest of a segment that was uploaded earlier, as defined in {@link Disk#digest}.
+   */
+  String uploadedDigest(TransferOffer.OfferedDisk disk, int segment, String attempt)
+      throws IOException, InterruptedException {
+    return digest(disk, path("uploads", disk, segment + "/" + attempt));
+  }
+
+  /** Returns the digest of a segment of an available image, as defined in {@link Disk#digest}. */
+  String digest(TransferOffer.OfferedDisk disk, int segment)
+      throws IOException, InterruptedException {
+    return digest(disk, path("downloads", disk, segment + "/digest"));
+  }
+
+  /** Returns the segments with data in the {@link BlockMapPage} that starts at this segment. */
+  public List<Blocks> blockMap(TransferOffer.OfferedDisk disk, int first)
+      throws IOException, InterruptedException {
+    List<String> bitmaps = new ArrayList<>();
+    for (JsonNode bitmap :
+        call("GET", path("downloads", disk, first + "/map"), disk, new byte[0]).path("bitmaps")) {
+      bitmaps.add(bitmap.asText());
+    }
+    try {
+      return new BlockMapPage(bitmaps).blocks(disk.geometry(), first);
+    } catch (MessageFormatException e) {
+      throw new IOException("the agent's answer is malformed", e);
+    }
+  }
+
+  private String digest(TransferOffer.OfferedDisk disk, String path)
+      throws IOException, InterruptedException {
+    return text(call("GET", path, disk, new byte[0]), "sha256");
+  }
+
+  private static String text(JsonNode answer, String field) throws IOException {
+    JsonNode value = answer.path(field);
+    if (!value.isTextual()) {
+      throw new IOException("the agent's answer has no field " + field);
+    }
+    return value.asText();
+  }
+
+  /** Sends a short request to the control port. */
+  private JsonNode call(String method, String path, TransferOffer.OfferedDisk disk, byte[] body)
+      throws IOException, InterruptedException {
+    Map<String, String> headers =
+        Map.of(
+            "Authorization", "Sealift-Ticket " + disk.ticket(), "Content-Type", "application/json");
+    HttpCall call =
+        new HttpCall(method, URI.create("https://" + endpoint + path), headers, Optional.of(trust));
+    HttpCall.Answer answer;
+    try {
+      answer = call.send(body, MAX_ANSWER_BYTES, stallLimit);
+    } catch (IOException e) {
+      if (call.isConnected() || e instanceof SSLException) {
+        throw e;
+      }
+      throw new IOException(
+          "cannot reach the agent at %s: %s"
+              .formatted(
+                  endpoint, e instanceof UnknownHostException ? "unknown host" : e.getMessage()),
+          e);
+    }
+    if (answer.status() != OK) {
+      throw refusal(answer.status(), answer.body());
+    }
+    return StrictJson.mapper().readTree(answer.body());
+  }
+
+  private static String path(String kind, TransferOffer.OfferedDisk disk, String which) {
+    return "/v1/%s/%s/%s".formatted(kind, disk.snapshotId(), which);
+  }
+
+  static IOException refusal(RefusedByPeerException refused) {
+    return refusal(refused.status(), String.valueOf(refused.getMessage()).getBytes(UTF_8));
+  }
+
+  private static IOException refusal(int status, byte[] body) {
+    String reason = new String(body, 0, Math.min(body.length, MAX_REASON_BYTES), UTF_8).strip();
+    String words = reason.isEmpty() ? "the agent answered with status " + status : inWords(reason);
+    if (status == NO_SPACE) {
+      return new RegionFullException(words);
+    }
+    if (status == TOO_MANY) {
+      return new AgentBusyException(words);
+    }
+    if (Arrays.stream(FailureCode.values())
+        .anyMatch(code -> code.isServiceOutage() && words.endsWith("(%s)".formatted(code)))) {
+      return new ServiceOutageException(words);
+    }
+    // After a conflict, a new offer shows whether the job was paused or cancelled.
+    boolean passing =
+        status == UNAUTHORIZED
+            || status == REQUEST_TIMEOUT
+            || status == CONFLICT
+            || status >= FIRST_SERVER_ERROR;
+    return passing ? new IOException(words) : new TransferRefusedException(words);
+  }
+
+  /** Reads the reason of a refusal, which is either a line of text or JSON with a code. */
+  private static String inWords(String reason) {
+    try {
+      JsonNode coded = StrictJson.mapper().readTree(reason);
+      return coded.hasNonNull("message")
+          ? "%s (%s)".formatted(coded.get("message").asText(), coded.path("code").asText())
+          : reason;
+    } catch (JsonProcessingException e) {
+      return reason;
+    }
+  }
+}

@@ -1,0 +1,68 @@
+package io.sealift.client.transfer;
+
+import io.sealift.copy.FailureException;
+import io.sealift.copy.StopSignal;
+import io.sealift.delta.SealedChannel;
+import io.sealift.http.BlockConnection;
+import io.sealift.protocol.SegmentTransfer;
+import java.nio.ByteBuffer;
+
+/** The bodies of one request to an agent's block port and of its answer. Confined to one thread. */
+final class AgentWire implements SealedChannel.Wire, AutoCloseable {
+  private static final int OK = 200;
+
+  private final BlockConnection connection;
+  private boolean isAnswered;
+
+  /** Reads the answer to a request that the caller sends on this connection. */
+  AgentWire(BlockConnection connection) {
+    this.connection = connection;
+  }
+
+  /** Starts the request of an announced transfer. */
+  static AgentWire open(SegmentTransfer.Ready ready, String path, BlockConnection.Timeouts timeouts)
+      throws FailureException {
+    BlockConnection connection = BlockConnection.open(ready.endpoint(), timeouts, StopSignal.NONE);
+    try {
+      connection.send(
+          BlockConnection.head(
+              "POST",
+              path,
+              ready.endpoint(),
+              "Authorization",
+              SegmentTransfer.SCHEME + ready.transferId(),
+              "Transfer-Encoding",
+              "chunked"),
+          StopSignal.NONE);
+      return new AgentWire(connection);
+    } catch (FailureException e) {
+      connection.close();
+      throw e;
+    }
+  }
+
+  @Override
+  public void write(ByteBuffer frame) throws FailureException {
+    connection.sendChunk(frame.flip(), StopSignal.NONE);
+  }
+
+  @Override
+  public void read(byte[] into, int length, StopSignal waiting) throws FailureException {
+    // Anybody on the network may have written the head, so it gives no reason.
+    if (!isAnswered && connection.readHead(StopSignal.NONE).status() != OK) {
+      throw connection.failure("it did not start the transfer");
+    }
+    isAnswered = true;
+    connection.readFully(ByteBuffer.wrap(into, 0, length), waiting);
+  }
+
+  @Override
+  public boolean hasInput() throws FailureException {
+    return connection.hasInput();
+  }
+
+  @Override
+  public void close() {
+    connection.close();
+  }
+}

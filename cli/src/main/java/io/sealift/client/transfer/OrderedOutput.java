@@ -1,0 +1,89 @@
+package io.sealift.client.transfer;
+
+import io.sealift.client.disk.LocalFileException;
+import io.sealift.disk.Blocks;
+import io.sealift.disk.layout.DiskLayout;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.WritableByteChannel;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.TreeSet;
+
+/**
+ * Writes an exported file to a stream, which cannot go back. A retry repeats blocks, and they are
+ * skipped. A block that comes too early waits in memory. That happens only within one window of
+ * compressed parts. Used by one thread at a time.
+ */
+final class OrderedOutput {
+  private static final int ZERO_BYTES = 1 << 20;
+
+  private final WritableByteChannel stream;
+  private final DiskLayout layout;
+  private final ByteBuffer zeros = ByteBuffer.allocateDirect(ZERO_BYTES);
+
+  /** The segment's blocks that are not written yet, by their positions in the file. */
+  private final NavigableSet<Long> awaited = new TreeSet<>();
+
+  private final Map<Long, ByteBuffer> early = new HashMap<>();
+  private long written;
+
+  /** Writes the head of the file. */
+  OrderedOutput(WritableByteChannel stream, DiskLayout layout) throws LocalFileException {
+    this.stream = stream;
+    this.layout = layout;
+    layout.writeHead((bytes, position) -> append(bytes));
+  }
+
+  /** Starts or repeats a segment. Writes the zeros before it now, while no agent waits. */
+  void expect(Blocks blocks) throws LocalFileException {
+    for (int block : blocks.numbers()) {
+      awaited.add(layout.filePosition(blocks.geometry().blockOffset(blocks.segment(), block)));
+    }
+    awaited.headSet(written).clear();
+    if (!awaited.isEmpty()) {
+      fillUpTo(awaited.first());
+    }
+  }
+
+  void write(ByteBuffer block, long diskPosition) throws LocalFileException {
+    long position = layout.filePosition(diskPosition);
+    if (!awaited.contains(position)) {
+      return;
+    }
+    early.put(
+        position,
+        position == awaited.first()
+            ? block
+            : ByteBuffer.allocate(block.remaining()).put(block).flip());
+    while (!awaited.isEmpty() && early.containsKey(awaited.first())) {
+      long next = awaited.first();
+      awaited.remove(next);
+      fillUpTo(next);
+      append(Objects.requireNonNull(early.remove(next)));
+    }
+  }
+
+  /** Writes the zeros after the last block. */
+  void finish() throws LocalFileException {
+    fillUpTo(layout.sizeBytes());
+  }
+
+  private void fillUpTo(long position) throws LocalFileException {
+    while (written < position) {
+      append(zeros.slice(0, (int) Math.min(ZERO_BYTES, position - written)));
+    }
+  }
+
+  private void append(ByteBuffer bytes) throws LocalFileException {
+    try {
+      while (bytes.hasRemaining()) {
+        written += stream.write(bytes);
+      }
+    } catch (IOException e) {
+      throw new LocalFileException("cannot write to standard output: " + e.getMessage(), e);
+    }
+  }
+}

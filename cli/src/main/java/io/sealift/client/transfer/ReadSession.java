@@ -1,0 +1,121 @@
+package io.sealift.client.transfer;
+
+import io.sealift.cipher.TransferCipher;
+import io.sealift.copy.FailureException;
+import io.sealift.copy.StopSignal;
+import io.sealift.delta.LinkSpeed;
+import io.sealift.delta.ReadRequest;
+import io.sealift.delta.RefusedByPeerException;
+import io.sealift.delta.SealedChannel;
+import io.sealift.delta.SegmentSource;
+import io.sealift.disk.Blocks;
+import io.sealift.http.BlockConnection;
+import io.sealift.protocol.BlockBitmap;
+import io.sealift.protocol.SegmentTransfer;
+import io.sealift.protocol.Transfer;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Reads any blocks of one disk from an agent. Connections stay open, so a request takes one round
+ * trip. Safe for use by many threads.
+ */
+public final class ReadSession implements AutoCloseable {
+  /** An agent closes a connection after an idle minute, and a firewall may forget it. */
+  private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(45);
+
+  private record Idle(BlockConnection connection, long sinceNanos) {}
+
+  private final SegmentTransfer.Ready ready;
+  private final byte[] key;
+  private final AtomicLong requests = new AtomicLong();
+  private final LinkSpeed link = new LinkSpeed();
+
+  // The newest is first, because its TCP window is the widest.
+  private final Deque<Idle> idle = new ArrayDeque<>();
+  private boolean closed;
+
+  ReadSession(SegmentTransfer.Ready ready, byte[] key) {
+    this.ready = ready;
+    this.key = key;
+  }
+
+  /**
+   * Gets up to {@link PartRequest#MAX_BYTES} of blocks, in ascending order.
+   *
+   * @throws TransferRefusedException if the agent cannot open the next block
+   * @throws AgentBusyException if this session may succeed later. Any other failure needs a new
+   *     session
+   */
+  public void read(Blocks blocks, Transfer transfer, SegmentSource.Arrivals arrivals)
+      throws IOException {
+    ReadRequest request =
+        new ReadRequest(
+            ready.transferId(),
+            requests.incrementAndGet(),
+            blocks.segment(),
+            blocks.bitmap(),
+            link.way(transfer, Long.MAX_VALUE) == LinkSpeed.Way.COMPRESSED);
+    try {
+      BlockConnection connection = connection();
+      boolean isReusable = false;
+      try (SealedChannel channel =
+          new SealedChannel(
+              new AgentWire(connection),
+              TransferCipher.ofClient(request.answerKey(key)),
+              AgentClient::requireNoInterrupt)) {
+        connection.send(
+            BlockConnection.head(
+                "GET",
+                request.path(),
+                ready.endpoint(),
+                "Authorization",
+                request.authorization(key),
+                BlockBitmap.HEADER,
+                request.bitmap()),
+            StopSignal.NONE);
+        request.receive(blocks.geometry(), channel, link, arrivals);
+        connection.endChunks(StopSignal.NONE);
+        isReusable = !connection.hasUnreadBytes();
+      } finally {
+        release(connection, isReusable);
+      }
+    } catch (RefusedByPeerException e) {
+      throw AgentClient.refusal(e);
+    } catch (FailureException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  private BlockConnection connection() throws FailureException {
+    synchronized (this) {
+      while (!idle.isEmpty() && System.nanoTime() - idle.getLast().sinceNanos() > KEPT_NANOS) {
+        idle.removeLast().connection().close();
+      }
+      if (!idle.isEmpty()) {
+        return idle.removeFirst().connection();
+      }
+    }
+    return BlockConnection.open(
+        ready.endpoint(), BlockConnection.Timeouts.DEFAULT, StopSignal.NONE);
+  }
+
+  private synchronized void release(BlockConnection connection, boolean isReusable) {
+    if (isReusable && !closed) {
+      idle.addFirst(new Idle(connection, System.nanoTime()));
+    } else {
+      connection.close();
+    }
+  }
+
+  /** Closes the connections. Running requests continue. */
+  @Override
+  public synchronized void close() {
+    closed = true;
+    idle.forEach(each -> each.connection().close());
+    idle.clear();
+  }
+}

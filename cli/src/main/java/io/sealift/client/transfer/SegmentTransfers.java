@@ -1,0 +1,221 @@
+package io.sealift.client.transfer;
+
+import io.sealift.client.RestFailure;
+import io.sealift.client.disk.LocalFileException;
+import io.sealift.copy.FailureException;
+import io.sealift.schedule.Backoff;
+import io.sealift.schedule.Retries;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletionService;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import javax.net.ssl.SSLException;
+
+/**
+ * Transfers segments over several connections at once. A failed segment is tried again with a new
+ * offer, because the agent may have stopped or the ticket may have expired. The transfer fails if
+ * no block arrives within the given timeout. It fails at once if retrying does not help.
+ */
+final class SegmentTransfers {
+  private static final long SHOW_MILLIS = 200;
+  private static final int MAX_ATTEMPTS = 100;
+  private static final int FEW_ATTEMPTS = 4;
+
+  /** A restart of an agent fails one or two attempts, which users need not see. */
+  private static final int SILENT_ATTEMPTS = 2;
+
+  /** Less than one try at a port that a firewall hides. */
+  private static final Duration SILENT_FAILURES = Duration.ofSeconds(4);
+
+  /** On a slow link, another transfer keeps its place at the agent for this long. */
+  private static final Duration BUSY_TIMEOUT = Duration.ofHours(3);
+
+  private static final Duration SILENT_BUSY = Duration.ofSeconds(20);
+
+  private final TransferOffer.Source offers;
+  private final int connections;
+  private final Duration timeout;
+  private final AtomicLong lastSuccess = new AtomicLong(System.nanoTime());
+  private Session session;
+  private volatile boolean failed;
+
+  /** The last problem of a segment that keeps failing, or empty after a success. */
+  private volatile String retryReason = "";
+
+  SegmentTransfers(
+      TransferOffer first, TransferOffer.Source offers, int connections, Duration timeout) {
+    this.offers = offers;
+    this.connections = connections;
+    this.timeout = timeout;
+    this.session = new Session(first);
+  }
+
+  /** A segment of a disk of the offer. */
+  record Piece(int disk, int segment) {}
+
+  /** Transfers one segment. */
+  @FunctionalInterface
+  interface Mover {
+    void move(AgentClient agent, TransferOffer.OfferedDisk disk, Piece piece)
+        throws IOException, InterruptedException, FailureException;
+  }
+
+  /**
+   * Transfers all pieces. Calls {@code show} regularly on the calling thread, and {@code retrying}
+   * once when segments begin to fail again and again.
+   *
+   * @param show returns the bytes that are done, also those of unfinished segments
+   */
+  void run(List<Piece> pieces, Mover mover, LongSupplier show, Consumer<String> retrying)
+      throws IOException, InterruptedException {
+    lastSuccess.set(System.nanoTime());
+    ExecutorService workers = Executors.newFixedThreadPool(connections);
+    CompletionService<Boolean> moved = new ExecutorCompletionService<>(workers);
+    try {
+      for (Piece piece : pieces) {
+        moved.submit(() -> moveUnlessFailed(piece, mover));
+      }
+      int left = pieces.size();
+      boolean isReported = false;
+      long before = 0;
+      while (left > 0) {
+        // Results are taken in the order in which they arrive, so the first failure ends the
+        // transfer.
+        Future<Boolean> ended = moved.poll(SHOW_MILLIS, TimeUnit.MILLISECONDS);
+        left -= ended != null && result(ended) ? 1 : 0;
+        String reason = retryReason;
+        if (!reason.isEmpty() && !isReported) {
+          retrying.accept(reason);
+        }
+        isReported = !reason.isEmpty();
+        long done = show.getAsLong();
+        // On a slow link, one segment takes longer than the timeout.
+        if (done > before) {
+          lastSuccess.set(System.nanoTime());
+        }
+        before = done;
+      }
+      long unused = show.getAsLong();
+    } finally {
+      workers.shutdownNow();
+    }
+  }
+
+  private static boolean result(Future<Boolean> ended) throws IOException, InterruptedException {
+    try {
+      return ended.get();
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof IOException failure) {
+        throw failure;
+      }
+      throw new IllegalStateException("a transfer failed: " + e.getCause(), e.getCause());
+    }
+  }
+
+  /**
+   * Starts no new segment after a failure, because the calling thread may notice the failure late.
+   */
+  private boolean moveUnlessFailed(Piece piece, Mover mover)
+      throws IOException, InterruptedException {
+    boolean done = false;
+    try {
+      done = !failed && moveWithRetries(piece, mover);
+      return done;
+    } finally {
+      if (!done) {
+        failed = true;
+      }
+    }
+  }
+
+  private boolean moveWithRetries(Piece piece, Mover mover)
+      throws IOException, InterruptedException {
+    Retries retries = new Retries(Backoff.CONNECTION);
+    int attempt = 0;
+    int hopeless = 0;
+    while (true) {
+      Session current = session();
+      try {
+        current.move(piece, mover);
+        lastSuccess.set(System.nanoTime());
+        retryReason = "";
+        return true;
+      } catch (LocalFileException | TransferRefusedException e) {
+        throw e;
+      } catch (AgentBusyException e) {
+        if (hasStoodFor(BUSY_TIMEOUT)) {
+          throw e;
+        }
+        // The other transfers may be this command's own.
+        retryReason = hasStoodFor(SILENT_BUSY) ? String.valueOf(e.getMessage()) : "";
+      } catch (IOException e) {
+        attempt =
+            e instanceof ServiceOutageException && !hasStoodFor(BUSY_TIMEOUT) ? 0 : attempt + 1;
+        // A new offer contains the certificate of a restarted agent. If that one does not match
+        // either, retrying does not help. A full store needs a person.
+        hopeless += e instanceof SSLException || e instanceof RegionFullException ? 1 : 0;
+        if (hopeless == FEW_ATTEMPTS
+            || attempt == MAX_ATTEMPTS
+            || (attempt > 1 && hasStoodFor(timeout))) {
+          throw e;
+        }
+        if (attempt > SILENT_ATTEMPTS || hasStoodFor(SILENT_FAILURES)) {
+          retryReason = Objects.requireNonNullElse(e.getMessage(), "no connection to the agent");
+        }
+      }
+      retries.pause();
+      renew(current);
+    }
+  }
+
+  private boolean hasStoodFor(Duration time) {
+    return System.nanoTime() - lastSuccess.get() > time.toNanos();
+  }
+
+  private synchronized Session session() {
+    return session;
+  }
+
+  private synchronized void renew(Session failed) throws IOException, InterruptedException {
+    if (session != failed) {
+      return;
+    }
+    try {
+      session = new Session(offers.fetch());
+    } catch (RestFailure e) {
+      throw e;
+    } catch (IOException e) {
+      if (hasStoodFor(timeout)) {
+        throw e;
+      }
+    }
+  }
+
+  private static final class Session {
+    final TransferOffer offer;
+    final AgentClient agent;
+
+    Session(TransferOffer offer) {
+      this.offer = offer;
+      this.agent = new AgentClient(offer);
+    }
+
+    void move(Piece piece, Mover mover) throws IOException, InterruptedException {
+      try {
+        mover.move(agent, offer.disks().get(piece.disk()), piece);
+      } catch (FailureException e) {
+        throw LocalFileException.of(e);
+      }
+    }
+  }
+}

@@ -1,0 +1,11 @@
+package io.sealift.client.transfer;
+
+/** Receives the progress of a transfer. Blocks of zeros are not sent, and count as no work. */
+@FunctionalInterface
+public interface TransferProgress {
+  /** Reports the finished bytes and all bytes. Both can change when more of the disk is known. */
+  void report(long bytesDone, long bytesTotal);
+
+  /** Reports why a segment has failed several times. The transfer keeps trying. */
+  default void retrying(String reason) {}
+}

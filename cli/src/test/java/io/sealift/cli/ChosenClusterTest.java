@@ -1,0 +1,210 @@
+package io.sealift.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.client.ClusterSignal;
+import io.sealift.file.Directories;
+import java.io.OutputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Commands use and name the cluster that the user chose, and show its secrets to nobody else. */
+class ChosenClusterTest extends WithTransfers {
+  @ParameterizedTest
+  @ValueSource(strings = {"up", "backup backups --passphrase-file passphrase"})
+  void plantedKeysAreNeverUsed(String command) throws Exception {
+    Path planted = directory.resolve(".sealift");
+    Files.createDirectories(planted.resolve("regions/north/keyring"));
+    Files.writeString(directory.resolve("passphrase"), "long enough for a backup");
+
+    assertThat(piped("", 2, command.split(" "))).contains("not made here by your 'sealift up'");
+    assertThat(planted.toFile().list()).containsExactly("regions");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"scratch", "scratch/north-1"})
+  void aPlantedLinkInAStoreIsRefused(String place) throws Exception {
+    Path own = Files.createDirectory(directory.resolve("own"));
+    Path file = Files.createFile(own.resolve("file"));
+    Path link = directory.resolve(".sealift/regions/north/store").resolve(place);
+    Files.createDirectories(Directories.of(link));
+    Files.createSymbolicLink(link, own);
+
+    assertThat(piped("", 2, "up")).contains("not made here by your 'sealift up'");
+    assertThat(file).exists();
+  }
+
+  @Test
+  void theDirectoryOfAnInstalledSiteIsNoTrialCluster() throws Exception {
+    Path site = Files.createDirectory(directory.resolve("site"));
+    Files.writeString(site.resolve("region-agent.properties"), "agent.region=south");
+
+    assertThat(piped("", 2, "status", "--dir", "site")).contains("log in").doesNotContain(" up");
+    assertThat(piped("", 2, "up", "--dir", "site")).contains("belongs to an installed site");
+    assertThat(site.toFile().list()).containsExactly("region-agent.properties");
+  }
+
+  @Test
+  void noSiteIsInstalledIntoATrialCluster() throws Exception {
+    Path trial = directory.resolve("trial");
+    Files.createDirectories(trial.resolve("regions/north/store"));
+
+    assertThat(piped("", 2, "server init --host localhost --region north --dir trial".split(" ")))
+        .contains("has a trial cluster");
+    assertThat(trial.toFile().list()).containsExactly("regions");
+  }
+
+  /** A stranger could repeat a signed request after the next start. */
+  @Test
+  void nothingIsSentToThePortOfAStoppedCluster() throws Exception {
+    Path trial = Files.createDirectory(directory.resolve("trial"));
+    Files.write(
+        trial.resolve("client.env"),
+        coordinator.environment().entrySet().stream().map(Object::toString).toList());
+    int port = URI.create(coordinator.environment().get("SEALIFT_ENDPOINT")).getPort();
+    coordinator.replies.put("GET /v1/regions", new FakeCoordinator.Reply(200, "{}"));
+    try (ClusterSignal listening = ClusterSignal.listening(trial, port)) {
+      listening.set();
+      assertThat(CliRun.of(Map.of(), "region", "list", "--dir=" + trial).exitCode()).isZero();
+      piped("", 0, "region", "list", "--dir=trial");
+    }
+    coordinator.seen.clear();
+
+    assertThat(piped("", 1, "region", "list", "--dir=trial")).contains("no cluster answers");
+    assertThat(coordinator.seen).isEmpty();
+  }
+
+  @Test
+  void aFileAddsNoOptions() throws Exception {
+    Path options = Files.writeString(directory.resolve("options"), "--help");
+
+    CliRun run = CliRun.of(coordinator.environment(), "account", "list", "ci", "@" + options);
+
+    assertEnded(run, 2, "@");
+  }
+
+  @Test
+  void loginReadsAPipe() throws Exception {
+    assertThat(
+            piped(
+                FakeCoordinator.KEY.secret(),
+                0,
+                "login",
+                coordinator.endpoint(),
+                "--access-key=AKtest"))
+        .contains("Logged in");
+  }
+
+  @Test
+  void importsAndExportsNameClusterAndAccount() throws Exception {
+    CliRun imported =
+        CliRun.of(
+            coordinator.environment(),
+            "image",
+            "import",
+            "--request-token=t1",
+            disk("web.raw", BLOCK, 0).toString());
+    JsonNode exported = exporting(imported.out().strip(), directory.resolve("out.raw")).json();
+
+    assertThat(imported.err())
+        .contains("Cluster %s/ (SEALIFT_ENDPOINT), account ci".formatted(coordinator.endpoint()));
+    assertThat(exported.path("endpoint").asText()).startsWith(coordinator.endpoint());
+    assertThat(exported.path("accountId").asText()).isEqualTo("ci");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/no/such/browser", "false"})
+  void withoutAWorkingBrowserTheLinkIsPrinted(String browser) {
+    CliRun run = console(browser);
+
+    assertEnded(run, 0, "within two minutes");
+    assertThat(run.out()).isEqualTo(coordinator.endpoint() + "/console/#/link/hidden\n");
+  }
+
+  @Test
+  void theBrowserGetsTheLinkInAPrivateFile() throws Exception {
+    shell("mkfifo browser.args");
+    shell("printf '#!/bin/sh\\necho \"$@\" >\"$0.args\"' >browser && chmod +x browser");
+
+    console(directory.resolve("browser").toString());
+
+    Path page = directory.resolve("sealift/console.html");
+    assertThat(shell("timeout 60 cat browser.args")).isEqualTo(page.toUri().toString());
+    assertThat(page).content().contains("/console/#/link/hidden");
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(page)))
+        .isEqualTo("rw-------");
+  }
+
+  private CliRun console(String browser) {
+    coordinator.replies.put(
+        "POST /v1/sign-in-links", new FakeCoordinator.Reply(200, "{\"linkToken\":\"hidden\"}"));
+    Map<String, String> environment = new HashMap<>(coordinator.environment());
+    environment.putAll(Map.of("BROWSER", browser, "XDG_CONFIG_HOME", directory.toString()));
+    return CliRun.of(environment, "console");
+  }
+
+  private String piped(String input, int exitCode, String... arguments) throws Exception {
+    Path output = directory.resolve("output");
+    Process process =
+        process("SEALIFT_DIR= XDG_CONFIG_HOME=config", arguments)
+            .directory(directory.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
+            .start();
+    try {
+      try (OutputStream pipe = process.getOutputStream()) {
+        pipe.write(input.getBytes(StandardCharsets.UTF_8));
+      }
+      assertThat(process.waitFor(2, TimeUnit.MINUTES)).isTrue();
+      assertThat(process.exitValue()).as(Files.readString(output)).isEqualTo(exitCode);
+      return Files.readString(output);
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+
+  @Test
+  void hintsKeepTheChosenClusterAndDataStaysAsItIs() {
+    Map<String, String> clone =
+        Map.of("SEALIFT_COMMAND", "./sealift", "XDG_CONFIG_HOME", directory.toString());
+    CliRun.withInput(
+        clone,
+        FakeCoordinator.KEY.secret(),
+        "login",
+        coordinator.endpoint(),
+        "--access-key=AKtest",
+        "--context=trial");
+    String id = "m-e1111111111111111111";
+    String hint = "run: sealift image delete web";
+    String pasted = "run: ./sealift image delete --context trial web";
+    coordinator.replies.put(
+        "GET /v1/images/" + id,
+        new FakeCoordinator.Reply(200, "{\"label\":\"%s\"}".formatted(hint)));
+    coordinator.replies.put(
+        "GET /v1/jobs/j-1",
+        new FakeCoordinator.Reply(
+            200, "{\"jobId\":\"j-1\",\"state\":\"RUNNING\",\"reason\":\"%s\"}".formatted(hint)));
+
+    assertThat(CliRun.of(clone, "image", "show", id, "--context=trial").out()).contains(hint);
+    assertThat(CliRun.of(clone, "job", "show", "j-1", "--context=trial").out()).contains(pasted);
+    assertThat(
+            CliRun.of(
+                    clone,
+                    "image",
+                    "list",
+                    "--region=wait with sealift job watch j-1",
+                    "--context=trial")
+                .err())
+        .contains("with ./sealift job watch --context trial j-1");
+  }
+}

@@ -1,0 +1,58 @@
+package io.sealift.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.protocol.StrictJson;
+import java.io.ByteArrayInputStream;
+import java.io.FileDescriptor;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import picocli.CommandLine;
+
+/** How one command ended, and what it said. */
+public record CliRun(int exitCode, String out, String err) {
+  public static CliRun of(Map<String, String> environment, String... arguments) {
+    return withInput(environment, "", arguments);
+  }
+
+  public static CliRun withInput(
+      Map<String, String> environment, String input, String... arguments) {
+    InputStream bytes = new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8));
+    return of(new CommandTree(environment, bytes, program -> {}).buildFor(arguments), arguments);
+  }
+
+  /** Creates the program with all commands of this module. */
+  static CommandLine program(Map<String, String> environment) {
+    return new CommandTree(environment, System.in, program -> {}).build();
+  }
+
+  /** Runs one command, for tests that need a process of its own. */
+  public static void main(String[] arguments) {
+    InputStream input = new FileInputStream(FileDescriptor.in);
+    CommandTree commands = new CommandTree(System.getenv(), input, program -> {});
+    System.exit(commands.buildFor(arguments).execute(arguments));
+  }
+
+  /** Runs a command of this program, which may have more commands than this module. */
+  public static CliRun of(CommandLine command, String... arguments) {
+    StringWriter out = new StringWriter();
+    StringWriter err = new StringWriter();
+    command.setOut(new PrintWriter(out)).setErr(new PrintWriter(err));
+    int exitCode = command.execute(arguments);
+    return new CliRun(exitCode, out.toString(), err.toString());
+  }
+
+  /** The one JSON object on standard output. */
+  public JsonNode json() {
+    try {
+      return StrictJson.mapper().readTree(out);
+    } catch (IOException e) {
+      throw new UncheckedIOException(out + err, e);
+    }
+  }
+}

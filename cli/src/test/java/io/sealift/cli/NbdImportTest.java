@@ -1,0 +1,148 @@
+package io.sealift.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.sealift.client.disk.NbdSnapshot;
+import io.sealift.copy.FailureException;
+import io.sealift.disk.nbd.NbdAddress;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** {@code image import} from the servers {@code qemu-nbd} and {@code nbdkit}. */
+@Tag("slow")
+class NbdImportTest extends WithTransfers {
+  private static final String QEMU =
+      "qemu-nbd --fork --pid-file $PWD/pid -k $PWD/s -t -e 4 -x vda ";
+  private static final String NBDKIT = "nbdkit -P pid -U s -r ";
+  private Path disk;
+  private String url;
+
+  @BeforeEach
+  void createDisk() throws IOException {
+    disk = disk("disk", 1 << 20, 0, 5, 15);
+    url = "nbd+unix:///vda?socket=" + directory.resolve("s");
+  }
+
+  @AfterEach
+  void stopServer() throws Exception {
+    // nbdkit writes the file after it has left the foreground.
+    shell(
+        "if [ -S s ]; then until [ -s pid ]; do sleep .01; done; kill -9 $(cat pid); rm s pid; fi");
+  }
+
+  private void serve(String line) throws Exception {
+    stopServer();
+    shell("%s >log 2>&1 || { s=$?; cat log; exit $s; }".formatted(line));
+  }
+
+  private CliRun run(String... more) {
+    return CliRun.of(
+        coordinator.environment(),
+        concat(new String[] {"image", "import", url, "--name=web", "--request-token=t1"}, more));
+  }
+
+  private void assertImported(int number) throws IOException {
+    assertThat(agent.disk(FakeCoordinator.snapshotId("j-t1", number)))
+        .isEqualTo(Files.readAllBytes(disk));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "qemu-img convert -O qcow2 disk q && " + QEMU + "-r q",
+        "truncate -s -77 disk && " + NBDKIT + "--no-sr file disk"
+      })
+  void exportsBecomeTheDisksOfAnImage(String server) throws Exception {
+    serve(server);
+    assertEnded(run("--data-disk", url), 0, "Imported as web");
+    assertImported(0);
+    assertImported(1);
+  }
+
+  @Test
+  void holesAreNotRead() throws Exception {
+    serve(NBDKIT + "--filter=log file disk logfile=$PWD/reads");
+    assertEnded(run(), 0, "sent 192.0 KiB");
+    assertThat(shell("grep ' Read ' reads"))
+        .contains("offset=0x50000 ")
+        .doesNotContain("offset=0x40000 ");
+  }
+
+  @Test
+  void anExportThatIsNoRawSnapshotIsRefused() throws Exception {
+    assertEnded(run(), 1, "check the socket");
+    serve(QEMU + "-f raw disk");
+    assertEnded(run(), 4, "the export is writable");
+    serve("qemu-img convert -O qcow2 disk q && " + QEMU + "-r -f raw q");
+    assertEnded(run(), 4, "it looks like qcow2");
+    url = url.replace("vda", "vdb");
+    assertEnded(run(), 1, "export 'vdb' not present");
+    assertThat(coordinator.imports).isEmpty();
+  }
+
+  @Test
+  void wrongUsageIsNamed() {
+    assertEnded(run("--format=qcow2"), 2, "must be raw");
+    assertEnded(run("--checksum=SUMS"), 2, "not for an NBD export");
+    assertEnded(run("--data-disk=nbd://host/vda"), 2, "must be nbd+unix:///EXPORT?socket=PATH");
+    assertEnded(
+        CliRun.of(coordinator.environment(), "image", "import", url), 2, "--name: is needed");
+  }
+
+  @Test
+  void anImportNeverChangesToTheNextJobAtTheSameSocket() throws Exception {
+    serve(NBDKIT + "file disk");
+    agent.fault =
+        request -> {
+          if (request == 2) {
+            assertThatCode(() -> serve(NBDKIT + "file disk")).doesNotThrowAnyException();
+          }
+          return 0;
+        };
+    assertEnded(run(), 1, "the connection was closed; the import");
+    assertThat(coordinator.completed).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anImportContinuesOnlyWithTheSameBytes(boolean changed) throws Exception {
+    serve(NBDKIT + "file disk");
+    interruptAt(3);
+    CliRun first = run("--connections=1");
+    boolean unused = Thread.interrupted();
+    assertThat(first.err()).contains("to continue", url);
+    agent.fault = request -> 0;
+    if (changed) {
+      change(disk, 0);
+      assertEnded(run(), 1, "is not the disk that this import started with");
+      assertThat(coordinator.completed).isEmpty();
+    } else {
+      assertEnded(run(), 0, "Imported as web");
+      assertImported(0);
+    }
+  }
+
+  /** A comparison with the newest version interrupts its other readers at the first difference. */
+  @Test
+  void anInterruptedReaderLeavesTheConnectionUsable() throws Exception {
+    serve(NBDKIT + "file disk");
+    byte[] bytes = new byte[1 << 20];
+    try (NbdSnapshot export = new NbdSnapshot(NbdAddress.parse(url))) {
+      Thread.currentThread().interrupt();
+      assertThatThrownBy(() -> export.read(0, bytes, 0, 1)).isInstanceOf(FailureException.class);
+      assertThat(Thread.interrupted()).isTrue();
+      export.read(0, bytes, 0, 7);
+      export.read(7, bytes, 7, bytes.length - 7);
+    }
+    assertThat(disk).hasBinaryContent(bytes);
+  }
+}

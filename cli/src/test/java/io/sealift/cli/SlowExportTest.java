@@ -1,0 +1,141 @@
+package io.sealift.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.client.transfer.DiskDownload;
+import io.sealift.client.transfer.PartialDisk;
+import io.sealift.client.transfer.TransferOffer;
+import io.sealift.disk.layout.DiskLayout;
+import io.sealift.protocol.StrictJson;
+import io.sealift.protocol.Transfer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Exports that compress blocks, and take pages from any place of an older file. */
+@Tag("slow")
+class SlowExportTest extends WithTransfers {
+  private static final int PAGE = 4096;
+
+  private Path output() {
+    return directory.resolve("out.raw");
+  }
+
+  private static byte[] random(int length, long seed) {
+    byte[] bytes = new byte[length];
+    new SplittableRandom(seed).nextBytes(bytes);
+    return bytes;
+  }
+
+  private byte[] imported(byte[] disk) throws IOException {
+    CliRun run = importing(Files.write(directory.resolve("in.raw"), disk), "--request-token", "t1");
+    assertThat(run.exitCode()).as(run.err()).isZero();
+    return disk;
+  }
+
+  private byte[] importedText() throws IOException {
+    byte[] disk = new byte[8 * BLOCK];
+    Arrays.fill(disk, (byte) 'a');
+    return imported(disk);
+  }
+
+  /** Exports the image, and returns the number of received bytes. */
+  private int received(byte[] disk, String... options) throws IOException {
+    CliRun run = exporting("m-t1", output(), concat(options, new String[] {"--force"}));
+    assertThat(run.exitCode()).as(run.err()).isZero();
+    assertThat(Arrays.mismatch(Files.readAllBytes(output()), disk)).isEqualTo(-1);
+    return run.json().path("receivedBytes").asInt();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 1, 2, 3, 4, 5})
+  void aRebuiltImageCostsOnlyItsNewPages(long seed) throws IOException {
+    SplittableRandom random = new SplittableRandom(seed);
+    byte[] old = random(random.nextInt(BLOCK, 30 * BLOCK), seed);
+    byte[] disk = random(random.nextInt(1000, 2000) * 512, seed + 100);
+    for (int page = 3; page < disk.length / PAGE; page++) {
+      System.arraycopy(old, random.nextInt(old.length / PAGE) * PAGE, disk, page * PAGE, PAGE);
+    }
+    Files.write(output(), old);
+
+    // Four new pages, one for fingerprints, and one page of padding for each block.
+    coordinator.transfer = "auto";
+    assertThat(received(imported(disk), "--transfer", "compact"))
+        .isLessThan((4 + 1 + disk.length / BLOCK + 1) * PAGE);
+  }
+
+  @Test
+  void blocksThatDoNotCompressCostLittleMore() throws IOException {
+    coordinator.transfer = "auto";
+    assertThat(received(imported(random(5 * BLOCK, 1)), "--transfer", "compact"))
+        .isBetween(5 * BLOCK, 5 * (BLOCK + PAGE));
+  }
+
+  @Test
+  void anExportIsNotCompressedAgainstTheSetting() throws IOException {
+    importedText();
+
+    CliRun run = exporting("m-t1", output(), "--transfer", "compact");
+
+    assertThat(run.err())
+        .contains("--transfer: the setting copy.transfer allows only plain or full");
+    assertThat(output()).doesNotExist();
+  }
+
+  /** The older file has six of the eight blocks. */
+  @ParameterizedTest
+  @CsvSource({"compact, 0", "plain, 32", "full, 128"})
+  void theSettingsOfTheClusterDecideByDefault(String setting, int pages) throws IOException {
+    byte[] disk = importedText();
+    Files.write(output(), Arrays.copyOf(disk, 6 * BLOCK));
+    coordinator.transfer = setting;
+
+    assertThat(received(disk) / PAGE).isEqualTo(pages);
+  }
+
+  @Test
+  void aContinuedExportIsCheckingUntilItReceives() throws Exception {
+    imported(random(8 * BLOCK, 1));
+    interruptAt(agent.requests.get() + 2);
+    exporting("m-t1", output(), "--connections", "1");
+    agent.fault = n -> 0;
+    TransferOffer offer =
+        TransferOffer.read(StrictJson.mapper().readTree(coordinator.offer("j-t1", "dataSegments")));
+    Path file = directory.resolve("out.raw.part");
+    try (PartialDisk part =
+        PartialDisk.open(file, offer.disks().get(0), new DiskLayout.Raw(8L * BLOCK))) {
+      DiskDownload download =
+          new DiskDownload(
+              new DiskDownload.Route(offer, () -> offer, 1, Duration.ZERO, Transfer.PLAIN), 0);
+      List<String> states = new CopyOnWriteArrayList<>();
+      agent.fault =
+          n -> {
+            states.add(download.state());
+            return 0;
+          };
+      download.toFile(part, output(), (done, total) -> {});
+      assertThat(states).startsWith("checking");
+      assertThat(download.state()).isEqualTo("receiving");
+    }
+  }
+
+  @Test
+  void anExportDoesNotWriteThroughALinkThatSomebodyPlaced() throws IOException {
+    importedText();
+    Path victim = Files.writeString(directory.resolve("notes"), "precious\n");
+    Files.createSymbolicLink(directory.resolve("out.raw.part.state"), victim);
+
+    assertThat(exporting("m-t1", output()).err()).contains("another file; move it away");
+    assertThat(victim).hasContent("precious");
+  }
+}

@@ -1,0 +1,30 @@
+package io.sealift.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.protocol.StrictJson;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RestFailureTest {
+  @ParameterizedTest
+  @CsvSource({
+    "401, UNAUTHENTICATED, authorization, true",
+    "404, NOT_FOUND, imageId, true",
+    "401, UNAUTHENTICATED, x-acs-signature-nonce, false",
+    "401, UNAUTHENTICATED, x-acs-date, false",
+    "401, SUSPENDED, authorization, false",
+    "429, TOO_MANY_REQUESTS, '', false",
+    "404, Http404, '', false",
+    "503, UNAVAILABLE, region, false"
+  })
+  void onlyARefusalOfTheCallerFailsTheReadsOfAVm(
+      int status, String code, String field, boolean isDecision) {
+    assertThat(
+            new RestFailure(
+                    status,
+                    StrictJson.mapper().createObjectNode().put("code", code).put("field", field))
+                .isDecision())
+        .isEqualTo(isDecision);
+  }
+}

@@ -1,0 +1,148 @@
+package io.sealift.client.input;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ProgressDisplay;
+import io.sealift.client.disk.DiskFile;
+import io.sealift.client.disk.Qcow2Clusters;
+import io.sealift.client.download.ChecksumList;
+import io.sealift.copy.FailureException;
+import io.sealift.disk.FileDisk;
+import io.sealift.disk.image.DiskSource;
+import io.sealift.disk.image.FileKind;
+import io.sealift.disk.image.ImageFormat;
+import io.sealift.disk.image.ImageInspector;
+import io.sealift.disk.image.ImageRefusedException;
+import io.sealift.disk.nbd.ScriptedPeer;
+import io.sealift.protocol.ForeignText;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * The target of the fuzzer. The first byte of an input chooses the parser. A parser may accept or
+ * refuse the rest, but must not fail in another way.
+ */
+public enum FuzzedParser {
+  DISK,
+  OVA,
+  OVF,
+  MANIFEST,
+  COMPRESSION,
+  CHECKSUMS,
+  NBD_REQUESTS,
+  NBD_REPLIES;
+
+  private static final int SECTOR = 512;
+  private static final Path FILE = Path.of("fuzzed");
+
+  /** Called by Jazzer. */
+  public static void fuzzerTestOneInput(byte[] input) throws IOException {
+    if (input.length < 2) {
+      return;
+    }
+    try {
+      values()[(input[0] & 0xff) % values().length].parse(
+          Arrays.copyOfRange(input, 1, input.length));
+    } catch (ImageRefusedException | CommandFailure refusal) {
+      if (!ForeignText.isPrintable(String.valueOf(refusal.getMessage()))) {
+        throw new AssertionError("a refusal must be one line of plain text", refusal);
+      }
+    }
+  }
+
+  private void parse(byte[] bytes) throws IOException, ImageRefusedException, CommandFailure {
+    try (Workspace workspace =
+        new Workspace(Path.of("."), 1 << 20, ProgressDisplay.SILENT, note -> {})) {
+      Object unused =
+          switch (this) {
+            case DISK -> {
+              DiskSource disk = expanded(bytes);
+              readAsOlderVersion(disk);
+              yield new ImageInspector()
+                  .inspect(disk, kind(disk).flatMap(FileKind::format).orElse(ImageFormat.RAW));
+            }
+            case OVA ->
+                new OvaArchive(DiskSource.whole(Files.write(FILE, withChecksums(bytes))), workspace)
+                    .bootMode();
+            case OVF -> new OvfDescription(bytes).disks();
+            case MANIFEST -> OvaManifest.parse(bytes);
+            case COMPRESSION -> {
+              DiskSource packed = DiskSource.whole(Files.write(FILE, bytes));
+              yield workspace.unpacked(
+                  List.of(packed),
+                  "",
+                  kind(packed).flatMap(Compression::of).orElse(Compression.GZIP));
+            }
+            case NBD_REQUESTS -> new ScriptedPeer(bytes).runServer();
+            case NBD_REPLIES -> new ScriptedPeer(bytes).runClient();
+            case CHECKSUMS -> ChecksumList.find(bytes, "vm.ovf");
+          };
+    }
+  }
+
+  /** An export reads the file that it replaces. */
+  private static void readAsOlderVersion(DiskSource disk) throws IOException {
+    try (DiskFile file = DiskFile.open(disk.path(), disk.sizeBytes())) {
+      FileDisk.Bytes older = Qcow2Clusters.of(file);
+      older.read(0, new byte[SECTOR], 0, (int) Math.min(SECTOR, older.sizeBytes()));
+    } catch (FailureException e) {
+      throw new AssertionError("a read has left the file", e);
+    }
+  }
+
+  private static Optional<FileKind> kind(DiskSource file)
+      throws IOException, ImageRefusedException {
+    return new ImageInspector().otherThanRaw(file);
+  }
+
+  /**
+   * Returns the input for a file. Disk files are mostly zeros, so their input is a list of numbered
+   * sectors.
+   */
+  byte[] input(byte[] file) {
+    ByteBuffer input =
+        ByteBuffer.allocate(2 * file.length + SECTOR).put((byte) List.of(values()).indexOf(this));
+    if (this == DISK) {
+      for (int start = 0; start < file.length; start += SECTOR) {
+        byte[] sector = Arrays.copyOfRange(file, start, start + SECTOR);
+        if (start + SECTOR >= file.length || !Arrays.equals(sector, new byte[SECTOR])) {
+          input.putChar((char) (start / SECTOR)).put(sector);
+        }
+      }
+    } else {
+      input.put(file);
+    }
+    return Arrays.copyOf(input.array(), input.position());
+  }
+
+  private static DiskSource expanded(byte[] sectors) throws IOException, ImageRefusedException {
+    try (RandomAccessFile file = new RandomAccessFile(FILE.toFile(), "rw")) {
+      file.setLength(0);
+      for (int at = 2; at < sectors.length; at += SECTOR + 2) {
+        file.seek((long) ByteBuffer.wrap(sectors).getChar(at - 2) * SECTOR);
+        file.write(sectors, at, Math.min(SECTOR, sectors.length - at));
+      }
+    }
+    return DiskSource.whole(FILE);
+  }
+
+  /** Otherwise almost no changed header of a tar archive would be parsed. */
+  private static byte[] withChecksums(byte[] tar) {
+    for (int at = 0; at + SECTOR <= tar.length; at += SECTOR) {
+      if (new String(tar, at + 257, 5, US_ASCII).equals("ustar")) {
+        Arrays.fill(tar, at + 148, at + 156, (byte) ' ');
+        int sum = IntStream.range(at, at + SECTOR).map(i -> tar[i] & 0xff).sum();
+        System.arraycopy("%06o".formatted(sum).getBytes(US_ASCII), 0, tar, at + 148, 6);
+      }
+    }
+    return tar;
+  }
+}

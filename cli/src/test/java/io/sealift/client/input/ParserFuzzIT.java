@@ -1,0 +1,109 @@
+package io.sealift.client.input;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.code_intelligence.jazzer.Jazzer;
+import io.sealift.disk.image.QemuImg;
+import io.sealift.disk.nbd.ScriptedPeer;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs all parsers of foreign files under Jazzer, with the heap of the command line. An input that
+ * fails stays in {@code target}.
+ */
+class ParserFuzzIT {
+  private static final int SECONDS =
+      Integer.getInteger("sealift.fuzz.seconds", Boolean.getBoolean("sealift.long") ? 600 : 15);
+
+  @TempDir Path directory;
+  private int seeds;
+
+  @Test
+  void noInputGivesAStackTraceOrFillsTheMemory() throws Exception {
+    assumeTrue(QemuImg.available(), "qemu-img is not installed");
+    seedDisks();
+    seedArchives();
+    seed(FuzzedParser.NBD_REQUESTS, ScriptedPeer.requests());
+    seed(FuzzedParser.NBD_REPLIES, new ScriptedPeer(ScriptedPeer.requests()).runServer());
+
+    String log =
+        run(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-Xmx384m",
+            "-XX:+UseSerialGC",
+            "-cp",
+            System.getProperty("java.class.path"),
+            Jazzer.class.getName(),
+            "--target_class=" + FuzzedParser.class.getName(),
+            "--instrumentation_includes=io.sealift.**:org.apache.commons.compress.**:org.tukaani.**",
+            "-max_total_time=" + SECONDS,
+            "-timeout=120",
+            "-seed=" + Integer.getInteger("sealift.fuzz.seed", 1),
+            "-artifact_prefix=" + Path.of("target").toAbsolutePath() + "/",
+            "corpus");
+
+    assertThat(log).containsPattern("DONE +cov: [0-9]{4}");
+    log.lines().filter(line -> line.contains("DONE")).forEach(System.out::println);
+  }
+
+  private void seedDisks() throws Exception {
+    ByteBuffer disk =
+        ByteBuffer.allocate(1 << 20)
+            .put(450, (byte) 0xee)
+            .putShort(510, (short) 0x55aa)
+            .put(512, "EFI PART".getBytes(UTF_8));
+    Files.write(directory.resolve("disk"), disk.array());
+    for (String format :
+        List.of(
+            "raw",
+            "qcow2",
+            "qcow2 -c",
+            "qcow2 -o extended_l2=on",
+            "vmdk",
+            "vmdk -o subformat=streamOptimized",
+            "vpc",
+            "vpc -o subformat=fixed",
+            "vhdx -o block_size=1M",
+            "vdi")) {
+      run("sh", "-c", "rm -f image; qemu-img convert -f raw -O %s disk image".formatted(format));
+      seed(FuzzedParser.DISK, Files.readAllBytes(directory.resolve("image")));
+    }
+  }
+
+  private void seedArchives() throws IOException {
+    Map<String, byte[]> files = TestArchives.machine();
+    byte[] manifest = TestArchives.manifest(files);
+    seed(FuzzedParser.OVA, TestArchives.tar(files));
+    files.put("long".repeat(30) + ".mf", manifest);
+    seed(FuzzedParser.OVA, TestArchives.tar(files));
+    seed(FuzzedParser.OVF, TestArchives.OVF.getBytes(UTF_8));
+    seed(FuzzedParser.MANIFEST, manifest);
+    seed(FuzzedParser.CHECKSUMS, manifest);
+    for (Compression compression : Compression.values()) {
+      seed(FuzzedParser.COMPRESSION, TestArchives.packed(compression, manifest));
+    }
+  }
+
+  private void seed(FuzzedParser parser, byte[] file) throws IOException {
+    Files.write(
+        Files.createDirectories(directory.resolve("corpus")).resolve("seed-" + seeds++),
+        parser.input(file));
+  }
+
+  private String run(String... command) throws Exception {
+    Process process =
+        new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true).start();
+    String log = new String(process.getInputStream().readAllBytes(), UTF_8);
+    assertThat(process.waitFor()).as(log.replaceAll("(?m)^(INFO|#).*\n", "")).isZero();
+    return log;
+  }
+}

@@ -1,0 +1,91 @@
+package io.sealift.client.transfer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.copy.SnapshotGeometry;
+import io.sealift.copy.SnapshotId;
+import io.sealift.copy.StopSignal;
+import io.sealift.http.BlockConnection;
+import io.sealift.protocol.Endpoint;
+import io.sealift.protocol.SegmentTransfer;
+import io.sealift.protocol.StrictJson;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Another program has an agent's port. It accepts connections and sends nothing. */
+class AgentClientTest {
+  private static final Duration SHORT = Duration.ofMillis(100);
+
+  private ServerSocket silent;
+  private AgentClient client;
+  private TransferOffer.OfferedDisk disk;
+
+  @BeforeEach
+  void listen() throws IOException {
+    silent = new ServerSocket(0, 4, InetAddress.getLoopbackAddress());
+    disk =
+        new TransferOffer.OfferedDisk(
+            new SnapshotId("s-1"),
+            SnapshotGeometry.ofSize(1 << 20),
+            "ticket",
+            new TreeSet<>(),
+            0,
+            Map.of());
+    Endpoint endpoint = new Endpoint("127.0.0.1", silent.getLocalPort());
+    client = new AgentClient(new TransferOffer(endpoint, "00".repeat(32), List.of(disk)), SHORT);
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    silent.close();
+  }
+
+  @Test
+  void anAnnouncementThatNobodyAnswersIsGivenUp() {
+    assertThatThrownBy(() -> client.download(disk, 0, channel -> {}))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining("nothing has moved for 100 ms");
+  }
+
+  @Test
+  void aBlockPortThatNeitherTakesNorAnswersIsGivenUp() throws Exception {
+    var ready = new SegmentTransfer.Ready(new Endpoint("127.0.0.1", silent.getLocalPort()), "t-1");
+    var timeouts = new BlockConnection.Timeouts(Duration.ofSeconds(10), SHORT);
+    try (AgentWire wire = AgentWire.open(ready, "/v1/uploads/s-1/0", timeouts)) {
+      assertThatThrownBy(() -> wire.read(new byte[1], 1, StopSignal.NONE))
+          .hasMessageContaining("does not answer");
+      assertThatThrownBy(
+              () -> {
+                while (true) {
+                  wire.write(ByteBuffer.allocate(1 << 20).position(1 << 20));
+                }
+              })
+          .hasMessageContaining("took no byte");
+    }
+  }
+
+  @Test
+  void anAgentChoosesNeitherTheHostNorOtherBytesOfARequest() throws IOException {
+    ObjectNode answer =
+        StrictJson.mapper()
+            .createObjectNode()
+            .put("endpoint", "victim:2375")
+            .put("transferId", "t1");
+
+    assertThat(client.ready(answer).endpoint()).isEqualTo(new Endpoint("127.0.0.1", 2375));
+    assertThatThrownBy(() -> client.ready(answer.put("transferId", "x\r\n\r\nPOST /")))
+        .isInstanceOf(IOException.class)
+        .hasMessage("the agent's answer is malformed");
+  }
+}

@@ -1,0 +1,44 @@
+package io.sealift.client.transfer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.copy.SnapshotGeometry;
+import io.sealift.disk.Blocks;
+import io.sealift.disk.layout.DiskLayout;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.util.Arrays;
+import java.util.BitSet;
+import org.junit.jupiter.api.Test;
+
+class OrderedOutputTest {
+  private static final int BLOCK = 4096;
+
+  @Test
+  void earlyAndRepeatedBlocksAreWrittenOnceAndInOrder() throws IOException {
+    byte[] disk = new byte[8 * BLOCK];
+    Blocks blocks =
+        new Blocks(
+            new SnapshotGeometry(disk.length, BLOCK, disk.length),
+            0,
+            BitSet.valueOf(new byte[] {0b0110_1010}));
+    ByteArrayOutputStream stream = new ByteArrayOutputStream();
+    OrderedOutput output =
+        new OrderedOutput(Channels.newChannel(stream), new DiskLayout.Raw(disk.length));
+    byte[] buffer = new byte[BLOCK];
+
+    for (int[] attempt : new int[][] {{1, 5}, {1, 6, 3, 5}, {1, 3, 5, 6}}) {
+      output.expect(blocks);
+      for (int block : attempt) {
+        Arrays.fill(buffer, (byte) block);
+        System.arraycopy(buffer, 0, disk, block * BLOCK, BLOCK);
+        output.write(ByteBuffer.wrap(buffer), (long) block * BLOCK);
+      }
+    }
+    output.finish();
+
+    assertThat(stream.toByteArray()).isEqualTo(disk);
+  }
+}

@@ -1,0 +1,69 @@
+package io.sealift.api;
+
+import io.sealift.protocol.ForeignText;
+import java.util.List;
+
+/**
+ * Why a request is refused. Each interface maps it to its own errors.
+ *
+ * @param field the field that causes the refusal, as users write it: {@code targets[0].keyId}
+ * @param details the values in the text of the reason, in order
+ */
+public record Refusal(Reason reason, String field, List<String> details) {
+  public Refusal {
+    details = details.stream().map(ForeignText::of).toList();
+  }
+
+  /** The kind of refusal, for programs. */
+  public enum Code {
+    /** A field is malformed or out of range. */
+    INVALID,
+    /** The sender is unknown, or the signature is wrong. */
+    UNAUTHENTICATED,
+    /** The access key is right, but waits for the confirmation of a restore. */
+    SUSPENDED,
+    /** A limit or a rule forbids the request. */
+    FORBIDDEN,
+    /** The object does not exist, or it belongs to another account. */
+    NOT_FOUND,
+    METHOD_NOT_ALLOWED,
+    /** The state of the object does not allow the request. */
+    CONFLICT,
+    /** The request token was used before with other parameters. */
+    TOKEN_REUSED,
+    /** The body has no length. */
+    LENGTH_REQUIRED,
+    /** The body is too long, or the request takes none. */
+    TOO_LARGE,
+    /** The body is not JSON in UTF-8, or it is compressed. */
+    UNSUPPORTED_MEDIA_TYPE,
+    /** Too many requests of one access key, or too many unauthenticated ones from one address. */
+    TOO_MANY_REQUESTS,
+    /** The disk is almost full. */
+    NO_SPACE,
+    /** The data does not fit into the account's quota in the region. */
+    QUOTA_EXCEEDED,
+    /** The cluster cannot do it now. The sender may repeat the request. */
+    UNAVAILABLE,
+    /** A defect, or a result that is too large for Kafka. */
+    INTERNAL
+  }
+
+  public static Refusal of(Reason reason, String field, Object... details) {
+    return new Refusal(reason, field, List.of(details).stream().map(String::valueOf).toList());
+  }
+
+  public Code code() {
+    return reason.code();
+  }
+
+  /** Returns the text without the field. */
+  public String text() {
+    return reason.text().formatted(details.toArray());
+  }
+
+  /** Returns one line for people: the field and the text. */
+  public String message() {
+    return field.isEmpty() ? text() : field + ": " + text();
+  }
+}

@@ -1,5 +1,0 @@
-/** Why a request is refused: the same reasons and texts for every interface. */
-@NullMarked
-package io.sealift.coordinator.refusal;
-
-import org.jspecify.annotations.NullMarked;

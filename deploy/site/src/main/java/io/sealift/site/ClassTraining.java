@@ -1,0 +1,190 @@
+package io.sealift.site;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.sealift.cipher.AeadCipher;
+import io.sealift.cipher.AeadEngine;
+import io.sealift.client.ClientSettings;
+import io.sealift.file.Directories;
+import io.sealift.kafka.Principals;
+import io.sealift.tls.CertificateFiles;
+import io.sealift.tls.CertificateTrust;
+import io.sealift.tls.TlsCertificate;
+import java.io.BufferedReader;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.Writer;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
+import java.util.stream.Stream;
+import javax.net.ServerSocketFactory;
+import javax.net.ssl.SSLContext;
+
+/**
+ * Loads the classes that everyday commands need. The launcher has Java archive them, so that
+ * commands start faster. The commands talk to a coordinator in this process that knows one image.
+ * Its agent refuses every transfer after the TLS handshake.
+ */
+final class ClassTraining {
+  private static final String ANSWER =
+      """
+      {"accountId":"a","role":"VIEWER","total":1,"regions":[{"region":"a","agents":1}],
+       "jobs":[{"jobId":"j-1","state":"SUCCEEDED","createdAt":"2026-01-01T00:00:00Z",
+         "targets":[{"region":"b","state":"AVAILABLE"}]}],
+       "images":[{"imageId":"m-1","region":"a","name":"web","createdAt":"2026-01-01T00:00:00Z"}],
+       "families":[{"name":"web","versions":[{"version":1,"createdAt":"2026-01-01T00:00:00Z",
+                    "regions":[{"region":"a","state":"AVAILABLE"}]}]}],
+       "image":{"imageId":"m-1","disks":[{}]},
+       "jobId":"j-1","state":"SUCCEEDED","targets":[{"region":"a","state":"CREATING"}],
+       "endpoint":"127.0.0.1:%d","certificateSha256":"%s",
+       "disks":[{"snapshotId":"s-1","ticket":"t","dataSegments":[0],
+         "geometry":{"sizeBytes":4096,"blockSizeBytes":524288,"segmentSizeBytes":67108864}}]}
+      """;
+
+  private static final String REFUSAL = "only training";
+
+  private static final List<String> COMMANDS =
+      List.of("version", "image list", "image list --json", "job list", "job watch j-1", "status");
+
+  /** The classes that a refused transfer does not reach. */
+  private static final String TRANSFER_CLASSES =
+      "io/sealift/(cipher|delta|disk|http|client/disk|client/transfer)/[\\w$]+\\.class";
+
+  private ClassTraining() {}
+
+  /** Runs the commands, and fails when one of them ends in another way than it should. */
+  public static void main(String[] arguments)
+      throws IOException, GeneralSecurityException, ClassNotFoundException {
+    try (ServerSocket coordinator =
+        serve(ServerSocketFactory.getDefault(), "200 OK", ANSWER.formatted(1, ""))) {
+      COMMANDS.forEach(command -> run(at(coordinator), "", command));
+    }
+    Path directory = Files.createTempDirectory("sealift-training");
+    try {
+      transfer(directory);
+    } finally {
+      Directories.delete(directory);
+    }
+    AeadEngine.best().create(new byte[AeadCipher.KEY_LENGTH]).close();
+    for (String jar : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
+      if (jar.matches(".*sealift-[^/]*\\.jar")) {
+        loadTransferClasses(jar);
+      }
+    }
+  }
+
+  private static void transfer(Path directory) throws IOException, GeneralSecurityException {
+    run(Map.of(), "", "init certificates --regions a --brokers 1 --dir", directory);
+    Path role = directory.resolve(Principals.COORDINATOR);
+    TlsCertificate own =
+        new CertificateFiles(role.resolve("tls.pem"), role.resolve("tls.key")).load(Instant.now());
+    SSLContext tls = SSLContext.getInstance("TLSv1.3");
+    tls.init(own.keyManagers().getKeyManagers(), null, null);
+    try (ServerSocket agent = serve(tls.getServerSocketFactory(), "403 Forbidden", REFUSAL);
+        ServerSocket coordinator =
+            serve(
+                ServerSocketFactory.getDefault(),
+                "200 OK",
+                ANSWER.formatted(
+                    agent.getLocalPort(), CertificateTrust.sha256(own.certificate())))) {
+      Path disk = Files.writeString(directory.resolve("disk.raw"), "x".repeat(4096));
+      run(at(coordinator), REFUSAL, "image import --region a", disk);
+      run(at(coordinator), REFUSAL, "image export web --output", directory.resolve("exported.raw"));
+    }
+  }
+
+  private static Map<String, String> at(ServerSocket coordinator) {
+    return Map.of(
+        ClientSettings.ENDPOINT,
+        "http://127.0.0.1:" + coordinator.getLocalPort(),
+        ClientSettings.ACCESS_KEY_ID,
+        "id",
+        ClientSettings.ACCESS_KEY_SECRET,
+        "secret");
+  }
+
+  /** Runs a command that must fail with this reason, or succeed if the reason is empty. */
+  private static void run(
+      Map<String, String> environment, String reason, String command, Path... files) {
+    String[] words =
+        Stream.concat(Stream.of(command.split(" ", -1)), Stream.of(files).map(Path::toString))
+            .toArray(String[]::new);
+    StringWriter errors = new StringWriter();
+    int exitCode =
+        Sealift.programFor(environment, InputStream.nullInputStream(), words)
+            .setOut(new PrintWriter(Writer.nullWriter()))
+            .setErr(new PrintWriter(errors))
+            .execute(words);
+    if (reason.isEmpty() ? exitCode != 0 : !errors.toString().contains(reason)) {
+      throw new IllegalStateException(
+          "%s ended with exit code %d: %s".formatted(command, exitCode, errors));
+    }
+  }
+
+  private static void loadTransferClasses(String jar) throws IOException, ClassNotFoundException {
+    try (JarFile file = new JarFile(jar)) {
+      for (String name : file.stream().map(JarEntry::getName).toList()) {
+        if (name.matches(TRANSFER_CLASSES)) {
+          Class.forName(
+              name.replace(".class", "").replace('/', '.'),
+              false,
+              ClassTraining.class.getClassLoader());
+        }
+      }
+    }
+  }
+
+  /** Starts a server that gives the same answer to every request. */
+  private static ServerSocket serve(ServerSocketFactory sockets, String status, String body)
+      throws IOException {
+    ServerSocket server = sockets.createServerSocket(0, 0, InetAddress.getLoopbackAddress());
+    String response =
+        "HTTP/1.1 %s\r\nContent-Length: %d\r\n\r\n%s".formatted(status, body.length(), body);
+    start(() -> accept(server, response.getBytes(UTF_8)));
+    return server;
+  }
+
+  private static void accept(ServerSocket server, byte[] response) {
+    while (!server.isClosed()) {
+      try {
+        Socket connection = server.accept();
+        start(() -> answer(connection, response));
+      } catch (IOException e) {
+        // The server was closed.
+      }
+    }
+  }
+
+  private static void start(Runnable work) {
+    Thread thread = new Thread(work, "answers");
+    thread.setDaemon(true);
+    thread.start();
+  }
+
+  private static void answer(Socket connection, byte[] response) {
+    try (connection) {
+      BufferedReader requests =
+          new BufferedReader(new InputStreamReader(connection.getInputStream(), UTF_8));
+      for (String line = requests.readLine(); line != null; line = requests.readLine()) {
+        if (line.isEmpty()) {
+          connection.getOutputStream().write(response);
+        }
+      }
+    } catch (IOException e) {
+      // The connection was closed. The command's exit code shows a failure.
+    }
+  }
+}

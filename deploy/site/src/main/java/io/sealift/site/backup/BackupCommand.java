@@ -1,0 +1,117 @@
+package io.sealift.site.backup;
+
+import io.sealift.cipher.Passphrase;
+import io.sealift.cli.terminal.Amounts;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.GracefulStop;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.site.backup.series.BackupSeries;
+import io.sealift.site.backup.series.Part;
+import io.sealift.site.backup.series.Report;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code backup}: saves the parts of this machine. */
+@Command(
+    name = "backup",
+    description = {
+      "Save the cluster state, key rings and secrets of this machine.",
+      "The backup is encrypted, and the cluster keeps working. It does not contain the images."
+    })
+public final class BackupCommand implements Callable<Integer> {
+  private final Map<String, String> environment;
+  private final InputStream input;
+
+  @Mixin private BackupOptions options = new BackupOptions();
+
+  @Option(
+      names = "--keep-days",
+      defaultValue = "30",
+      paramLabel = "N",
+      description = "Keep one backup for each of N days, besides the newest 24; by default 30.")
+  private int days;
+
+  @Mixin private Printout printout = new Printout();
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  /** Creates a command that takes defaults from this environment. */
+  public BackupCommand(Map<String, String> environment, InputStream input) {
+    this.environment = Map.copyOf(environment);
+    this.input = input;
+  }
+
+  @Override
+  @SuppressWarnings("try") // The stop only has to be open.
+  public Integer call() throws IOException, InterruptedException, CommandFailure {
+    if (days < 0) {
+      throw new CommandFailure(ExitCode.USAGE, "--keep-days: must not be negative");
+    }
+    Passphrase passphrase = options.passphrase(input);
+    Report report = new Report(printout, spec.commandLine().getErr());
+    // One time for all parts, so that --at finds them together.
+    Instant now = Instant.now();
+    try (GracefulStop stop = GracefulStop.ofThisThread()) {
+      for (Part part : parts()) {
+        report.attempt(part.name(), () -> backUp(part, passphrase, now, report));
+      }
+    }
+    return report.end(List.of());
+  }
+
+  private List<Part> parts() throws IOException, CommandFailure {
+    Installation installation = options.installation(environment, false);
+    List<Part> parts = new ArrayList<>(installation.parts());
+    installation.settings().ifPresent(parts::add);
+    if (installation instanceof OneProcess cluster && cluster.regionSettings().exists()) {
+      parts.add(cluster.regionSettings());
+    }
+    if (installation instanceof OneProcess cluster && cluster.files().regionNames().isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "nothing to back up: %s holds no cluster; name one with --dir, or the settings of a role with --config"
+              .formatted(cluster.files().root()));
+    }
+    if (parts.isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "nothing to back up: the settings name no coordinator and no agent");
+    }
+    return parts;
+  }
+
+  private void backUp(Part part, Passphrase passphrase, Instant now, Report report)
+      throws IOException, InterruptedException, CommandFailure {
+    BackupSeries series = new BackupSeries(options.backups(), part.name());
+    BackupSeries.Written written = part.backUp(series, passphrase, now);
+    Path file = written.backup().file();
+    report.changed(part.name(), "saved %s (%s)".formatted(file, Amounts.bytes(Files.size(file))));
+    written
+        .kept()
+        .ifPresent(
+            kept ->
+                report.unchanged(
+                    part.name(),
+                    "%s has something that the new backup lacks, so it is never deleted"
+                        .formatted(kept.file())));
+    series.prune(days, now);
+    if (written.backup().at().isAfter(now.plus(Duration.ofDays(1)))) {
+      throw new CommandFailure(
+          ExitCode.FAILED,
+          "%s has backups from the future, so daily ones are not kept: set the clock, or move these files away and back up again"
+              .formatted(series.directory()));
+    }
+  }
+}

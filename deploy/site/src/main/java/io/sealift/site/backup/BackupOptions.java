@@ -1,0 +1,171 @@
+package io.sealift.site.backup;
+
+import io.sealift.cipher.Passphrase;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.ProgramName;
+import io.sealift.cli.terminal.ShellWord;
+import io.sealift.client.ClusterFinder;
+import io.sealift.client.HostName;
+import io.sealift.client.OwnDirectories;
+import io.sealift.site.init.KafkaOptions;
+import io.sealift.site.setup.MachineLayout;
+import io.sealift.site.setup.Role;
+import io.sealift.site.standalone.ClusterFiles;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * The arguments of {@code backup} and {@code restore}: the backups, their passphrase, and this
+ * machine.
+ */
+final class BackupOptions implements ProgramName.SiteOption {
+  private static final int MIN_PASSPHRASE = 12;
+  private static final int MAX_PASSPHRASE_BYTES = 4096;
+
+  @Parameters(
+      paramLabel = "BACKUPS",
+      description = "Directory of the backups. Give each site its own, with its own passphrase.")
+  private Path backups = Path.of("");
+
+  @Option(
+      names = "--passphrase-file",
+      paramLabel = "FILE",
+      description =
+          "Its first line is the passphrase, at least 12 characters; - for standard input.")
+  private @Nullable Path passphraseFile;
+
+  @Option(
+      names = "--dir",
+      paramLabel = "DIR",
+      description =
+          "Directory of 'sealift up', 'server init' or 'join'; by default SEALIFT_DIR or .sealift,"
+              + " else the roles in /etc/sealift.")
+  private @Nullable Path directory;
+
+  @Option(
+      names = "--config",
+      paramLabel = "FILE",
+      description = "Settings of a coordinator or an agent outside /etc/sealift; can be repeated.")
+  private List<Path> configs = List.of();
+
+  private boolean isSite;
+
+  @Option(
+      names = "--machine",
+      paramLabel = "NAME",
+      description = "Name of the backups of /etc/sealift; by default the host name.")
+  private @Nullable String machine;
+
+  @Mixin private KafkaOptions kafka = new KafkaOptions();
+
+  Path backups() {
+    return backups;
+  }
+
+  Passphrase passphrase(InputStream input) throws IOException, CommandFailure {
+    if (passphraseFile == null) {
+      throw new CommandFailure(ExitCode.USAGE, "--passphrase-file is missing");
+    }
+    byte[] bytes;
+    try (InputStream file =
+        passphraseFile.toString().equals("-") ? input : Files.newInputStream(passphraseFile)) {
+      // Without the buffer, Java would seek in a pipe.
+      bytes = new BufferedInputStream(file).readNBytes(MAX_PASSPHRASE_BYTES);
+    } catch (NoSuchFileException e) {
+      throw new CommandFailure(
+          ExitCode.NOT_FOUND,
+          "no such file: %s; for a first backup, create it: (umask 077; openssl rand -base64 32 > %s)"
+              .formatted(passphraseFile, ShellWord.quoted(passphraseFile.toString())),
+          e);
+    }
+    String line = new String(bytes, StandardCharsets.UTF_8).lines().findFirst().orElse("").strip();
+    // Bytes that are no text would all count as the same character.
+    if (line.length() < MIN_PASSPHRASE || line.indexOf(0xFFFD) >= 0) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "--passphrase-file: the first line must be a text of at least %d characters"
+              .formatted(MIN_PASSPHRASE));
+    }
+    return new Passphrase(line);
+  }
+
+  /**
+   * Finds how Sealift runs here: by the options, the environment, the working directory, and the
+   * package's settings, in this order.
+   *
+   * @param isPackage whether a restore can bring back the settings of the package
+   */
+  Installation installation(Map<String, String> environment, boolean isPackage)
+      throws IOException, CommandFailure {
+    if (directory != null && !configs.isEmpty()) {
+      throw new CommandFailure(ExitCode.USAGE, "--dir and --config: use only one of them");
+    }
+    Optional<Path> named =
+        Optional.ofNullable(directory).or(() -> ClusterFinder.namedDirectory(environment));
+    if (named.isPresent() && configs.isEmpty()) {
+      Path root = named.get();
+      isSite =
+          !Role.configuredIn(root).isEmpty() || (isPackage && !new ClusterFiles(root).hasRegions());
+      return isSite ? roles(MachineLayout.in(root), environment) : oneProcess(root);
+    }
+    if (!configs.isEmpty()
+        || Role.AGENT.isSetIn(environment)
+        || Role.COORDINATOR.isSetIn(environment)) {
+      return new RoleProcesses(Optional.empty(), configs, environment, kafka);
+    }
+    Optional<Path> found =
+        machine != null ? Optional.empty() : new ClusterFinder(environment).nearestDirectory();
+    if (found.isPresent()) {
+      return oneProcess(found.get());
+    }
+    Path local = Path.of(ClusterFinder.DEFAULT_DIRECTORY);
+    boolean isInstalled =
+        isPackage || !Role.configuredIn(MachineLayout.PACKAGE.settings()).isEmpty();
+    if (machine != null || (isInstalled && !Files.exists(local))) {
+      return roles(MachineLayout.PACKAGE, environment);
+    }
+    new OwnDirectories(environment).requireOwnOrNew(local);
+    return oneProcess(local);
+  }
+
+  @Override
+  public boolean isSite() {
+    return isSite;
+  }
+
+  private RoleProcesses roles(MachineLayout layout, Map<String, String> environment)
+      throws IOException, CommandFailure {
+    SettingsPart settings = new SettingsPart(layout, machine());
+    if (!layout.isPackage()) {
+      layout.requireAtHome();
+    }
+    return new RoleProcesses(Optional.of(settings), List.of(), environment, kafka);
+  }
+
+  private OneProcess oneProcess(Path root) {
+    return new OneProcess(new ClusterFiles(root), kafka, List.of());
+  }
+
+  private String machine() throws IOException, CommandFailure {
+    String name = machine != null ? machine : HostName.read().orElse("");
+    if (!name.matches("[A-Za-z0-9._-]{1,100}")) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "--machine: give a name of letters, digits, dots, dashes and underscores");
+    }
+    return name;
+  }
+}

@@ -1,0 +1,192 @@
+package io.sealift.site.backup;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.cli.command.CommandFailures;
+import io.sealift.cli.terminal.Amounts;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.GracefulStop;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.client.OwnDirectories;
+import io.sealift.protocol.StrictJson;
+import io.sealift.site.backup.series.Backup;
+import io.sealift.site.backup.series.BackupSeries;
+import io.sealift.site.backup.series.Part;
+import io.sealift.site.backup.series.Report;
+import io.sealift.site.backup.series.RestoreRun;
+import io.sealift.site.run.KeyRingPart;
+import io.sealift.site.setup.Role;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code restore}: brings back the missing parts of this machine. */
+@Command(
+    name = "restore",
+    description = {
+      "Bring back what this machine has lost, from 'sealift backup'.",
+      "It keeps an intact journal and every key of a newer key ring. It can be repeated."
+    })
+public final class RestoreCommand implements Callable<Integer> {
+  private final Map<String, String> environment;
+  private final InputStream input;
+
+  @Mixin private BackupOptions options = new BackupOptions();
+
+  @Option(names = "--list", description = "List the backups, and restore nothing.")
+  private boolean list;
+
+  @Option(
+      names = "--at",
+      paramLabel = "TIME",
+      description =
+          "Take the last backup up to this time, as --list shows it; by default the newest.")
+  private @Nullable String at;
+
+  @Option(
+      names = "--replace-journal",
+      description = "Replace the journal even if it is intact. Changes after the backup are lost.")
+  private boolean replaceJournal;
+
+  @Mixin private Printout printout = new Printout();
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  /** Creates a command that takes defaults from this environment. */
+  public RestoreCommand(Map<String, String> environment, InputStream input) {
+    this.environment = Map.copyOf(environment);
+    this.input = input;
+  }
+
+  @Override
+  @SuppressWarnings("try") // The stop only has to be open.
+  public Integer call() throws IOException, InterruptedException, CommandFailure {
+    List<BackupSeries> all = BackupSeries.in(options.backups());
+    if (all.isEmpty()) {
+      throw new CommandFailure(ExitCode.NOT_FOUND, "no backups in " + options.backups());
+    }
+    if (list) {
+      return list(all);
+    }
+    Report report = new Report(printout, spec.commandLine().getErr());
+    RestoreRun run =
+        new RestoreRun(options.passphrase(input), time(), replaceJournal, Instant.now(), report);
+    try (GracefulStop stop = GracefulStop.ofThisThread()) {
+      Installation installation = installation(all, run);
+      for (Part part : installation.parts()) {
+        report.attempt(part.name(), () -> restore(part, run));
+      }
+      boolean hasSteps = report.needsConfirmation() || (!report.hasFailed() && report.hasChanged());
+      return report.end(
+          hasSteps
+              ? installation.nextSteps(spec.root().name(), report.needsConfirmation())
+              : List.of());
+    }
+  }
+
+  /** Finds this machine's roles. On a new machine, only the backups know them. */
+  private Installation installation(List<BackupSeries> all, RestoreRun run)
+      throws IOException, InterruptedException, CommandFailure {
+    List<String> machines =
+        all.stream()
+            .map(BackupSeries::part)
+            .filter(part -> part.startsWith(SettingsPart.PREFIX))
+            .map(part -> part.substring(SettingsPart.PREFIX.length()))
+            .toList();
+    Installation installation = options.installation(environment, !machines.isEmpty());
+    if (installation instanceof OneProcess cluster) {
+      BackupSeries journal = series(JournalPart.NAME);
+      List<String> regions =
+          journal.list().isEmpty()
+              ? List.of()
+              : JournalPart.regions(journal.read(run.chosen(journal), run.passphrase()));
+      if (OwnDirectories.isNew(cluster.files().root())) {
+        new OwnDirectories(environment)
+            .register(cluster.files().root())
+            .ifPresent(warning -> CommandFailures.print(spec.commandLine().getErr(), warning));
+      }
+      OneProcess whole = new OneProcess(cluster.files(), cluster.options(), regions);
+      Part settings = whole.regionSettings();
+      if (!series(settings.name()).list().isEmpty()) {
+        restore(settings, run);
+      }
+      return whole;
+    }
+    if (installation.settings().isPresent()) {
+      SettingsPart settings = installation.settings().get();
+      if (machines.contains(settings.machine())) {
+        settings.restore(series(settings.name()), run);
+      } else if (Role.configuredIn(settings.directory()).isEmpty()) {
+        throw new CommandFailure(
+            ExitCode.NOT_FOUND,
+            "no backup of machine %s; choose with --machine from: %s"
+                .formatted(settings.machine(), String.join(", ", machines)));
+      }
+    } else if (installation.parts().isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "nothing to restore: the settings name no coordinator and no agent");
+    }
+    return installation;
+  }
+
+  private void restore(Part part, RestoreRun run)
+      throws IOException, InterruptedException, CommandFailure {
+    BackupSeries series = series(part.name());
+    if (!series.list().isEmpty()) {
+      part.restore(series, run);
+    } else if (part instanceof KeyRingPart ring && ring.opens()) {
+      run.report().unchanged(part.name(), "has no backup, and was kept");
+    } else {
+      throw new CommandFailure(ExitCode.NOT_FOUND, "no backups in " + series.directory());
+    }
+  }
+
+  private BackupSeries series(String part) {
+    return new BackupSeries(options.backups(), part);
+  }
+
+  private Instant time() throws CommandFailure {
+    try {
+      return at == null ? Instant.MAX : Instant.parse(at);
+    } catch (DateTimeParseException e) {
+      throw new CommandFailure(ExitCode.USAGE, "--at: must be a time like 2026-03-01T12:00:00Z", e);
+    }
+  }
+
+  private int list(List<BackupSeries> all) throws IOException {
+    ObjectNode result = StrictJson.mapper().createObjectNode();
+    List<List<String>> rows = new ArrayList<>();
+    for (BackupSeries series : all) {
+      for (Backup backup : series.list()) {
+        long size = Files.size(backup.file());
+        rows.add(
+            List.of(
+                series.part(),
+                backup.at().toString(),
+                Amounts.bytes(size),
+                backup.kept() ? "never deleted" : ""));
+        result
+            .withArray("backups")
+            .addObject()
+            .put("part", series.part())
+            .put("at", backup.at().toString())
+            .put("bytes", size)
+            .put("kept", backup.kept());
+      }
+    }
+    printout.table(List.of("PART", "TIME", "SIZE", "NOTE"), rows);
+    printout.result(result);
+    return ExitCode.DONE.value();
+  }
+}

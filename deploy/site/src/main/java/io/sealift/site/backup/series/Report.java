@@ -1,0 +1,114 @@
+package io.sealift.site.backup.series;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.cli.command.CommandFailures;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.protocol.StrictJson;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Prints what a backup or a restore did to each part. Confined to one thread. */
+public final class Report {
+  private final Printout printout;
+  private final PrintWriter err;
+  private final ObjectNode result = StrictJson.mapper().createObjectNode();
+  private boolean changed;
+  private ExitCode exitCode = ExitCode.DONE;
+  private boolean needsConfirmation;
+
+  /** Work on one part. */
+  @FunctionalInterface
+  public interface Work {
+    void run() throws IOException, InterruptedException, CommandFailure;
+  }
+
+  public Report(Printout printout, PrintWriter err) {
+    this.printout = printout;
+    this.err = err;
+  }
+
+  /** Does the work. If it fails, the other parts can still be done. */
+  public void attempt(String part, Work work) throws InterruptedException {
+    try {
+      work.run();
+    } catch (IOException | UncheckedIOException e) {
+      if (Thread.interrupted()) {
+        throw (InterruptedException) new InterruptedException().initCause(e);
+      }
+      failed(part, ExitCode.FAILED, CommandFailures.message(e));
+    } catch (CommandFailure e) {
+      failed(part, e.exitCode(), CommandFailures.message(e));
+    }
+  }
+
+  public void changed(String part, String text) {
+    changed = true;
+    say(part, true, text);
+  }
+
+  public void unchanged(String part, String text) {
+    say(part, false, text);
+  }
+
+  /** Tells how many missing files of a directory came back. */
+  public void restoredFiles(String part, int count, Path directory, Backup backup) {
+    if (count == 0) {
+      unchanged(part, "nothing is missing");
+    } else {
+      changed(
+          part, "restored %d files in %s (backup of %s)".formatted(count, directory, backup.at()));
+    }
+  }
+
+  public void failed(String part, ExitCode code, String text) {
+    exitCode = code;
+    result.withArray("problems").addObject().put("part", part).put("text", text);
+    CommandFailures.print(err, part + ": " + text);
+  }
+
+  private void say(String part, boolean isChange, String text) {
+    result
+        .withArray("parts")
+        .addObject()
+        .put("part", part)
+        .put("changed", isChange)
+        .put("text", text);
+    printout.line(part + ": " + text);
+  }
+
+  /** Notes that the journal is a restored one, which an administrator must confirm. */
+  public void awaitsConfirmation() {
+    needsConfirmation = true;
+  }
+
+  public boolean needsConfirmation() {
+    return needsConfirmation;
+  }
+
+  public boolean hasChanged() {
+    return changed;
+  }
+
+  public boolean hasFailed() {
+    return exitCode != ExitCode.DONE;
+  }
+
+  /** Prints the next steps, and returns the exit code. */
+  public int end(List<String> next) {
+    if (!next.isEmpty()) {
+      printout.line("");
+      printout.line("Next:");
+    }
+    for (String step : next) {
+      result.withArray("next").add(step);
+      printout.line("  " + step);
+    }
+    printout.result(result);
+    return exitCode.value();
+  }
+}

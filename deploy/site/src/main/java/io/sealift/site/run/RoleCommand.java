@@ -1,0 +1,78 @@
+package io.sealift.site.run;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.config.ConfigException;
+import io.sealift.config.ConfigValues;
+import io.sealift.telemetry.LogFormat;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** One role in the foreground, configured by a file and the environment. */
+abstract class RoleCommand implements Callable<Integer> {
+  private final Map<String, String> environment;
+
+  @Option(
+      names = "--config",
+      paramLabel = "FILE",
+      description = "File with key=value lines; environment variables win.")
+  private @Nullable Path config;
+
+  @Mixin private Printout printout = new Printout();
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  RoleCommand(Map<String, String> environment) {
+    this.environment = Map.copyOf(environment);
+  }
+
+  /**
+   * A running role, and the output that announces it.
+   *
+   * @param failure completes with one line when the role cannot continue
+   */
+  record Started(
+      AutoCloseable role, CompletionStage<String> failure, JsonNode result, String line) {}
+
+  /** Reads and checks the settings. */
+  abstract ConfigValues read(Optional<Path> file, Map<String, String> environment)
+      throws ConfigException;
+
+  /** Starts the role. Returns when it is ready. */
+  abstract Started start(ConfigValues values)
+      throws IOException, InterruptedException, CommandFailure;
+
+  @Override
+  public final Integer call() throws IOException, InterruptedException, CommandFailure {
+    ConfigValues values;
+    try {
+      values = read(Optional.ofNullable(config), environment);
+    } catch (ConfigException e) {
+      throw new CommandFailure(ExitCode.USAGE, String.join("\n", e.problems()), e);
+    }
+    System.setProperty(
+        "sealift.log.format", values.get(LogFormat.SETTING).name().toLowerCase(Locale.ROOT));
+    Foreground.logTo("logback-role.xml");
+    Started started = start(values);
+    printout.result(started.result());
+    printout.line(started.line());
+    Foreground.run(started.role(), started.failure(), spec.commandLine().getErr());
+    return ExitCode.DONE.value();
+  }
+
+  static CommandFailure cannotStart(Exception problem) {
+    return new CommandFailure(ExitCode.FAILED, "cannot start: " + problem.getMessage(), problem);
+  }
+}

@@ -1,0 +1,121 @@
+package io.sealift.site.setup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.authority.JoinToken;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.client.RestClient;
+import io.sealift.protocol.StrictJson;
+import io.sealift.tls.Pem;
+import io.sealift.tls.ShownCertificate;
+import io.sealift.tls.TlsCertificate;
+import io.sealift.tls.TrustedAuthorities;
+import java.io.IOException;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The requests of a machine that joins. The token goes only to a server with a certificate of the
+ * authority that the token pins.
+ *
+ * @param key this machine's key; only its public half is sent
+ */
+record JoinClient(RestClient server, JoinToken token, TlsCertificate key) {
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final String AUTHORITY = "/v1/authority";
+
+  /** Fetches the server's authority, and refuses one that the token does not name. */
+  static JoinClient connect(
+      URI url, JoinToken token, TlsCertificate key, Map<String, String> environment)
+      throws IOException, InterruptedException, CommandFailure {
+    RestClient unchecked =
+        RestClient.anonymous(
+                url, Optional.of(ShownCertificate.trustingAll(Optional.empty())), Duration.ZERO)
+            .withProxyOf(environment);
+    try {
+      List<X509Certificate> pinned = authorities(unchecked).stream().filter(token::pins).toList();
+      if (pinned.isEmpty()) {
+        throw anotherAuthority(url);
+      }
+      RestClient server =
+          RestClient.anonymous(url, Optional.of(TrustedAuthorities.context(pinned)), Duration.ZERO)
+              .withProxyOf(environment);
+      // Anybody can show the authority's certificate. Only this handshake proves the server.
+      List<X509Certificate> unused = authorities(server);
+      return new JoinClient(server.withTimeout(TIMEOUT), token, key);
+    } catch (IOException e) {
+      if (RestClient.isUntrusted(e.getCause())) {
+        throw anotherAuthority(url);
+      }
+      if (e.getCause() instanceof SocketException
+          || e.getCause() instanceof SocketTimeoutException
+          || e.getCause() instanceof UnknownHostException) {
+        throw new IOException(
+            "cannot reach %s: check the name, and open this port for this machine".formatted(url),
+            e);
+      }
+      throw e;
+    }
+  }
+
+  private static CommandFailure anotherAuthority(URI url) {
+    return new CommandFailure(
+        ExitCode.REFUSED,
+        "%s has another authority than the token names, so the token was not sent; copy the whole line of 'sealift region add' again"
+            .formatted(url));
+  }
+
+  private static List<X509Certificate> authorities(RestClient server)
+      throws IOException, InterruptedException {
+    return Pem.certificates(
+        server.endpoint().toString(),
+        server.get(AUTHORITY, Map.of()).path("certificates").asText());
+  }
+
+  /** All authorities that the cluster trusts. */
+  List<X509Certificate> authorities() throws IOException, InterruptedException {
+    return authorities(server);
+  }
+
+  /** Checks the token without using it up. */
+  JsonNode status() throws IOException, InterruptedException {
+    return post("/v1/join/status");
+  }
+
+  /** Uses the token. Can be repeated with the same key. */
+  TlsCertificate certificate() throws IOException, InterruptedException {
+    return new TlsCertificate(
+        Pem.certificates(
+            server.endpoint().toString(), post("/v1/join").path("certificate").asText()),
+        key.key());
+  }
+
+  private JsonNode post(String path) throws IOException, InterruptedException {
+    return server.postRepeatable(
+        path,
+        StrictJson.mapper()
+            .createObjectNode()
+            .put("token", token.text())
+            .put(
+                "publicKey",
+                Base64.getEncoder().encodeToString(key.certificate().getPublicKey().getEncoded())));
+  }
+
+  /** Whether the {@code agents} of an answer have this one, alive. */
+  static boolean runs(JsonNode answer, String agentId) {
+    return answer
+        .path("agents")
+        .valueStream()
+        .anyMatch(
+            agent ->
+                agent.path("alive").asBoolean() && agent.path("agentId").asText().equals(agentId));
+  }
+}

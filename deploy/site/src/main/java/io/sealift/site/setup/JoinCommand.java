@@ -1,0 +1,259 @@
+package io.sealift.site.setup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.authority.JoinToken;
+import io.sealift.authority.RoleCertificate;
+import io.sealift.cli.command.region.LinkTable;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.client.ClientSettings;
+import io.sealift.copy.AgentId;
+import io.sealift.copy.RegionId;
+import io.sealift.kafka.KafkaRoute;
+import io.sealift.protocol.StrictJson;
+import io.sealift.schedule.Backoff;
+import io.sealift.schedule.Retries;
+import io.sealift.site.init.HostOptions;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/**
+ * {@code join}: makes this machine an agent of a region. All checks come before the token is used.
+ */
+@Command(
+    name = "join",
+    description = {
+      "Join this machine to a cluster, as an agent of a region.",
+      "'sealift region add' prints the whole command. It can be repeated. The machine's private key"
+          + " stays here."
+    })
+public final class JoinCommand implements Callable<Integer> {
+  private static final int MAX_TOKEN_BYTES = 1024;
+  private static final int ID_CHARACTERS = 6;
+  private static final Duration LINK_TIMEOUT = Duration.ofSeconds(20);
+
+  private final Map<String, String> environment;
+  private final InputStream input;
+
+  @Parameters(paramLabel = "URL", description = "A coordinator's address, as https://host:8080.")
+  private String url = "";
+
+  @Option(
+      names = "--token",
+      required = true,
+      paramLabel = "TOKEN",
+      description = "From 'sealift region add'; - for standard input.")
+  private String tokenText = "";
+
+  @Option(
+      names = "--host",
+      paramLabel = "HOST",
+      description =
+          "Name or address of this machine for other sites and users; by default its address on the"
+              + " way to the server.")
+  private @Nullable String host;
+
+  @Option(
+      names = "--force",
+      description =
+          "Join without the region's store or key ring, because they are lost; or join although the"
+              + " cluster has a new authority.")
+  private boolean force;
+
+  @Option(
+      names = "--certificate-only",
+      paramLabel = "DIR",
+      description =
+          "Only write the agent's certificate to this directory, for example for containers.")
+  private @Nullable Path certificateOnly;
+
+  @Mixin private SetupOptions options = new SetupOptions();
+  @Mixin private Printout printout = new Printout();
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  /** Creates a command that uses the proxy of this environment. */
+  public JoinCommand(Map<String, String> environment, InputStream input) {
+    this.environment = Map.copyOf(environment);
+    this.input = input;
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException, CommandFailure {
+    URI server = ClientSettings.endpoint("URL", url.contains("://") ? url : "https://" + url);
+    if (!server.getScheme().equals("https")) {
+      throw new CommandFailure(ExitCode.USAGE, "URL: must start with https://");
+    }
+    JoinToken token = token();
+    if (certificateOnly == null) {
+      join(server, token);
+    } else {
+      fetchCertificate(server, token, certificateOnly);
+    }
+    return ExitCode.DONE.value();
+  }
+
+  private JoinToken token() throws IOException, CommandFailure {
+    // Without the buffer, Java would seek in a pipe.
+    String text =
+        tokenText.equals("-")
+            ? new String(
+                new BufferedInputStream(input).readNBytes(MAX_TOKEN_BYTES), StandardCharsets.UTF_8)
+            : tokenText;
+    return JoinToken.parse(text)
+        .orElseThrow(
+            () ->
+                new CommandFailure(
+                    ExitCode.USAGE,
+                    "--token: is not a join token; copy the whole line of 'sealift region add'"
+                        + " again"));
+  }
+
+  private void fetchCertificate(URI server, JoinToken token, Path directory)
+      throws IOException, InterruptedException, CommandFailure {
+    if (host != null || !options.given().isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "--certificate-only: writes no settings, so it takes none");
+    }
+    SiteKey key = SiteKey.of(new RoleCertificate(directory), token);
+    JoinClient client = JoinClient.connect(server, token, key.key(), environment);
+    JsonNode status = client.status();
+    key.certify(client);
+    printout.result(status.<ObjectNode>deepCopy().retain("region", "kafka"));
+    printout.line(
+        "%s has a certificate for the agents of region %s."
+            .formatted(directory, status.path("region").asText()));
+  }
+
+  private void join(URI server, JoinToken token)
+      throws IOException, InterruptedException, CommandFailure {
+    MachineLayout layout = options.layout();
+    SettingsFile agent = new SettingsFile(Role.AGENT, layout);
+    options.applyTo(List.of(agent));
+    if (host != null) {
+      agent.set(SetupOptions.HOST, HostOptions.host(host, "this machine"));
+    }
+    StoreSetup store = StoreSetup.of(options, agent, environment);
+    SiteKey key = SiteKey.of(layout.agentCertificate(), token);
+    JoinClient client = JoinClient.connect(server, token, key.key(), environment);
+    JsonNode status = client.status();
+    requireSameCluster(layout, agent, status.path("region").asText(), client.authorities());
+    configure(agent, status, token);
+    agent.requireFreePorts();
+    List<String> lost = store.check(new RegionFit(agent, status, force)::lostParts);
+
+    layout.createDirectories(agent.directories());
+    if (!key.hasCertificate()) {
+      key.certify(client);
+    }
+    layout.giveCertificatesToServices();
+    store.save(printout);
+    agent.save();
+    finish(new SystemServices(layout), agent, client, lost);
+  }
+
+  private void requireSameCluster(
+      MachineLayout layout, SettingsFile agent, String region, List<X509Certificate> authorities)
+      throws IOException, CommandFailure {
+    if (!agent.isNew() && !agent.get(SetupOptions.REGION).equals(region)) {
+      throw new CommandFailure(
+          ExitCode.REFUSED,
+          "this machine is an agent of region %s, but the token is for %s; run this command at the new site"
+              .formatted(agent.get(SetupOptions.REGION), region));
+    }
+    RoleCertificate old = layout.agentCertificate();
+    if (!force && old.isPresent() && !old.isSignedBy(authorities)) {
+      throw new CommandFailure(
+          ExitCode.REFUSED,
+          "%s has a certificate of another cluster; if it is the same cluster with a new authority, add --force"
+              .formatted(old.directory()));
+    }
+  }
+
+  /** A machine that joins again keeps its id and its address. */
+  private void configure(SettingsFile agent, JsonNode status, JoinToken token) throws IOException {
+    String region = status.path("region").asText();
+    agent.set(SetupOptions.REGION, region);
+    if (!options.given().containsKey(SetupOptions.KAFKA)) {
+      agent.set(SetupOptions.KAFKA, status.path("kafka").asText());
+    }
+    String address = KafkaRoute.ownAddress(agent.get(SetupOptions.KAFKA));
+    if (agent.get(SetupOptions.HOST).isEmpty()) {
+      agent.set(SetupOptions.HOST, address);
+    }
+    if (agent.get(SetupOptions.AGENT_ID).isEmpty()) {
+      agent.set(
+          SetupOptions.AGENT_ID,
+          AgentId.of(new RegionId(region), token.id().substring(0, ID_CHARACTERS)).value());
+    }
+  }
+
+  private void finish(
+      SystemServices services, SettingsFile agent, JoinClient client, List<String> lost)
+      throws IOException, InterruptedException, CommandFailure {
+    String region = agent.get(SetupOptions.REGION);
+    String agentId = agent.get(SetupOptions.AGENT_ID);
+    boolean runs = services.canStart() && lost.isEmpty();
+    ObjectNode result =
+        StrictJson.mapper()
+            .createObjectNode()
+            .put("region", region)
+            .put("agentId", agentId)
+            .put("host", agent.get(SetupOptions.HOST))
+            .put("running", runs);
+    if (services.canStart()) {
+      printout.line("Starting the agent ...");
+      services.run("restart", agent, () -> !runs || JoinClient.runs(client.status(), agentId));
+    }
+    printout.line(
+        "This machine has joined region %s, as agent %s at %s."
+            .formatted(region, agentId, agent.get(SetupOptions.HOST)));
+    if (runs) {
+      result.set("links", printLinks(client, region));
+    } else if (!services.canStart()) {
+      services.printCommands(spec.root().name(), List.of(agent), result, printout);
+    }
+    for (String part : lost) {
+      printout.line(
+          "The agent stops until the %s is back, or an administrator gives it up: sealift region accept-%s %s"
+              .formatted(part.replace('-', ' '), part, region));
+    }
+    printout.result(result);
+  }
+
+  private JsonNode printLinks(JoinClient client, String region)
+      throws IOException, InterruptedException {
+    Retries retries = new Retries(Backoff.REQUEST, LINK_TIMEOUT);
+    JsonNode links = client.status().path("links");
+    while (links.findValuesAsText("state").contains("UNKNOWN") && !retries.isOver()) {
+      retries.pause();
+      links = client.status().path("links");
+    }
+    LinkTable.print(links, printout);
+    if (links
+        .valueStream()
+        .anyMatch(link -> link.has("problem") && link.path("source").asText().equals(region))) {
+      printout.line(
+          "Closed ports of %s matter only for copies from it, not for copies to it."
+              .formatted(region));
+    }
+    return links;
+  }
+}

@@ -1,0 +1,119 @@
+package io.sealift.site.setup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.copy.RegionId;
+import io.sealift.site.run.KeyRingPart;
+import io.sealift.site.standalone.StoreAndKeySettings;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Checks that a joining machine has the store and the keys of its region.
+ *
+ * @param status the coordinator's answer to the token
+ * @param force whether the user says that they are lost
+ */
+record RegionFit(SettingsFile agent, JsonNode status, boolean force) {
+  /**
+   * Returns {@code store} and {@code key-ring} if the region has them, and this machine does not.
+   * Refuses that without --force.
+   */
+  List<String> lostParts(StoreAndKeySettings settings) throws IOException, CommandFailure {
+    requireRoom(settings);
+    Path ring = Path.of(agent.get(SetupOptions.KEY_RING));
+    KeyRingPart own =
+        KeyRingPart.of(
+            new RegionId(region()), settings, ring, Path.of(agent.get(SetupOptions.STORE)));
+    Map<String, String> lost = new LinkedHashMap<>();
+    if (status.hasNonNull("storeId") && !own.hasStore(status.get("storeId").asText())) {
+      requireNoBucket(own.store());
+      lost.put("store", notMounted(own.store(), "store"));
+    }
+    if (status.hasNonNull("keyRingId") && !hasRing(own)) {
+      lost.put("key-ring", notMounted(ring, "key-ring"));
+    }
+    if (!lost.isEmpty() && !mayBeLost()) {
+      throw refused(String.join("\n", lost.values()));
+    }
+    return List.copyOf(lost.keySet());
+  }
+
+  private void requireRoom(StoreAndKeySettings settings) throws IOException, CommandFailure {
+    List<String> others = new ArrayList<>(status.path("agents").findValuesAsText("agentId"));
+    others.remove(agent.get(SetupOptions.AGENT_ID));
+    JsonNode single = status.at("/store/singleAgentReason");
+    if (!others.isEmpty() && single.isTextual()) {
+      throw refused(
+          "region %s can have only one agent: %s; agent %s runs already"
+              .formatted(region(), single.asText(), others.get(0)));
+    }
+    boolean usesVault = status.at("/keyProtection/kind").asText().equals("VAULT");
+    if (usesVault && !settings.hasVault()) {
+      throw refused(
+          "region %s uses Vault: add its keys.outer and keys.vault.* settings with --set"
+              .formatted(region()));
+    }
+    if (!usesVault && settings.hasVault() && agent.isNew() && isInUse()) {
+      throw refused(
+          "region %s does not use Vault: set up Vault for its running agents first"
+              .formatted(region()));
+    }
+  }
+
+  /** Refuses a wrong store if either side is a bucket, which cannot be mounted. */
+  private void requireNoBucket(Path directory) throws IOException, CommandFailure {
+    String url = agent.get(StoreAndKeySettings.URL);
+    if (!mayBeLost() && (!url.isEmpty() || status.at("/store/kind").asText().equals("S3"))) {
+      throw refused(
+          "%s is not the store of region %s: give --store %s, on the region's own server%s"
+              .formatted(
+                  url.isEmpty() ? directory : url,
+                  region(),
+                  status.at("/store/location").asText("with its store"),
+                  ifLost()));
+    }
+  }
+
+  private String notMounted(Path directory, String part) {
+    return "%s is not the %s of region %s, which all its agents share: mount it there, or name it with --%s%s"
+        .formatted(directory, part.replace('-', ' '), region(), part, ifLost());
+  }
+
+  /** A ring that does not open counts as lost only with --force. */
+  private boolean hasRing(KeyRingPart own) throws CommandFailure {
+    try {
+      return own.hasRing(status.get("keyRingId").asText());
+    } catch (IOException e) {
+      if (mayBeLost()) {
+        return false;
+      }
+      throw new CommandFailure(ExitCode.REFUSED, String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private String region() {
+    return status.path("region").asText();
+  }
+
+  private boolean isInUse() {
+    return !status.path("agents").isEmpty();
+  }
+
+  private boolean mayBeLost() {
+    return force && !isInUse();
+  }
+
+  private String ifLost() {
+    return isInUse() ? "" : "; if it is lost, add --force";
+  }
+
+  private static CommandFailure refused(String reason) {
+    return new CommandFailure(ExitCode.REFUSED, reason);
+  }
+}

@@ -1,0 +1,66 @@
+package io.sealift.site.trial;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.protocol.StrictJson;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+
+/** Runs commands in this process as a user would type them, and prints them. */
+final class ClientLine {
+  private final Function<Map<String, String>, CommandLine> commands;
+  private final Map<String, String> environment;
+  private final PrintWriter out;
+  private final PrintWriter err;
+
+  ClientLine(
+      Function<Map<String, String>, CommandLine> commands,
+      Map<String, String> environment,
+      PrintWriter out,
+      PrintWriter err) {
+    this.commands = commands;
+    this.environment = Map.copyOf(environment);
+    this.out = out;
+    this.err = err;
+  }
+
+  /**
+   * Runs one command without printing it, and returns its JSON object.
+   *
+   * @throws CommandFailure if the command fails
+   */
+  JsonNode ask(String... arguments) throws IOException, CommandFailure {
+    StringWriter result = new StringWriter();
+    execute(
+        new PrintWriter(result),
+        Stream.concat(Stream.of(arguments), Stream.of("--json")).toArray(String[]::new));
+    return StrictJson.mapper().readTree(result.toString());
+  }
+
+  /**
+   * Runs one command and prints its output.
+   *
+   * @throws CommandFailure if the command fails
+   */
+  void show(String... arguments) throws CommandFailure {
+    out.println("$ sealift " + String.join(" ", arguments));
+    out.flush();
+    execute(out, arguments);
+    out.flush();
+  }
+
+  private void execute(PrintWriter result, String... arguments) throws CommandFailure {
+    int code = commands.apply(environment).setOut(result).setErr(err).execute(arguments);
+    if (code != 0) {
+      throw new CommandFailure(
+          ExitCode.FAILED,
+          "'sealift %s %s' ended with exit code %d".formatted(arguments[0], arguments[1], code));
+    }
+  }
+}

@@ -1,0 +1,161 @@
+package io.sealift.site.trial;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.cli.argument.ByteCount;
+import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.client.ClusterFinder;
+import io.sealift.client.OwnDirectories;
+import io.sealift.config.ByteSize;
+import io.sealift.copy.RegionId;
+import io.sealift.kafka.KafkaRoute;
+import io.sealift.kafka.KafkaSettings;
+import io.sealift.protocol.StrictJson;
+import io.sealift.site.run.Foreground;
+import io.sealift.site.setup.Role;
+import io.sealift.site.standalone.ClusterSettings;
+import io.sealift.site.standalone.StandaloneCluster;
+import io.sealift.site.standalone.StoreChange;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code up}: a whole cluster in the foreground. */
+@Command(
+    name = "up",
+    description = {
+      "Start a cluster on this machine, and run it until Ctrl-C.",
+      "Your images stay in its directory. The next 'up' continues with them."
+    })
+public final class UpCommand implements Callable<Integer> {
+  private final Map<String, String> environment;
+
+  @Option(
+      names = "--dir",
+      paramLabel = "DIR",
+      description = "Directory of the cluster; by default SEALIFT_DIR or .sealift.")
+  private @Nullable Path directory;
+
+  @Option(
+      names = "--regions",
+      split = ",",
+      paramLabel = "REGION",
+      description = "Names of the regions; by default the existing ones, or north,south,west.")
+  private List<String> regions = List.of();
+
+  @Option(
+      names = {"-p", "--port"},
+      defaultValue = "0",
+      paramLabel = "PORT",
+      description = "Port of the console and the API; by default any free port.")
+  private int port;
+
+  @Option(
+      names = "--kafka",
+      paramLabel = "HOST:PORT",
+      description = "Use this Kafka, 4.2 or newer; by default the cluster starts its own.")
+  private @Nullable String kafka;
+
+  @Option(
+      names = "--kafka-clear-text",
+      description = "Connect to a Kafka on another machine without TLS.")
+  private boolean clearText;
+
+  @Option(
+      names = "--agents",
+      defaultValue = "1",
+      paramLabel = "N",
+      description = "Agents in each region; by default 1.")
+  private int agents;
+
+  @Option(
+      names = "--disk-reserve",
+      defaultValue = "256MiB",
+      paramLabel = "SIZE",
+      converter = ByteCount.class,
+      description = "Disk space that copies and imports leave free; by default 256MiB.")
+  private long diskReserve;
+
+  @Mixin private UpStoreOptions stores = new UpStoreOptions();
+  @Mixin private Printout printout = new Printout();
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  /** Creates a command that takes defaults from this environment. */
+  public UpCommand(Map<String, String> environment) {
+    this.environment = Map.copyOf(environment);
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException, CommandFailure {
+    Optional<Path> named =
+        Optional.ofNullable(directory).or(() -> ClusterFinder.namedDirectory(environment));
+    Path root = named.orElse(Path.of(ClusterFinder.DEFAULT_DIRECTORY));
+    OwnDirectories own = new OwnDirectories(environment);
+    if (named.isEmpty()) {
+      own.requireOwnOrNew(root);
+    }
+    if (!Role.configuredIn(root).isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "%s belongs to an installed site: start its services, or name another directory"
+              .formatted(root));
+    }
+    ClusterSettings settings =
+        ClusterStart.settings(
+            root, regions, port, Optional.ofNullable(kafka), agents, new ByteSize(diskReserve));
+    if (kafka != null) {
+      requireReachable(kafka);
+      if (!clearText && !KafkaSettings.isPrivate(kafka, Map.of())) {
+        throw new CommandFailure(
+            ExitCode.USAGE,
+            "--kafka: the connection to %s would not be encrypted: allow it with --kafka-clear-text,"
+                    .formatted(kafka)
+                + " or run the roles separately with TLS");
+      }
+    }
+    Map<RegionId, StoreChange> changes = stores.checked(settings, environment);
+    if (ClientCommand.isTerminal(environment)) {
+      spec.commandLine().getErr().println("Starting Sealift. This takes up to a minute.");
+      spec.commandLine().getErr().flush();
+    }
+    StandaloneCluster cluster =
+        ClusterStart.start(settings, changes, own, spec.commandLine().getErr());
+    ObjectNode ready = StrictJson.mapper().createObjectNode();
+    ready
+        .put("ready", true)
+        .put("endpoint", cluster.endpoint())
+        .put("metrics", cluster.metrics())
+        .put("kafka", cluster.kafkaServers());
+    printout.result(ready.put("dir", root.toString()));
+    List<RegionId> running =
+        settings.regions().stream()
+            .filter(region -> !cluster.stoppedRegions().contains(region))
+            .toList();
+    new FirstSteps(spec.root().name(), root, cluster.endpoint(), cluster.metrics(), running)
+        .lines()
+        .forEach(printout::data);
+    Foreground.run(cluster, spec.commandLine().getErr());
+    return ExitCode.DONE.value();
+  }
+
+  private static void requireReachable(String servers) throws IOException, CommandFailure {
+    try {
+      KafkaRoute.ownAddress(servers);
+    } catch (IllegalArgumentException e) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "--kafka: must be HOST:PORT, not '%s'".formatted(servers), e);
+    }
+  }
+}

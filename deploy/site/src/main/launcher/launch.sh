@@ -1,0 +1,140 @@
+# shellcheck shell=bash
+# Starts the command line in Java. ./sealift and bin/sealift of the installed program source this file:
+#
+#   java=/usr/lib/sealift/runtime/bin/java   # the Java program
+#   release=17                               # its feature release
+#   library=/usr/lib/sealift/lib             # directory of the jars
+#   . "$library/launch.sh"
+#   launch "$@"
+#
+# The first command saves the program's classes in $library/sealift.jsa, if it may write there. Later commands start
+# several times as fast. An installation runs `sealift version` once as root for this.
+
+# Sets release to the feature release of the Java in a directory, or to nothing. Every JDK has this file. To ask Java
+# itself takes longer than some commands.
+read_release() {
+  local about=
+  read -r -d '' about 2>/dev/null <"$1/release" || true
+  [[ $about =~ JAVA_VERSION=\"([0-9]+) ]] && release=${BASH_REMATCH[1]} || release=
+}
+
+# Sets the array options: Java's options for a command.
+java_options() {
+  # Newer Javas have a console without a terminal, too, unless it is the old one.
+  options=(-XX:+ExitOnOutOfMemoryError -XX:-UsePerfData -Djava.awt.headless=true -Djdk.console=java.base)
+  case "${1-} ${2-}" in
+    "up "* | "demo "* | "coordinator "* | "region-agent "* | "kafka "*)
+      options+=(-Xms256m -Xmx1g -XX:MaxDirectMemorySize=768m)
+      # The second compiler must leave the processor to the first copies: docs/performance.md#tuning.
+      options+=(-XX:Tier4InvocationThreshold=60000 -XX:Tier4CompileThreshold=60000) ;;
+    "backup "* | "restore "*)
+      # They encrypt the whole journal, and start the broker of a stopped cluster.
+      options+=(-Xmx1g -XX:+UseSerialGC) ;;
+    "image serve")
+      # The heap holds 128 MiB of blocks. The whole process stays below 400 MiB.
+      options+=(-Xms208m -Xmx256m -Xmn16m -XX:MaxDirectMemorySize=128m -XX:+UseSerialGC -Dsealift.log.level=INFO)
+      options+=(-XX:Tier4InvocationThreshold=60000 -XX:Tier4CompileThreshold=60000) ;;
+    "image import" | "image export" | "disk create")
+      # Only the second compiler uses the processor's instructions for digests. It must leave most other code alone.
+      options+=(-Xmx384m -Xmn32m -XX:+UseSerialGC -XX:CompileThresholdScaling=4)
+      options+=(-XX:Tier4InvocationThreshold=60000 -XX:Tier4CompileThreshold=60000)
+      # They print their errors themselves, and to start the log takes as long as a short command.
+      options+=(-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider -Dslf4j.internal.verbosity=WARN)
+      # Standard output may carry a disk, so Java's own messages must not go there.
+      options+=(-Xlog:disable -Xlog:all=warning:stderr -XX:+DisplayVMOutputToStderr)
+      # Otherwise JNA runs ldconfig, to search libraries that nothing needs.
+      options+=(-Djna.platform.library.path=) ;;
+    *)
+      # These commands end before the second compiler's work would pay, and most of the first one's.
+      options+=(-Xmx384m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4) ;;
+  esac
+  # An agent has few and large objects. With G1, it needs more memory, and more processor time at rest.
+  # Java refuses two collectors, so the operator's choice replaces this one.
+  local chosen="${SEALIFT_JAVA_OPTS-} ${JAVA_TOOL_OPTIONS-} ${JDK_JAVA_OPTIONS-} ${_JAVA_OPTIONS-}"
+  if [ "${1-}" = region-agent ] && ! [[ $chosen =~ -XX:\+Use(Serial|Parallel|G1|Z|Shenandoah)GC ]]; then
+    options+=(-XX:+UseSerialGC -Xms96m -Xmn32m)
+  fi
+  # Here agents run under G1. In smaller regions, each block's buffer is a huge object that may start a collection.
+  case "${1-}" in up | demo) options+=(-XX:G1HeapRegionSize=4m) ;; esac
+  # Newer Javas warn of libraries with native code (ciphers, sparse files) unless they are allowed.
+  if [ "$release" -ge 22 ]; then options+=(--enable-native-access=ALL-UNNAMED); fi
+  # Java ignores an archive that does not fit its version or the jars. The log would only warn of that.
+  if [ -s "$library/sealift.jsa" ]; then
+    options+=(-XX:SharedArchiveFile="$library/sealift.jsa" -Xshare:auto -Xlog:disable -Xlog:all=error:stderr)
+    # Java verified most classes for the archive. It would verify the rest at each start, which takes a tenth of it.
+    options+=(-XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote)
+    # To move the archive to a random address takes another tenth. Servers can afford that.
+    if [[ " ${options[*]} " != *" -Xms"* ]]; then options+=(-XX:ArchiveRelocationMode=0); fi
+  fi
+}
+
+# Sets the array path to Java's options for the class path of a command. Java searches all jars for optional classes and
+# services, which takes a fifth of a short command's time. So commands that only call a cluster have the few jars that
+# they need. The archive fits all class paths that begin with these jars.
+class_path() {
+  local IFS=: jars=("$library"/{sealift,picocli,jackson,slf4j,logback,jna}-*.jar)
+  local ciphers=("$library"/*-native-ciphers.jar "$library"/bcprov-*.jar)
+  case "${1-}" in
+    image | disk | job | operation | snapshot | key | status | region | agent | account | resource-group | \
+      context | login | version)
+      # These compare and compress blocks, and unpack files.
+      case "${2-}" in import | export | serve | create) jars+=("$library"/{caffeine,hash4j,zstd-jni}-*.jar) ;; esac
+      case "${2-}" in serve) jars+=("$library"/{vertx,netty}-*.jar) ;; esac
+      case "${2-}" in import) jars+=("$library"/{commons-{codec,compress,io,lang3},xz}-*.jar) ;; esac ;;
+    *) jars+=("$library/*") ;;
+  esac
+  # The ciphers' jar is signed. On the class path, Java would check the signature at each start, and not archive it.
+  # Reading its native code would start the check, too, so a copy of that code comes first.
+  path=(-Xbootclasspath/a:"${ciphers[*]}" -cp "${jars[*]}")
+}
+
+# Saves the program's classes for faster starts.
+archive_classes() {
+  local archive=$library/sealift.jsa new=$library/.sealift.jsa.$$
+  if [ -e "$archive" ] || [ ! -w "$library" ]; then return; fi
+  # Two steps, because only they archive old classes such as picocli's. The heap in the archive needs G1.
+  class_path init
+  "$java" -Xshare:off -XX:DumpLoadedClassList="$new.list" -XX:TieredStopAtLevel=1 "${path[@]}" \
+    io.sealift.site.ClassTraining >/dev/null 2>&1 </dev/null || true
+  class_path version
+  "$java" -Xshare:dump -XX:SharedClassListFile="$new.list" -XX:SharedArchiveFile="$new" -XX:+UseG1GC \
+    "${path[@]}" >/dev/null 2>&1 </dev/null || true
+  rm -f "$new.list"
+  # An empty file means that this Java cannot do it.
+  [ -e "$new" ] || : >"$new"
+  mv -f "$new" "$archive"
+}
+
+# Runs a command of the program in place of this shell.
+launch() {
+  local options=()
+  archive_classes
+  java_options "$@"
+  # Printed command lines call the program as the user does.
+  if [ "$0" != "$(command -v sealift)" ]; then export SEALIFT_COMMAND=${0/#"$PWD"\//./}; fi
+  launch_java io.sealift.site.Sealift "$@"
+}
+
+# Runs a main class with the array options in place of this shell.
+launch_java() {
+  local run=()
+  # Libraries unpack native code into temporary files. No other user may change them.
+  umask go-w
+  # A program that a script starts in the background ignores SIGINT, and Java keeps that. A cluster must stop at it.
+  if [[ " ${options[*]} " == *" -Xms"* ]] && env --default-signal=INT true 2>/dev/null; then
+    run=(env --default-signal=INT)
+  fi
+  if [ -t 2 ]; then export SEALIFT_TERMINAL=1; fi
+  # In place of a closed standard input, Java would read the first file that it opens itself.
+  [ -e /dev/fd/0 ] || exec </dev/null
+  # Java decodes file names by the locale. Under cron, systemd and ssh there often is none, which allows ASCII only.
+  # The program recognizes a full disk by the system's message, which must be English. To ask for the encoding takes
+  # time, and is seldom needed.
+  case "${LC_ALL:-${LC_CTYPE:-${LANG:-C}}}" in
+    C | POSIX | *.UTF-8 | *.utf8) export LC_ALL=C.UTF-8 ;;
+    *) case "$(locale charmap 2>/dev/null)" in ANSI_X3.4-1968 | US-ASCII | UTF-8 | "") export LC_ALL=C.UTF-8 ;; esac ;;
+  esac
+  class_path "${2-}" "${3-}"
+  # shellcheck disable=SC2086 # SEALIFT_JAVA_OPTS holds several words.
+  exec "${run[@]}" "$java" "${options[@]}" ${SEALIFT_JAVA_OPTS:-} "${path[@]}" "$@"
+}

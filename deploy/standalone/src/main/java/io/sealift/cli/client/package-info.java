@@ -1,5 +1,0 @@
-/** Finds a cluster, and calls its REST API with an access key. Contains no commands. */
-@NullMarked
-package io.sealift.cli.client;
-
-import org.jspecify.annotations.NullMarked;

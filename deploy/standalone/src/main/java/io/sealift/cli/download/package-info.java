@@ -1,8 +1,0 @@
-/**
- * Downloads the file of an import, and checks files against checksums. Nothing here parses a disk
- * image or calls a cluster.
- */
-@NullMarked
-package io.sealift.cli.download;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Turns the files of an import into raw disks: standard input, compressed files and OVAs. Nothing
- * here talks to a cluster. The formats of single disks are in {@code io.sealift.disk.image}.
- */
-@NullMarked
-package io.sealift.cli.input;
-
-import org.jspecify.annotations.NullMarked;

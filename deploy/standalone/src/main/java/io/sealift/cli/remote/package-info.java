@@ -1,8 +1,0 @@
-/**
- * Reads any byte of a region's images from its agents, through a cache in memory. Reads wait during
- * an outage, and fail when a right is withdrawn. Servers are in {@code cli.serve}.
- */
-@NullMarked
-package io.sealift.cli.remote;
-
-import org.jspecify.annotations.NullMarked;

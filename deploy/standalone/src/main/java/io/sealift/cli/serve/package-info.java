@@ -1,8 +1,0 @@
-/**
- * Offers images to hypervisors: as files by URL, and as disks over NBD. {@code cli.remote} reads
- * them.
- */
-@NullMarked
-package io.sealift.cli.serve;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Adds and removes sites: the region in the cluster, and its machine's certificates, settings and
- * services.
- */
-@NullMarked
-package io.sealift.cli.setup;
-
-import org.jspecify.annotations.NullMarked;

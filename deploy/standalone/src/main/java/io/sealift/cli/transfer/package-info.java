@@ -1,5 +1,0 @@
-/** Transfers disks between this machine and the agents of a region. */
-@NullMarked
-package io.sealift.cli.transfer;
-
-import org.jspecify.annotations.NullMarked;

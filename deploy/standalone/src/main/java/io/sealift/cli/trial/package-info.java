@@ -1,5 +1,0 @@
-/** The commands that run a whole cluster in one process: {@code up} and {@code demo}. */
-@NullMarked
-package io.sealift.cli.trial;
-
-import org.jspecify.annotations.NullMarked;
