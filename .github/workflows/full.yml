@@ -15,7 +15,6 @@ jobs:
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
         with:
           persist-credentials: false
-      - uses: ./.github/actions/java
-      - run: |
-          "$CONDA/bin/conda" create -y -p "$RUNNER_TEMP/mamba" --override-channels -c conda-forge micromamba
-          sudo -E env "PATH=$PATH:$RUNNER_TEMP/mamba/bin" .ci/run
+      - uses: ./.github/actions/ci
+        with:
+          options: --full

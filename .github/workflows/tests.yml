@@ -8,16 +8,16 @@ permissions:
 jobs:
   tests:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
         with:
           persist-credentials: false
-      - uses: ./.github/actions/java
-      - run: sudo apt-get update && sudo apt-get install -y qemu-utils acl bubblewrap
-      # Otherwise the tests of the sandbox are skipped.
-      - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
-      - run: ./sealift test --checks
+          # .ci/choose compares with an earlier commit.
+          fetch-depth: 0
+      - uses: ./.github/actions/ci
+        env:
+          SEALIFT_CI_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
   dependencies:
     if: github.event_name == 'pull_request'
     runs-on: ubuntu-24.04

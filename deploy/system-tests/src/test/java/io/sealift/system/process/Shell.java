@@ -18,10 +18,11 @@ public final class Shell {
     run(Map.of(), line);
   }
 
-  /** Runs a program with additional variables. It must succeed. */
-  public static void run(Map<String, String> environment, String... line) {
+  /** Runs a program with additional variables, and returns its output. It must succeed. */
+  public static String run(Map<String, String> environment, String... line) {
     Ended ended = end(environment, line);
     assertThat(ended.exitCode()).as("%s: %s", String.join(" ", line), ended.output()).isZero();
+    return ended.output();
   }
 
   /** How it ended; 127 where there is no such program. */

@@ -1,0 +1,18 @@
+name: ci
+description: Runs .ci/run as root, because it installs programs, and some tests mount disks and create networks.
+inputs:
+  options:
+    description: Options of .ci/run.
+    default: ""
+runs:
+  using: composite
+  steps:
+    - uses: ./.github/actions/java
+    - shell: bash
+      env:
+        OPTIONS: ${{ inputs.options }}
+      run: |
+        # Otherwise the tests of the sandbox are skipped.
+        sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+        "$CONDA/bin/conda" create -y -p "$RUNNER_TEMP/mamba" --override-channels -c conda-forge micromamba
+        sudo -E env "PATH=$PATH:$RUNNER_TEMP/mamba/bin" .ci/run $OPTIONS
