@@ -1,7 +1,7 @@
 package io.sealift.cli;
 
 import io.sealift.cli.command.CommandFailures;
-import io.sealift.cli.terminal.ExitCode;
+import io.sealift.client.report.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

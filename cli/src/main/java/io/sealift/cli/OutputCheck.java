@@ -1,8 +1,8 @@
 package io.sealift.cli;
 
 import io.sealift.cli.command.CommandFailures;
-import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.ProgramName;
+import io.sealift.client.report.ExitCode;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;

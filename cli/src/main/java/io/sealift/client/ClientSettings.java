@@ -1,7 +1,7 @@
 package io.sealift.client;
 
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import io.sealift.signature.AccessKey;
 import io.sealift.tls.TrustedAuthorities;
 import java.io.IOException;

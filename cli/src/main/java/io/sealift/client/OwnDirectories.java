@@ -1,8 +1,8 @@
 package io.sealift.client;
 
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
-import io.sealift.cli.terminal.ShellWord;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
+import io.sealift.client.report.ShellWord;
 import io.sealift.copy.RandomIdSource;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;

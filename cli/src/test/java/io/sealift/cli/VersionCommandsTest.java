@@ -3,9 +3,9 @@ package io.sealift.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.terminal.Waits;
 import io.sealift.client.ClientSettings;
-import io.sealift.client.JobWatcher;
 import io.sealift.client.RestClient;
 import java.net.URI;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.sealift.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.client.report.CommandFailure;
 import io.sealift.file.Directories;
 import io.sealift.signature.AccessKey;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.sealift.cli.argument;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.client.RestClient;
+import io.sealift.client.report.CommandFailure;
 import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.sealift.cli.argument;
 
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import java.util.regex.Pattern;
 
 /** Checks the ids that users type before they become part of a request's path. */

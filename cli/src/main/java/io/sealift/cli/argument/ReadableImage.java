@@ -2,12 +2,12 @@ package io.sealift.cli.argument;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.api.Reason;
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
-import io.sealift.cli.terminal.ShellWord;
 import io.sealift.client.RestClient;
 import io.sealift.client.RestFailure;
 import io.sealift.client.remote.RemoteImages;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
+import io.sealift.client.report.ShellWord;
 import java.io.IOException;
 import java.util.Optional;
 

@@ -1,7 +1,7 @@
 package io.sealift.cli.argument;
 
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

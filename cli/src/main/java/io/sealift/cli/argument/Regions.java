@@ -1,9 +1,9 @@
 package io.sealift.cli.argument;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
 import io.sealift.client.RestClient;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,20 +1,20 @@
 package io.sealift.cli.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.GracefulStop;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.ProgressBars;
-import io.sealift.cli.terminal.ProgressDisplay;
 import io.sealift.cli.terminal.ProgressLines;
-import io.sealift.cli.terminal.ShellWord;
 import io.sealift.cli.terminal.TerminalWidth;
 import io.sealift.cli.terminal.TimeLimit;
 import io.sealift.cli.terminal.Waits;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.RestClient;
 import io.sealift.client.download.Address;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
+import io.sealift.client.report.ProgressDisplay;
+import io.sealift.client.report.ShellWord;
 import io.sealift.protocol.ForeignText;
 import io.sealift.schedule.SteadyClock;
 import java.io.IOException;

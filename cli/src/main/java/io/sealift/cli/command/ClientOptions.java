@@ -1,7 +1,7 @@
 package io.sealift.cli.command;
 
-import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.client.ClusterFinder;
+import io.sealift.client.report.CommandFailure;
 import io.sealift.signature.AccessKey;
 import java.nio.file.Path;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.sealift.cli.command;
 
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
 import io.sealift.client.RestFailure;
 import io.sealift.client.download.Address;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import io.sealift.protocol.ForeignText;
 import io.sealift.tls.CertificateProblem;
 import java.io.IOException;

@@ -2,13 +2,13 @@ package io.sealift.cli.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.cli.argument.TimeArgument;
-import io.sealift.cli.terminal.Amounts;
-import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
-import io.sealift.cli.terminal.ProgressDisplay;
 import io.sealift.cli.terminal.Wording;
-import io.sealift.client.JobWatcher;
+import io.sealift.client.ImageNames;
 import io.sealift.client.RestClient;
+import io.sealift.client.report.Amounts;
+import io.sealift.client.report.ExitCode;
+import io.sealift.client.report.ProgressDisplay;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -96,7 +96,7 @@ public abstract class FollowingCommand extends ClientCommand {
 
   /** Prints how the job ended. */
   protected final ExitCode printEnd(JsonNode job, String jobId, Printout printout) {
-    String name = job.has("name") ? Wording.version(job) : jobId;
+    String name = job.has("name") ? ImageNames.version(job) : jobId;
     printout.line(
         "%s: %s%s".formatted(name, Wording.constant(job.path("state").asText()), sent(job)));
     JobWatcher.failure(job).ifPresent(this::note);

@@ -2,11 +2,10 @@ package io.sealift.cli.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.cli.argument.PathSteps;
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
-import io.sealift.client.JobWatcher;
 import io.sealift.client.RestClient;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
 import java.io.IOException;

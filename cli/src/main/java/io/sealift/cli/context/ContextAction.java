@@ -1,10 +1,10 @@
 package io.sealift.cli.context;
 
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.SavedContexts;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.util.Map;

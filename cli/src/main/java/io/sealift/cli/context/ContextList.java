@@ -1,11 +1,11 @@
 package io.sealift.cli.context;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.SavedContexts;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import io.sealift.protocol.StrictJson;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,6 @@
 package io.sealift.cli.context;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.Wording;
 import io.sealift.client.ClientSettings;
@@ -10,6 +8,8 @@ import io.sealift.client.ClusterFinder;
 import io.sealift.client.RestClient;
 import io.sealift.client.RestFailure;
 import io.sealift.client.SavedContexts;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import io.sealift.protocol.StrictJson;
 import io.sealift.signature.AccessKey;
 import io.sealift.tls.TrustedAuthorities;

@@ -1,7 +1,7 @@
 package io.sealift.cli.help;
 
-import io.sealift.cli.terminal.ExitCode;
 import io.sealift.client.ClientSettings;
+import io.sealift.client.report.ExitCode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.sealift.cli.help;
 
-import io.sealift.cli.terminal.ExitCode;
+import io.sealift.client.report.ExitCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,7 +1,7 @@
 package io.sealift.cli.help;
 
-import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
+import io.sealift.client.report.ExitCode;
 import io.sealift.protocol.StrictJson;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

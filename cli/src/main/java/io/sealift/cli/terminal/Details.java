@@ -1,6 +1,7 @@
 package io.sealift.cli.terminal;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.client.report.Amounts;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;

@@ -1,5 +1,6 @@
 package io.sealift.cli.terminal;
 
+import io.sealift.client.report.ShellWord;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;

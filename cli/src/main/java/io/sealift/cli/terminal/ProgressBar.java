@@ -1,5 +1,6 @@
 package io.sealift.cli.terminal;
 
+import io.sealift.client.report.Amounts;
 import java.time.Duration;
 
 /** The progress of one task, as one line of a terminal. */

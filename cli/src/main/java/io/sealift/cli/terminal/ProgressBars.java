@@ -1,5 +1,6 @@
 package io.sealift.cli.terminal;
 
+import io.sealift.client.report.ProgressDisplay;
 import io.sealift.protocol.ForeignText;
 import java.io.PrintWriter;
 import java.time.Duration;

@@ -1,5 +1,8 @@
 package io.sealift.cli.terminal;
 
+import io.sealift.client.report.Amounts;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import java.time.Duration;
 import java.util.function.Consumer;
 

@@ -1,6 +1,7 @@
 package io.sealift.cli.terminal;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.client.report.Amounts;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
@@ -39,27 +40,6 @@ public final class Wording {
     String constant = name.substring(0, name.length() - note.length());
     String words = constant.toLowerCase(Locale.ROOT).replace('_', ' ');
     return CONSTANTS.getOrDefault(constant, words) + note;
-  }
-
-  /**
-   * The name of an image with its version, as {@code web:7} or {@code OWNER/web:7}. For a snapshot,
-   * only its name.
-   */
-  public static String version(JsonNode object) {
-    return family(object) + (object.has("version") ? ":" + object.path("version").asText() : "");
-  }
-
-  /**
-   * The name of an image's versions as users type it: {@code web}, or {@code ACCOUNT/web} if it is
-   * shared.
-   */
-  public static String family(JsonNode object) {
-    String name = object.path("family").asText(object.path("name").asText("-"));
-    // Only the owner sees the key of an image.
-    if (object.has("imageId") && object.has("owner") && !object.has("keyName")) {
-      name = object.get("owner").asText() + "/" + name;
-    }
-    return name;
   }
 
   /** The label of a field: {@code Created} for {@code createdAt}. */
@@ -109,12 +89,5 @@ public final class Wording {
   public static String expiry(JsonNode time, Instant now) {
     long left = Duration.between(now, Instant.parse(time.asText())).toSeconds();
     return left > 0 ? "in " + Amounts.duration(left) : "expired";
-  }
-
-  /**
-   * The name of a disk's file without its ending: {@code web} for disk 0, then {@code web-disk1}.
-   */
-  public static String diskName(String name, int disk) {
-    return disk == 0 ? name : name + "-disk" + disk;
   }
 }

@@ -1,6 +1,4 @@
-/**
- * The output of commands: results, progress, error messages and exit codes. Contains no requests.
- */
+/** The output of commands: results, tables and progress. Contains no requests. */
 @NullMarked
 package io.sealift.cli.terminal;
 

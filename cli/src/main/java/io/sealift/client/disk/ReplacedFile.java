@@ -2,8 +2,8 @@ package io.sealift.client.disk;
 
 import com.sun.jna.LastErrorException;
 import com.sun.jna.Platform;
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import io.sealift.file.Directories;
 import java.io.IOException;
 import java.nio.file.FileSystemException;

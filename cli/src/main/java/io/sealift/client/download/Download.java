@@ -1,9 +1,9 @@
 package io.sealift.client.download;
 
-import io.sealift.cli.terminal.Amounts;
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
-import io.sealift.cli.terminal.ProgressDisplay;
+import io.sealift.client.report.Amounts;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
+import io.sealift.client.report.ProgressDisplay;
 import io.sealift.file.Directories;
 import java.io.EOFException;
 import java.io.IOException;

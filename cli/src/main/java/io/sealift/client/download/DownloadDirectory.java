@@ -1,7 +1,7 @@
 package io.sealift.client.download;
 
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import io.sealift.file.Directories;
 import io.sealift.signature.Hashes;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.sealift.client.download;
 
-import io.sealift.cli.terminal.Amounts;
+import io.sealift.client.report.Amounts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;

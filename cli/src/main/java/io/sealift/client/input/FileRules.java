@@ -1,8 +1,8 @@
 package io.sealift.client.input;
 
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
 import io.sealift.client.disk.NbdSnapshot;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import io.sealift.disk.image.DiskSource;
 import io.sealift.disk.image.FileKind;
 import io.sealift.disk.image.ImageFormat;

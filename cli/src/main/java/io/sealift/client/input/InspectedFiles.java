@@ -1,13 +1,13 @@
 package io.sealift.client.input;
 
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
 import io.sealift.client.disk.BlockDevice;
 import io.sealift.client.disk.DiskFile;
 import io.sealift.client.disk.LocalDisk;
 import io.sealift.client.disk.LocalFileException;
 import io.sealift.client.disk.NbdSnapshot;
 import io.sealift.client.disk.VmLock;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import io.sealift.disk.image.DiskSource;
 import io.sealift.disk.image.FileKind;
 import io.sealift.disk.image.ImageInspector;

@@ -2,11 +2,11 @@ package io.sealift.client.input;
 
 import static io.sealift.disk.image.ImageRefusedException.refuseIf;
 
-import io.sealift.cli.terminal.Amounts;
 import io.sealift.client.Urls;
 import io.sealift.client.download.ChecksumLine;
 import io.sealift.client.input.OvfDescription.FileReference;
 import io.sealift.client.input.OvfDescription.VirtualDisk;
+import io.sealift.client.report.Amounts;
 import io.sealift.disk.image.ConversionException;
 import io.sealift.disk.image.DiskSource;
 import io.sealift.disk.image.FileKind;

@@ -1,8 +1,8 @@
 package io.sealift.client.input;
 
-import io.sealift.cli.terminal.Amounts;
-import io.sealift.cli.terminal.ProgressDisplay;
 import io.sealift.client.disk.DiskFile;
+import io.sealift.client.report.Amounts;
+import io.sealift.client.report.ProgressDisplay;
 import io.sealift.disk.image.DiskSource;
 import io.sealift.disk.image.ImageFormat;
 import io.sealift.disk.image.ImageRefusedException;

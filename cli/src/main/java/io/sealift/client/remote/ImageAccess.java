@@ -1,7 +1,7 @@
 package io.sealift.client.remote;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.cli.terminal.Wording;
+import io.sealift.client.ImageNames;
 import io.sealift.client.RestClient;
 import io.sealift.client.RestFailure;
 import io.sealift.copy.FailureCode;
@@ -32,7 +32,7 @@ final class ImageAccess {
   ImageAccess(RestClient client, JsonNode image, Consumer<String> notes) {
     this.client = client;
     this.path = path(image);
-    this.name = Wording.version(image);
+    this.name = ImageNames.version(image);
     this.notes = notes;
     this.lease = new ReadLease(this::ask, System::nanoTime);
   }

@@ -1,7 +1,7 @@
 package io.sealift.client.remote;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.cli.terminal.Wording;
+import io.sealift.client.ImageNames;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import java.util.List;
@@ -36,7 +36,7 @@ public final class RemoteImage implements AutoCloseable {
     if (number >= disks.size()) {
       throw new FailureException(
           FailureCode.SOURCE_GONE,
-          "%s has no disk %d".formatted(Wording.version(description), number));
+          "%s has no disk %d".formatted(ImageNames.version(description), number));
     }
     try {
       return disks.get(number).disk();

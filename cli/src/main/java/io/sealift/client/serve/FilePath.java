@@ -3,7 +3,7 @@ package io.sealift.client.serve;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.cli.terminal.Wording;
+import io.sealift.client.ImageNames;
 import io.sealift.copy.ImageId;
 import io.sealift.disk.image.ImageFormat;
 import java.net.URLDecoder;
@@ -58,7 +58,7 @@ record FilePath(String version, String owner, String stem, ImageFormat format, b
                 new FilePath(
                     image.path("imageId").asText(),
                     "",
-                    Wording.diskName(name, disk),
+                    ImageNames.diskName(name, disk),
                     ImageFormat.QCOW2,
                     false))
         .toList();
@@ -88,7 +88,7 @@ record FilePath(String version, String owner, String stem, ImageFormat format, b
 
   /** The path of the same file that follows the releases of this image's name. */
   FilePath latestOf(JsonNode image) {
-    String name = Wording.family(image);
+    String name = ImageNames.family(image);
     return new FilePath(LATEST, name.substring(0, name.indexOf('/') + 1), stem, format, isChecksum);
   }
 

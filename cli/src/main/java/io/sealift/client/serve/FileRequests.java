@@ -1,7 +1,7 @@
 package io.sealift.client.serve;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.cli.terminal.Wording;
+import io.sealift.client.ImageNames;
 import io.sealift.client.remote.RemoteDisk;
 import io.sealift.client.remote.RemoteImage;
 import io.sealift.client.remote.RemoteImages;
@@ -62,7 +62,8 @@ record FileRequests(RemoteImages images, FileChecksums checksums) {
   private String list() throws FailureException {
     return images.list().stream()
         .flatMap(
-            image -> FilePath.of(image).stream().map(path -> Wording.version(image) + "\t" + path))
+            image ->
+                FilePath.of(image).stream().map(path -> ImageNames.version(image) + "\t" + path))
         .collect(Collectors.joining("\n"));
   }
 
@@ -74,7 +75,7 @@ record FileRequests(RemoteImages images, FileChecksums checksums) {
     if (found.isEmpty()) {
       throw noFile();
     }
-    String versions = found.stream().map(Wording::version).collect(Collectors.joining(" and "));
+    String versions = found.stream().map(ImageNames::version).collect(Collectors.joining(" and "));
     if (found.size() > 1) {
       reply.text(
           409, "both %s have this file; use the URL with the image's id".formatted(versions));

@@ -1,12 +1,12 @@
 package io.sealift.client.transfer;
 
-import io.sealift.cli.terminal.Amounts;
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
 import io.sealift.client.disk.DiskFile;
 import io.sealift.client.disk.LocalFileException;
 import io.sealift.client.disk.Qcow2Clusters;
 import io.sealift.client.disk.ReplacedFile;
+import io.sealift.client.report.Amounts;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.disk.FileDisk;

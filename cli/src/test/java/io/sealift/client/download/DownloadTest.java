@@ -9,8 +9,8 @@ import static io.sealift.client.download.WebServer.stalling;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ProgressDisplay;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ProgressDisplay;
 import io.sealift.signature.Hashes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

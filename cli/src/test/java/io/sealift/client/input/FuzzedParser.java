@@ -2,11 +2,11 @@ package io.sealift.client.input;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ProgressDisplay;
 import io.sealift.client.disk.DiskFile;
 import io.sealift.client.disk.Qcow2Clusters;
 import io.sealift.client.download.ChecksumList;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ProgressDisplay;
 import io.sealift.copy.FailureException;
 import io.sealift.disk.FileDisk;
 import io.sealift.disk.image.DiskSource;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ProgressDisplay;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ProgressDisplay;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -3,7 +3,7 @@ package io.sealift.site;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.client.report.CommandFailure;
 import io.sealift.site.init.KafkaOptions;
 import java.io.IOException;
 import java.nio.file.Files;

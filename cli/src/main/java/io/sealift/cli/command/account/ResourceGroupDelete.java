@@ -2,10 +2,10 @@ package io.sealift.cli.command.account;
 
 import io.sealift.cli.argument.PathSteps;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.RestClient;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import java.io.IOException;
 import java.util.Map;
 import picocli.CommandLine.Command;

@@ -1,11 +1,12 @@
 package io.sealift.cli.command.catalog;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.command.region.RegionSet;
 import io.sealift.cli.command.region.StoreAndKeys;
-import io.sealift.cli.terminal.Amounts;
 import io.sealift.cli.terminal.Wording;
-import io.sealift.client.JobWatcher;
+import io.sealift.client.ImageNames;
+import io.sealift.client.report.Amounts;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -177,7 +178,8 @@ public record Listing(String field, List<Filter> filters, List<Column> columns) 
 
   /** The image of a job. A repair says so, because it may have started by itself. */
   private static String subject(JsonNode job) {
-    return Wording.version(job) + (job.path("kind").asText().equals("REPAIR") ? " (repair)" : "");
+    return ImageNames.version(job)
+        + (job.path("kind").asText().equals("REPAIR") ? " (repair)" : "");
   }
 
   private static String state(JsonNode job) {

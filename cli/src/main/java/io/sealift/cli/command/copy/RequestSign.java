@@ -2,9 +2,9 @@ package io.sealift.cli.command.copy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.command.ClientOptions;
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import io.sealift.kafka.Topics;
 import io.sealift.protocol.CopyRequest;
 import io.sealift.protocol.JsonMessageCodec;

@@ -1,9 +1,9 @@
 package io.sealift.cli.command.image;
 
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
-import io.sealift.cli.terminal.Wording;
+import io.sealift.client.ImageNames;
 import io.sealift.client.disk.ReplacedFile;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import io.sealift.disk.image.DiskSource;
 import io.sealift.disk.image.ImageFormat;
 import io.sealift.disk.layout.Qcow2Layout;
@@ -96,7 +96,7 @@ final class ExportOutput {
   Path file(int n) {
     String name = String.valueOf(path.getFileName());
     String stem = name.substring(0, name.length() - extension().length());
-    return n == 0 ? path : path.resolveSibling(Wording.diskName(stem, n) + extension());
+    return n == 0 ? path : path.resolveSibling(ImageNames.diskName(stem, n) + extension());
   }
 
   /** Returns the kind of the output, or refuses it. Changes nothing. */

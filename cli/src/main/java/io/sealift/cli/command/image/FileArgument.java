@@ -1,9 +1,9 @@
 package io.sealift.cli.command.image;
 
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
 import io.sealift.client.download.Address;
 import io.sealift.client.input.PipedDisk;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import io.sealift.disk.nbd.NbdAddress;
 import java.nio.file.Path;
 import java.util.Optional;

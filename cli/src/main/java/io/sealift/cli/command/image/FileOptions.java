@@ -1,9 +1,6 @@
 package io.sealift.cli.command.image;
 
 import io.sealift.cli.argument.ByteCount;
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
-import io.sealift.cli.terminal.ProgressDisplay;
 import io.sealift.client.download.Address;
 import io.sealift.client.download.DownloadDirectory;
 import io.sealift.client.input.DiskInput;
@@ -11,6 +8,9 @@ import io.sealift.client.input.FileRules;
 import io.sealift.client.input.InspectedFiles;
 import io.sealift.client.input.PipedDisk;
 import io.sealift.client.input.Workspace;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
+import io.sealift.client.report.ProgressDisplay;
 import io.sealift.disk.image.ImageFormat;
 import io.sealift.disk.nbd.NbdAddress;
 import java.io.IOException;

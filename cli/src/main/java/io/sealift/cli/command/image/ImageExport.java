@@ -7,16 +7,16 @@ import io.sealift.cli.argument.ObjectArgument;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.argument.TransferOption;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.terminal.Amounts;
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.terminal.Printout;
-import io.sealift.cli.terminal.ProgressDisplay;
-import io.sealift.cli.terminal.Wording;
-import io.sealift.client.JobWatcher;
+import io.sealift.client.ImageNames;
 import io.sealift.client.RestClient;
 import io.sealift.client.disk.LocalFileException;
 import io.sealift.client.disk.OutputDevice;
+import io.sealift.client.report.Amounts;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
+import io.sealift.client.report.ProgressDisplay;
 import io.sealift.client.transfer.DiskDownload;
 import io.sealift.client.transfer.PartialDisk;
 import io.sealift.client.transfer.TransferOffer;
@@ -121,7 +121,7 @@ public final class ImageExport extends ClientCommand {
                   downloads.size() == 1
                       ? Amounts.moved(received, elapsed)
                       : Amounts.bytes(received),
-                  Wording.version(found)));
+                  ImageNames.version(found)));
     }
   }
 

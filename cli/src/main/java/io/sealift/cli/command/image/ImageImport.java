@@ -4,18 +4,19 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.command.FollowingCommand;
-import io.sealift.cli.terminal.Amounts;
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
+import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.terminal.Printout;
-import io.sealift.cli.terminal.ProgressDisplay;
 import io.sealift.cli.terminal.Wording;
-import io.sealift.client.JobWatcher;
+import io.sealift.client.ImageNames;
 import io.sealift.client.RestClient;
 import io.sealift.client.RestFailure;
 import io.sealift.client.disk.LocalDisk;
 import io.sealift.client.disk.LocalFileException;
 import io.sealift.client.input.InspectedFiles;
+import io.sealift.client.report.Amounts;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
+import io.sealift.client.report.ProgressDisplay;
 import io.sealift.client.transfer.ImageUpload;
 import io.sealift.client.transfer.TransferRefusedException;
 import io.sealift.protocol.Transfer;
@@ -211,7 +212,7 @@ public final class ImageImport extends FollowingCommand {
       return upToDate(client, printout, request, same);
     }
     if (verdict instanceof NewestVersion.Continues unfinished) {
-      note("continuing " + Wording.version(unfinished.image()));
+      note("continuing " + ImageNames.version(unfinished.image()));
       resumable();
       return send(client, printout, source, unfinished.image(), state);
     }
@@ -306,7 +307,7 @@ public final class ImageImport extends FollowingCommand {
     note(
         "Imported as %s: %ssent %s"
             .formatted(
-                Wording.version(result),
+                ImageNames.version(result),
                 // The lines of the regions follow with another size: that of the data.
                 wait && isInteractive() ? "" : "size %s, ".formatted(Amounts.bytes(sizeBytes)),
                 Amounts.moved(upload.sentBytes(), elapsed)));
@@ -334,7 +335,7 @@ public final class ImageImport extends FollowingCommand {
           && accepted.path("version").asInt() - after.get() > VersionNumbers.RESTORE_GAP) {
         note(
             "%s skips numbers, so that no number from before a restore is used twice"
-                .formatted(Wording.version(accepted)));
+                .formatted(ImageNames.version(accepted)));
       }
       boolean found = state.write(request, Optional.of(accepted.path("jobId").asText()));
       if (found || requestToken != null) {

@@ -5,13 +5,13 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.argument.ReadableImage;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
-import io.sealift.cli.terminal.ShellWord;
-import io.sealift.cli.terminal.Wording;
+import io.sealift.client.ImageNames;
 import io.sealift.client.RestClient;
 import io.sealift.client.remote.RemoteImages;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
+import io.sealift.client.report.ShellWord;
 import io.sealift.client.serve.NbdDisks;
 import io.sealift.client.serve.UrlSecret;
 import io.sealift.client.serve.UrlServer;
@@ -146,7 +146,7 @@ public final class ImageServe extends ClientCommand {
 
   /** Names an image's version, or only its name if all versions are served. */
   private String words(JsonNode image) {
-    return followsReleases(image) ? Wording.family(image) : Wording.version(image);
+    return followsReleases(image) ? ImageNames.family(image) : ImageNames.version(image);
   }
 
   private boolean followsReleases(JsonNode image) {

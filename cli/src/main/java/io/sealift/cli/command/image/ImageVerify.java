@@ -6,11 +6,11 @@ import io.sealift.cli.argument.ObjectArgument;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.Operations;
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
-import io.sealift.cli.terminal.Wording;
+import io.sealift.client.ImageNames;
 import io.sealift.client.RestClient;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.util.List;
@@ -60,7 +60,7 @@ public final class ImageVerify extends ClientCommand {
     }
     printout.line(
         "OK: all blocks of %s verified (%s in %s)"
-            .formatted(imageId, Wording.version(found), found.path("region").asText()));
+            .formatted(imageId, ImageNames.version(found), found.path("region").asText()));
     return ExitCode.DONE;
   }
 }

@@ -2,14 +2,14 @@ package io.sealift.cli.command.image;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
-import io.sealift.cli.terminal.ProgressDisplay;
 import io.sealift.client.disk.DiskFile;
 import io.sealift.client.download.Checksum;
 import io.sealift.client.download.Download;
 import io.sealift.client.input.DiskInput;
 import io.sealift.client.input.PipedDisk;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
+import io.sealift.client.report.ProgressDisplay;
 import io.sealift.disk.image.DiskSource;
 import io.sealift.disk.image.ImageFormat;
 import io.sealift.disk.image.ImageRefusedException;

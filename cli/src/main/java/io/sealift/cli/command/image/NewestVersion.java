@@ -2,13 +2,13 @@ package io.sealift.cli.command.image;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.cli.argument.KeyChoice;
+import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.command.version.Families;
-import io.sealift.cli.terminal.ProgressDisplay;
-import io.sealift.cli.terminal.Wording;
-import io.sealift.client.JobWatcher;
+import io.sealift.client.ImageNames;
 import io.sealift.client.RestClient;
 import io.sealift.client.RestFailure;
 import io.sealift.client.disk.LocalFileException;
+import io.sealift.client.report.ProgressDisplay;
 import io.sealift.client.transfer.ImageUpload;
 import io.sealift.client.transfer.TransferOffer;
 import io.sealift.client.transfer.TransferProgress;
@@ -200,7 +200,7 @@ record NewestVersion(
     String jobId = image.path("jobId").asText();
     notes.accept(
         "%s is unfinished; waiting while job %s makes progress"
-            .formatted(Wording.version(image), jobId));
+            .formatted(ImageNames.version(image), jobId));
     String before = "";
     long movedAt = System.nanoTime();
     while (System.nanoTime() - movedAt < ABANDONED.toNanos()) {

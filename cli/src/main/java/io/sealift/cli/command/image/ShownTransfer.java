@@ -1,6 +1,6 @@
 package io.sealift.cli.command.image;
 
-import io.sealift.cli.terminal.ProgressDisplay;
+import io.sealift.client.report.ProgressDisplay;
 import io.sealift.client.transfer.TransferProgress;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

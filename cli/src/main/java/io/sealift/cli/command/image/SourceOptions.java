@@ -1,13 +1,13 @@
 package io.sealift.cli.command.image;
 
 import io.sealift.cli.argument.ByteCount;
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
 import io.sealift.client.download.Checksum;
 import io.sealift.client.download.ChecksumList;
 import io.sealift.client.download.Download;
 import io.sealift.client.download.DownloadDirectory;
 import io.sealift.client.download.WebClient;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -2,12 +2,12 @@ package io.sealift.cli.command.image;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.command.StartedCopy;
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
-import io.sealift.cli.terminal.Wording;
-import io.sealift.client.JobWatcher;
+import io.sealift.client.ImageNames;
 import io.sealift.client.RestClient;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
@@ -48,13 +48,13 @@ record UnchangedImport(
         throw new CommandFailure(
             end,
             "%s has this content, but could not be copied from region %s"
-                .formatted(Wording.version(image), image.path("region").asText()));
+                .formatted(ImageNames.version(image), image.path("region").asText()));
       }
       result.set("imageId", started.accepted().at("/targets/0/imageId"));
       if (!started.changesNothing()) {
         notes.accept(
             "copied %s from region %s"
-                .formatted(Wording.version(image), image.path("region").asText()));
+                .formatted(ImageNames.version(image), image.path("region").asText()));
       }
     }
     List<String> ignored =
@@ -67,13 +67,13 @@ record UnchangedImport(
     notes.accept(
         "%s is up to date%s%s"
             .formatted(
-                Wording.version(image),
+                ImageNames.version(image),
                 ignored.isEmpty()
                     ? ""
                     : ", and does not get the new " + String.join(" and ", ignored),
                 isWithdrawn
                     ? ", but it is withdrawn; to use it again: sealift image release "
-                        + Wording.version(image)
+                        + ImageNames.version(image)
                     : ""));
     return result
         .put("region", request.path("region").asText())

@@ -2,10 +2,10 @@ package io.sealift.cli.command.image;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
 import io.sealift.client.HostName;
 import io.sealift.client.SavedContexts;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import io.sealift.client.serve.UrlServer;
 import io.sealift.config.Loopback;
 import io.sealift.file.Directories;

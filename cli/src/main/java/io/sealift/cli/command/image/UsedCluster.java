@@ -1,7 +1,7 @@
 package io.sealift.cli.command.image;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.client.JobWatcher;
+import io.sealift.cli.command.JobWatcher;
 import io.sealift.client.RestClient;
 import java.io.IOException;
 import java.net.URI;

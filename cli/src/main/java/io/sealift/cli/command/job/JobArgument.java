@@ -2,8 +2,8 @@ package io.sealift.cli.command.job;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.cli.argument.ObjectFinder;
-import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.client.RestClient;
+import io.sealift.client.report.CommandFailure;
 import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Parameters;

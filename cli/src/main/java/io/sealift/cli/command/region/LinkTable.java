@@ -1,8 +1,8 @@
 package io.sealift.cli.command.region;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.cli.terminal.Amounts;
 import io.sealift.cli.terminal.Printout;
+import io.sealift.client.report.Amounts;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

@@ -1,9 +1,9 @@
 package io.sealift.cli.command.region;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.cli.terminal.Amounts;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.Wording;
+import io.sealift.client.report.Amounts;
 import io.sealift.copy.Counted;
 import io.sealift.protocol.StoreStatus;
 

@@ -1,11 +1,11 @@
 package io.sealift.cli.command.version;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.cli.terminal.Amounts;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.TerminalTable;
 import io.sealift.cli.terminal.TerminalWidth;
 import io.sealift.cli.terminal.Wording;
+import io.sealift.client.report.Amounts;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

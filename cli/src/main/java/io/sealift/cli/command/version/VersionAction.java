@@ -4,11 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
-import io.sealift.cli.terminal.Wording;
+import io.sealift.client.ImageNames;
 import io.sealift.client.RestClient;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -61,7 +61,7 @@ public final class VersionAction extends ClientCommand {
             StrictJson.mapper().createObjectNode().put("image", reference).put("force", force));
     printout.result(((ObjectNode) family).set("version", image.path("version")));
     printout.line(
-        "%s is %s; %s".formatted(Wording.version(image), outcome, FamilyTable.latest(family)));
+        "%s is %s; %s".formatted(ImageNames.version(image), outcome, FamilyTable.latest(family)));
     for (JsonNode passed : family.path("versions")) {
       int number = passed.path("version").asInt();
       if (outcome.equals("withdrawn")

@@ -2,9 +2,9 @@ package io.sealift.cli.command.vm;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.cli.command.CommandFailures;
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
-import io.sealift.cli.terminal.Wording;
+import io.sealift.client.ImageNames;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import io.sealift.client.serve.NbdDisks;
 import io.sealift.disk.nbd.NbdAddress;
 import io.sealift.disk.nbd.NbdClient;
@@ -27,7 +27,7 @@ record BackingFile(NbdAddress export, long sizeBytes) {
       throw new CommandFailure(
           ExitCode.REFUSED,
           "--linked: the size of %s is no multiple of 512 bytes; create the disk without --linked"
-              .formatted(Wording.version(image)));
+              .formatted(ImageNames.version(image)));
     }
     requireServed(export, image, sizeBytes);
     return new BackingFile(export, sizeBytes);
@@ -49,7 +49,7 @@ record BackingFile(NbdAddress export, long sizeBytes) {
           "--linked: %s does not serve %s (%s); use the socket of 'sealift image serve --region %s --socket PATH'"
               .formatted(
                   export.socket(),
-                  Wording.version(image),
+                  ImageNames.version(image),
                   problem.get(),
                   image.path("region").asText()));
     }

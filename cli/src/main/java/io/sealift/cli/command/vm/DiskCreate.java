@@ -7,14 +7,14 @@ import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.argument.ReadableImage;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
-import io.sealift.cli.terminal.ProgressDisplay;
-import io.sealift.cli.terminal.Wording;
+import io.sealift.client.ImageNames;
 import io.sealift.client.RestClient;
 import io.sealift.client.remote.RemoteImage;
 import io.sealift.client.remote.RemoteImages;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
+import io.sealift.client.report.ProgressDisplay;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.ImageId;
@@ -98,7 +98,7 @@ public final class DiskCreate extends ClientCommand {
       note(
           "warning: a shared image cannot be held; the disk stops working if its owner deletes or"
               + " unshares "
-              + Wording.version(image));
+              + ImageNames.version(image));
     }
     if (image.path("bootMode").asText().toLowerCase(Locale.ROOT).startsWith("uefi")) {
       note(
@@ -106,7 +106,8 @@ public final class DiskCreate extends ClientCommand {
               + " /usr/share/ovmf/OVMF.fd to QEMU");
     }
     new DiskReport(spec(), printout)
-        .print(disks, disk -> "created %s from %s".formatted(disk.path(), Wording.version(image)));
+        .print(
+            disks, disk -> "created %s from %s".formatted(disk.path(), ImageNames.version(image)));
     return ExitCode.DONE;
   }
 
@@ -133,7 +134,7 @@ public final class DiskCreate extends ClientCommand {
     if (image.path("disks").isEmpty()) {
       throw new CommandFailure(
           ExitCode.REFUSED,
-          "the copy of %s has failed; copy it again first".formatted(Wording.version(image)));
+          "the copy of %s has failed; copy it again first".formatted(ImageNames.version(image)));
     }
     noteVersion(image);
     return image;
@@ -173,7 +174,7 @@ public final class DiskCreate extends ClientCommand {
         new VmDiskFile.KeyFile(
             diskId,
             imageId,
-            Wording.version(image),
+            ImageNames.version(image),
             image.path("region").asText(),
             socket == null
                 ? Optional.empty()
@@ -209,7 +210,7 @@ public final class DiskCreate extends ClientCommand {
     } catch (FailureException e) {
       throw new CommandFailure(
           e.code() == FailureCode.TICKET_REFUSED ? ExitCode.REFUSED : ExitCode.FAILED,
-          "cannot read %s: %s".formatted(Wording.version(image), e.getMessage()),
+          "cannot read %s: %s".formatted(ImageNames.version(image), e.getMessage()),
           e);
     }
   }

@@ -1,10 +1,10 @@
 package io.sealift.cli.command.vm;
 
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.RestClient;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import io.sealift.protocol.ForeignText;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package io.sealift.cli.command.vm;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.ProgramName;
-import io.sealift.cli.terminal.ShellWord;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ShellWord;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.nio.file.Path;

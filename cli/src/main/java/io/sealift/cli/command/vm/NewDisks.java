@@ -1,8 +1,8 @@
 package io.sealift.cli.command.vm;
 
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
 import io.sealift.client.RestFailure;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.CompanionFile;
 import io.sealift.file.Directories;

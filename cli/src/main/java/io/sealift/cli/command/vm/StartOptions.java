@@ -1,6 +1,6 @@
 package io.sealift.cli.command.vm;
 
-import io.sealift.cli.terminal.ShellWord;
+import io.sealift.client.report.ShellWord;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,11 +2,11 @@ package io.sealift.cli.command.vm;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
-import io.sealift.cli.terminal.Wording;
+import io.sealift.client.ImageNames;
 import io.sealift.client.RestClient;
 import io.sealift.client.RestFailure;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import io.sealift.copy.ImageId;
 import io.sealift.disk.layout.Qcow2Layout;
 import io.sealift.file.AtomicFile;
@@ -53,7 +53,7 @@ record VmDiskFile(Path path, KeyFile content) {
   /** The file of a VM's disk with this number, beside its system disk {@code NAME.qcow2}. */
   static Path pathOf(Path system, int number) {
     return Path.of(
-        Wording.diskName(system.toString().replaceFirst("\\.qcow2$", ""), number) + ".qcow2");
+        ImageNames.diskName(system.toString().replaceFirst("\\.qcow2$", ""), number) + ".qcow2");
   }
 
   static Path keyFileOf(Path disk) {
@@ -93,7 +93,7 @@ record VmDiskFile(Path path, KeyFile content) {
         new KeyFile(
             content.diskId(),
             new ImageId(image.path("imageId").asText()),
-            Wording.version(image),
+            ImageNames.version(image),
             image.path("region").asText(),
             content.contentId(),
             content.wrapped());

@@ -6,7 +6,7 @@ import io.sealift.agent.envelope.EnvelopeException;
 import io.sealift.agent.envelope.Manifest;
 import io.sealift.agent.envelope.ManifestCodec;
 import io.sealift.benchmark.image.TestImage;
-import io.sealift.client.JobWatcher;
+import io.sealift.cli.command.JobWatcher;
 import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.StrictJson;
 import io.sealift.signature.Hashes;

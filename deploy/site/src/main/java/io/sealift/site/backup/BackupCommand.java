@@ -1,11 +1,11 @@
 package io.sealift.site.backup;
 
 import io.sealift.cipher.Passphrase;
-import io.sealift.cli.terminal.Amounts;
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.GracefulStop;
 import io.sealift.cli.terminal.Printout;
+import io.sealift.client.report.Amounts;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import io.sealift.site.backup.series.BackupSeries;
 import io.sealift.site.backup.series.Part;
 import io.sealift.site.backup.series.Report;

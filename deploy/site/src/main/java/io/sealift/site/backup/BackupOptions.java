@@ -1,13 +1,13 @@
 package io.sealift.site.backup;
 
 import io.sealift.cipher.Passphrase;
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.ProgramName;
-import io.sealift.cli.terminal.ShellWord;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.HostName;
 import io.sealift.client.OwnDirectories;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
+import io.sealift.client.report.ShellWord;
 import io.sealift.site.init.KafkaOptions;
 import io.sealift.site.setup.MachineLayout;
 import io.sealift.site.setup.Role;

@@ -1,6 +1,6 @@
 package io.sealift.site.backup;
 
-import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.client.report.CommandFailure;
 import io.sealift.site.backup.series.Part;
 import java.io.IOException;
 import java.util.List;

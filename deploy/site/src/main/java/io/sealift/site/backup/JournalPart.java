@@ -1,8 +1,8 @@
 package io.sealift.site.backup;
 
 import io.sealift.cipher.Passphrase;
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import io.sealift.coordinator.account.AccessKeyFile;
 import io.sealift.coordinator.account.CoordinatorFiles;
 import io.sealift.coordinator.account.SecretSealer;

@@ -1,6 +1,6 @@
 package io.sealift.site.backup;
 
-import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.client.report.CommandFailure;
 import io.sealift.kafka.KafkaSettings;
 import java.io.Closeable;
 import java.io.IOException;

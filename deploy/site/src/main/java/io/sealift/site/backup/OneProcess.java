@@ -1,8 +1,8 @@
 package io.sealift.site.backup;
 
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
-import io.sealift.cli.terminal.ShellWord;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
+import io.sealift.client.report.ShellWord;
 import io.sealift.coordinator.account.CoordinatorFiles;
 import io.sealift.copy.RegionId;
 import io.sealift.site.backup.series.Part;

@@ -2,12 +2,12 @@ package io.sealift.site.backup;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.command.CommandFailures;
-import io.sealift.cli.terminal.Amounts;
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.GracefulStop;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.OwnDirectories;
+import io.sealift.client.report.Amounts;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import io.sealift.protocol.StrictJson;
 import io.sealift.site.backup.series.Backup;
 import io.sealift.site.backup.series.BackupSeries;

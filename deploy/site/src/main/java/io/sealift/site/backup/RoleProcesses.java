@@ -1,9 +1,9 @@
 package io.sealift.site.backup;
 
 import io.sealift.authority.RoleCertificate;
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
-import io.sealift.cli.terminal.ShellWord;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
+import io.sealift.client.report.ShellWord;
 import io.sealift.config.ConfigException;
 import io.sealift.config.ConfigReader;
 import io.sealift.config.ConfigValues;

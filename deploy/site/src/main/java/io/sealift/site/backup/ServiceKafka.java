@@ -1,6 +1,6 @@
 package io.sealift.site.backup;
 
-import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.client.report.CommandFailure;
 import io.sealift.config.ConfigValues;
 import io.sealift.file.Directories;
 import io.sealift.file.Owners;

@@ -2,8 +2,8 @@ package io.sealift.site.backup;
 
 import io.sealift.authority.RoleCertificate;
 import io.sealift.cipher.Passphrase;
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import io.sealift.signature.Hashes;
 import io.sealift.site.backup.series.Backup;
 import io.sealift.site.backup.series.BackupContents;

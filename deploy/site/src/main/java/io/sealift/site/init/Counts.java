@@ -1,7 +1,7 @@
 package io.sealift.site.init;
 
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 
 /** Checks options that are counts. */
 final class Counts {

@@ -1,7 +1,7 @@
 package io.sealift.site.init;
 
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;

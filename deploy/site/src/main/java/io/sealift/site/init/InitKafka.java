@@ -2,9 +2,9 @@ package io.sealift.site.init;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.argument.RegionOption;
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.ClusterProvisioner;
 import io.sealift.kafka.Principals;

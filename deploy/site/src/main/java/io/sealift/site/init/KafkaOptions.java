@@ -1,8 +1,8 @@
 package io.sealift.site.init;
 
 import io.sealift.authority.RoleCertificate;
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import io.sealift.kafka.KafkaSettings;
 import java.io.IOException;
 import java.io.Reader;

@@ -1,6 +1,6 @@
 package io.sealift.site.run;
 
-import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.client.report.CommandFailure;
 import io.sealift.config.ConfigException;
 import io.sealift.config.ConfigValues;
 import io.sealift.coordinator.Coordinator;

@@ -5,7 +5,7 @@ import io.sealift.agent.RegionAgentConfig;
 import io.sealift.agent.RegionAgentSettings;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.store.StoreException;
-import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.client.report.CommandFailure;
 import io.sealift.config.ConfigException;
 import io.sealift.config.ConfigKey;
 import io.sealift.config.ConfigValues;

@@ -1,9 +1,9 @@
 package io.sealift.site.run;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import io.sealift.config.ConfigException;
 import io.sealift.config.ConfigValues;
 import io.sealift.telemetry.LogFormat;

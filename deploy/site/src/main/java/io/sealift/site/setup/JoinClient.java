@@ -2,9 +2,9 @@ package io.sealift.site.setup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.authority.JoinToken;
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
 import io.sealift.client.RestClient;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import io.sealift.protocol.StrictJson;
 import io.sealift.tls.Pem;
 import io.sealift.tls.ShownCertificate;

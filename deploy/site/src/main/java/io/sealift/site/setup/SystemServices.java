@@ -1,10 +1,10 @@
 package io.sealift.site.setup;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
-import io.sealift.cli.terminal.ShellWord;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
+import io.sealift.client.report.ShellWord;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
 import io.sealift.file.Owners;

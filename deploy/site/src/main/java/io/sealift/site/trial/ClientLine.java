@@ -1,8 +1,8 @@
 package io.sealift.site.trial;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.io.PrintWriter;

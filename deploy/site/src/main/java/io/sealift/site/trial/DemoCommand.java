@@ -1,12 +1,8 @@
 package io.sealift.site.trial;
 
 import io.sealift.cli.argument.ByteCount;
-import io.sealift.cli.terminal.Amounts;
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.GracefulStop;
 import io.sealift.cli.terminal.Printout;
-import io.sealift.cli.terminal.ProgressDisplay;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.OwnDirectories;
 import io.sealift.client.input.DiskInput;
@@ -14,6 +10,10 @@ import io.sealift.client.input.FileRules;
 import io.sealift.client.input.InspectedFiles;
 import io.sealift.client.input.RawDisk;
 import io.sealift.client.input.Workspace;
+import io.sealift.client.report.Amounts;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
+import io.sealift.client.report.ProgressDisplay;
 import io.sealift.copy.RegionId;
 import io.sealift.disk.image.ImageFormat;
 import io.sealift.file.Directories;

@@ -1,10 +1,10 @@
 package io.sealift.site.trial;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.cli.terminal.Amounts;
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
 import io.sealift.client.input.RawDisk;
+import io.sealift.client.report.Amounts;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import io.sealift.disk.image.ImageFormat;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,8 +1,8 @@
 package io.sealift.site.trial;
 
-import io.sealift.cli.terminal.ShellWord;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.ClusterFinder;
+import io.sealift.client.report.ShellWord;
 import io.sealift.copy.RegionId;
 import java.nio.file.Path;
 import java.util.ArrayList;

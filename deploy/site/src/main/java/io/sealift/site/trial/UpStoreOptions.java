@@ -1,8 +1,8 @@
 package io.sealift.site.trial;
 
 import io.sealift.agent.store.s3.BucketSettings;
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import io.sealift.config.ConfigException;
 import io.sealift.copy.RegionId;
 import io.sealift.site.standalone.ClusterFiles;

@@ -135,6 +135,17 @@ class ArchitectureTest {
             .resideInAPackage("io.sealift.coordinator.."));
   }
 
+  @Test
+  void theClientKnowsNeitherCommandsNorTheTerminal() {
+    holds(
+        noClasses()
+            .that()
+            .resideInAPackage("io.sealift.client..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("io.sealift.cli..", "picocli.."));
+  }
+
   /** Only the commands that act as an agent may know it. */
   @Test
   void setupAndBackupDoNotReachIntoTheAgent() {

@@ -16,7 +16,7 @@ import com.aliyun.ecs20140526.models.ModifyImageSharePermissionRequest;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.cli.command.account.AccessKeyRotate;
 import io.sealift.cli.command.account.AccountCreate;
-import io.sealift.cli.terminal.ExitCode;
+import io.sealift.client.report.ExitCode;
 import io.sealift.protocol.StrictJson;
 import java.nio.file.Path;
 import java.util.Collections;

@@ -3,7 +3,7 @@ package io.sealift.system.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.cli.terminal.ShellWord;
+import io.sealift.client.report.ShellWord;
 import io.sealift.system.installation.PageCommands;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.sealift.system.process;
 
-import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.ClusterFinder;
+import io.sealift.client.report.CommandFailure;
 import io.sealift.site.standalone.FreePort;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -3,10 +3,10 @@ package io.sealift.system.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.cli.terminal.CommandFailure;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.RestClient;
+import io.sealift.client.report.CommandFailure;
 import io.sealift.protocol.StrictJson;
 import io.sealift.site.Sealift;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.sealift.site.backup.series;
 
 import io.sealift.cipher.Passphrase;
-import io.sealift.cli.terminal.CommandFailure;
+import io.sealift.client.report.CommandFailure;
 import java.io.IOException;
 import java.time.Instant;
 

@@ -2,9 +2,9 @@ package io.sealift.site.backup.series;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.command.CommandFailures;
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
 import io.sealift.cli.terminal.Printout;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.io.PrintWriter;

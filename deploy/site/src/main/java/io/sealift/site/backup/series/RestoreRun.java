@@ -1,8 +1,8 @@
 package io.sealift.site.backup.series;
 
 import io.sealift.cipher.Passphrase;
-import io.sealift.cli.terminal.CommandFailure;
-import io.sealift.cli.terminal.ExitCode;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;

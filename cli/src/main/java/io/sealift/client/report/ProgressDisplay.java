@@ -1,4 +1,4 @@
-package io.sealift.cli.terminal;
+package io.sealift.client.report;
 
 /**
  * Shows the progress of several tasks, such as the targets of a copy. A task appears with its first

@@ -1,4 +1,4 @@
-package io.sealift.cli.terminal;
+package io.sealift.client.report;
 
 /** Ends a command with one line for its user and an exit code. */
 public final class CommandFailure extends Exception {

@@ -1,4 +1,4 @@
-package io.sealift.cli.terminal;
+package io.sealift.client.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -28,12 +28,6 @@ class AmountsTest {
 
     assertThat(Amounts.age(now.minusSeconds(200), now)).isEqualTo("3 min ago");
     assertThat(Amounts.age(now.plusSeconds(3 * 86_400), now)).isEqualTo("in 3 d");
-  }
-
-  @ParameterizedTest
-  @CsvSource({"24 118, 118", "0 0, 80", "'', 80"})
-  void theWidthOfATerminalIsItsSecondNumber(String size, int columns) {
-    assertThat(TerminalWidth.parse(size + "\n")).isEqualTo(columns);
   }
 
   @Test

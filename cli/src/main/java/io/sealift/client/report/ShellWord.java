@@ -1,4 +1,4 @@
-package io.sealift.cli.terminal;
+package io.sealift.client.report;
 
 /** Words of printed command lines. */
 public final class ShellWord {

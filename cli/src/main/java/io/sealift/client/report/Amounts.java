@@ -1,4 +1,4 @@
-package io.sealift.cli.terminal;
+package io.sealift.client.report;
 
 import io.sealift.config.ByteSize;
 import java.time.Duration;

@@ -1,11 +1,12 @@
-package io.sealift.client;
+package io.sealift.cli.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.cli.terminal.ExitCode;
-import io.sealift.cli.terminal.ProgressDisplay;
 import io.sealift.cli.terminal.Waits;
 import io.sealift.cli.terminal.Wording;
+import io.sealift.client.RestClient;
+import io.sealift.client.report.ExitCode;
+import io.sealift.client.report.ProgressDisplay;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.sealift.cli.terminal;
+package io.sealift.client.report;
 
 /** The exit codes of all commands, for scripts. */
 public enum ExitCode {
