@@ -17,7 +17,7 @@ class WordingTest {
   @Test
   void theConsoleAndTheCommandLineHaveOneWordForEachState() throws Exception {
     List<MatchResult> states;
-    try (InputStream texts = Coordinator.class.getResourceAsStream("console/i18n/en.js")) {
+    try (InputStream texts = Coordinator.class.getResourceAsStream("console/texts.js")) {
       states =
           STATE
               .matcher(new String(Objects.requireNonNull(texts).readAllBytes(), UTF_8))

@@ -1,8 +1,8 @@
-// Numbers and times in the format of the chosen language. Times are in the browser's time zone.
-import { language, t } from './i18n.js';
+// Numbers and times in English. Times are in the browser's time zone.
+import { t } from './texts.js';
 
-// The browser's regional variant of the chosen language, such as en-GB, if there is one.
-const locale = () => navigator.languages.find((tag) => tag.slice(0, 2).toLowerCase() === language()) || language();
+// The browser's regional variant of English, such as en-GB, if there is one.
+const locale = () => navigator.languages.find((tag) => tag.slice(0, 2).toLowerCase() === 'en') || 'en';
 
 const UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'];
 

@@ -3,10 +3,9 @@ import { html, useState } from './html.js';
 import { scopeText } from './accounts/scope.js';
 import { address } from './address.js';
 import { api } from './api.js';
-import { language, languages, speak, t } from './i18n.js';
+import { t } from './texts.js';
 import { pagesOf } from './pages.js';
 import { Icon } from './parts/basics.js';
-import { Choice } from './parts/filters.js';
 import { Popup } from './parts/menu.js';
 import { usePolled } from './parts/polled.js';
 import { useWatched } from './parts/watched.js';
@@ -24,7 +23,7 @@ export function Frame({ view, session, onSignOut, children }) {
       ${session && html`<${Pages} view=${view} pages=${pagesOf(session)} />`}
       ${!session && html`<${Brand} />`}
       <span class="space"></span>
-      ${session ? html`<${Account} session=${session} onSignOut=${onSignOut} />` : html`<${Language} />`}
+      ${session && html`<${Account} session=${session} onSignOut=${onSignOut} />`}
     </header>
     ${children}
     ${session && !watched && html`<div class="resting floating note" role="status">${t('resting')}</div>`}`;
@@ -50,11 +49,8 @@ function TroubleMark() {
   return names.length > 0 && html`<span class="trouble" aria-hidden="true" data-count=${names.length} title=${`${t('overview.attention')}: ${names.join(', ')}`}></span>`;
 }
 
-const Language = () => html`<${Choice} id="language" label=${t('language')} value=${language()} options=${languages.map((each) => [each.id, each.name])} onChoose=${speak} />`;
-
 const Account = ({ session, onSignOut }) => html`<${Popup} label=${t('account.of', { account: session.accountId })}
-    text=${html`<span class="avatar" aria-hidden="true">${session.accountId.slice(0, 1).toUpperCase()}</span><span class="who" title=${session.accountId}>${session.accountId}</span><${Icon} name="down" />`}>${(close) => html`<div class="who-card"><strong>${session.accountId}</strong> <div class="role soft small">${session.scope ? scopeText(session.scope) : t('role.' + session.role)}</div></div>
-    <div class="field"><${Language} /></div><hr />
+    text=${html`<span class="avatar" aria-hidden="true">${session.accountId.slice(0, 1).toUpperCase()}</span><span class="who" title=${session.accountId}>${session.accountId}</span><${Icon} name="down" />`}>${(close) => html`<div class="who-card"><strong>${session.accountId}</strong> <div class="role soft small">${session.scope ? scopeText(session.scope) : t('role.' + session.role)}</div></div><hr />
     <button type="button" onClick=${() => {
       close();
       onSignOut();

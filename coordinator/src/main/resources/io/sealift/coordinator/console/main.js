@@ -3,7 +3,7 @@ import { address, currentView, go, useAddress } from './address.js';
 import { api, hasSession, onSignedOut } from './api.js';
 import { Frame } from './frame.js';
 import { stopAll } from './import/running.js';
-import { onLanguage, language, t } from './i18n.js';
+import { t } from './texts.js';
 import { pagesOf } from './pages.js';
 import { Alert, Empty, failureText } from './parts/basics.js';
 import { SignIn } from './signin.js';
@@ -27,9 +27,6 @@ function App() {
   const [failure, setFailure] = useState(null);
   const [stillIn, setStillIn] = useState(false);
   const [link, setLink] = useState(firstLink);
-  // A new language redraws the page and keeps its state.
-  const [, setSpoken] = useState(language);
-  useEffect(() => onLanguage(setSpoken), []);
   useEffect(() => {
     onSignedOut(() => {
       setSession((before) => {

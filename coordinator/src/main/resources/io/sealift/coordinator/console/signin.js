@@ -1,6 +1,6 @@
 import { html, useState } from './html.js';
 import { api } from './api.js';
-import { t } from './i18n.js';
+import { t } from './texts.js';
 import { Alert, Field, failureText } from './parts/basics.js';
 
 export function SignIn({ onSignedIn, notice }) {

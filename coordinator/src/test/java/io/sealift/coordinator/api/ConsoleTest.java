@@ -60,7 +60,7 @@ final class ConsoleTest {
   @CsvSource({
     "/console/, text/html; charset=utf-8",
     "/console/main.js, text/javascript; charset=utf-8",
-    "/console/i18n/ja.js, text/javascript; charset=utf-8",
+    "/console/parts/basics.js, text/javascript; charset=utf-8",
     "/console/lib/preact.js, text/javascript; charset=utf-8",
     "/console/style.css, text/css; charset=utf-8",
     "/console/icon.svg, image/svg+xml",

@@ -1,7 +1,7 @@
 // Accounts and their access keys. For administrators.
 import { html, useState } from '../html.js';
 import { api } from '../api.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { Alert, CommandBlock, failureText, Field, Heading, Icon, Loading, State, When } from '../parts/basics.js';
 import { Asking, Dialog } from '../parts/dialog.js';
 import { Menu } from '../parts/menu.js';

@@ -1,7 +1,7 @@
 // The scope of an access key: in words, and as a form.
 import { html, useEffect, useState } from '../html.js';
 import { regionNames } from '../api.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { Field } from '../parts/basics.js';
 import { Asking } from '../parts/dialog.js';
 

@@ -2,7 +2,7 @@
 import { useEffect, useState } from '../html.js';
 import { api } from '../api.js';
 import { bytes, duration } from '../format.js';
-import { knows, t } from '../i18n.js';
+import { knows, t } from '../texts.js';
 import { failureText } from '../parts/basics.js';
 
 const PAUSE = 400;

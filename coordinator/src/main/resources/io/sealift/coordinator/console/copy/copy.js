@@ -2,7 +2,7 @@
 import { html, useEffect, useMemo, useState } from '../html.js';
 import { api } from '../api.js';
 import { nameOf, tokens } from '../format.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { ownKeys } from '../keys/names.js';
 import { Alert, failureText, Loading } from '../parts/basics.js';
 import { Dialog } from '../parts/dialog.js';

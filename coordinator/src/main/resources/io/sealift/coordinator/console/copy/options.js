@@ -2,7 +2,7 @@
 import { html, useEffect, useState } from '../html.js';
 import { api } from '../api.js';
 import { ago, nameOf } from '../format.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { TagFields } from '../images/tags.js';
 import { Field } from '../parts/basics.js';
 import { FULL } from './request.js';

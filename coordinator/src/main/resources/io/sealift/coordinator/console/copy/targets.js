@@ -2,7 +2,7 @@
 import { html } from '../html.js';
 import { address } from '../address.js';
 import { bytes } from '../format.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { KeyOptions, keyText } from '../keys/names.js';
 import { Icon } from '../parts/basics.js';
 import { isUnlimited } from '../regions/stores.js';

@@ -2,7 +2,7 @@
 import { html } from '../html.js';
 import { address } from '../address.js';
 import { nameOf } from '../format.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { Id, State, When } from '../parts/basics.js';
 import { Key, Size, Status } from './facts.js';
 

@@ -1,7 +1,7 @@
 // The copies of an image.
 import { html } from '../html.js';
 import { api } from '../api.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { Alert, failureText } from '../parts/basics.js';
 import { usePolled } from '../parts/polled.js';
 import { Table } from '../parts/table.js';

@@ -1,6 +1,6 @@
 // Exports an image to files.
 import { html } from '../html.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { Commands, Field } from '../parts/basics.js';
 
 const FORMATS = ['raw', 'qcow2', 'vmdk', 'vhd'];

@@ -1,7 +1,7 @@
 // Facts about an image that several pages show.
 import { html } from '../html.js';
 import { bytes, nameOf } from '../format.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { keyText } from '../keys/names.js';
 import { Id, Progress, State } from '../parts/basics.js';
 import { Link } from '../parts/links.js';

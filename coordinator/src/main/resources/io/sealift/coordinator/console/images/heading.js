@@ -2,7 +2,7 @@
 import { html } from '../html.js';
 import { mayImport } from '../accounts/scope.js';
 import { address } from '../address.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { ImportButton } from '../import/button.js';
 import { ImportCommand } from '../import/command.js';
 import { Uploads } from '../import/running.js';

@@ -1,7 +1,7 @@
 // The linked disks that keep an image from deletion.
 import { html, useState } from '../html.js';
 import { api } from '../api.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { When } from '../parts/basics.js';
 import { Asking } from '../parts/dialog.js';
 import { Table } from '../parts/table.js';

@@ -4,9 +4,9 @@ import { address, go } from '../address.js';
 import { api, isMissing, settled } from '../api.js';
 import { CopyDialog } from '../copy/copy.js';
 import { bytes, nameOf } from '../format.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { Cancel } from '../jobs/cancel.js';
-import { Alert, Detail, Empty, failureText, Heading, Id, Loading, Said, When } from '../parts/basics.js';
+import { Alert, Empty, failureText, Heading, Id, Loading, Said, When } from '../parts/basics.js';
 import { Link } from '../parts/links.js';
 import { Menu } from '../parts/menu.js';
 import { usePolled } from '../parts/polled.js';
@@ -73,7 +73,7 @@ export function Image({ view, session, mayChange: mayChangeOwn }) {
         ${mayChangeOwn && isAvailable && html`<button type="button" class="primary" onClick=${() => setDialog('copy')}>${t('copy.image')}</button>`}</div><//>
     <${Said} said=${said} />
     ${failure && html`<${Alert}>${failureText(failure)}<//>`}
-    ${image.statusReason && html`<${Alert}>${t('unusable.' + image.status)}${image.status === 'DAMAGED' && html` <${Detail} text=${image.statusReason} />`}<//>`}
+    ${image.statusReason && html`<${Alert}>${t('unusable.' + image.status)}${image.status === 'DAMAGED' && html` ${image.statusReason}`}<//>`}
     <div class="card"><${Facts} image=${image} isOwn=${isOwn && !session.scope} /></div>
     ${isOwn && html`<${Copies} imageId=${image.imageId} />`}
     <section class="section disks"><h2>${t('image.disks')}</h2>

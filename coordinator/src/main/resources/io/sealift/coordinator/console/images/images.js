@@ -3,7 +3,7 @@ import { html, useEffect, useState } from '../html.js';
 import { api } from '../api.js';
 import { CopyDialog } from '../copy/copy.js';
 import { nameOf } from '../format.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { Cancel } from '../jobs/cancel.js';
 import { Alert, failureText, Icon, Loading, Said } from '../parts/basics.js';
 import { Choice, RegionChoice, Search } from '../parts/filters.js';

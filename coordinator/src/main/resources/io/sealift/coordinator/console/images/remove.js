@@ -2,7 +2,7 @@
 import { html, useEffect, useState } from '../html.js';
 import { api } from '../api.js';
 import { nameOf } from '../format.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { Alert, failureText, Loading } from '../parts/basics.js';
 import { Asking } from '../parts/dialog.js';
 import { copiesOf } from './copies.js';

@@ -2,7 +2,7 @@
 import { html, useState } from '../html.js';
 import { address, go } from '../address.js';
 import { api } from '../api.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { SERVICE_KEY } from '../keys/names.js';
 import { Alert, failureText } from '../parts/basics.js';
 import { Asking } from '../parts/dialog.js';

@@ -1,6 +1,6 @@
 // Shows and edits tags.
 import { html, useState } from '../html.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { Icon } from '../parts/basics.js';
 import { Asking } from '../parts/dialog.js';
 

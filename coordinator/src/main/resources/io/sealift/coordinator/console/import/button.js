@@ -1,6 +1,6 @@
 // The button that imports a disk. A file can also be dropped anywhere on its page.
 import { html, useEffect, useState } from '../html.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { Icon } from '../parts/basics.js';
 import { ImportDialog } from './dialog.js';
 

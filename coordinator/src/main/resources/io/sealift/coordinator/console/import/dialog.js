@@ -4,7 +4,7 @@ import { api } from '../api.js';
 import { OlderVersion } from '../copy/options.js';
 import { keyFields, SERVICE } from '../copy/request.js';
 import { bytes } from '../format.js';
-import { knows, t } from '../i18n.js';
+import { knows, t } from '../texts.js';
 import { KeyOptions, ownKeys } from '../keys/names.js';
 import { Alert, Field, Loading } from '../parts/basics.js';
 import { Asking, Dialog } from '../parts/dialog.js';

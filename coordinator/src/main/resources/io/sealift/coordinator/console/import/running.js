@@ -1,7 +1,7 @@
 // The uploads of this tab. They go on while a person uses other pages.
 import { html, useEffect, useState } from '../html.js';
 import { duration, rate, sentText } from '../format.js';
-import { knows, t } from '../i18n.js';
+import { knows, t } from '../texts.js';
 import { Alert, Bar, failureText } from '../parts/basics.js';
 import { versionsAddress } from '../versions/facts.js';
 import { upload } from './upload.js';

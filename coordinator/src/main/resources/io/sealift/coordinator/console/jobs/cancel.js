@@ -1,7 +1,7 @@
 // Asks before a copy is cancelled, because its data is deleted.
 import { html } from '../html.js';
 import { api } from '../api.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { Asking } from '../parts/dialog.js';
 
 /** @param region cancels only the target in this region. Without it, all targets are cancelled. */

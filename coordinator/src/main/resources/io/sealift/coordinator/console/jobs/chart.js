@@ -1,7 +1,7 @@
 // The rate of each target over time. After a restart, the server knows only the last hour.
 import { html, useEffect, useRef, useState } from '../html.js';
 import { bytes, clock } from '../format.js';
-import { language, t } from '../i18n.js';
+import { t } from '../texts.js';
 
 const HEIGHT = 190;
 const LEAST_SECONDS = 60;
@@ -74,7 +74,7 @@ export function Chart({ timeline, running }) {
       plot.current.destroy();
       plot.current = null;
     };
-  }, [enough, regions.join(), language(), dark]);
+  }, [enough, regions.join(), dark]);
   useEffect(() => {
     if (plot.current) plot.current.setData([rates.times, ...regions.map((region) => rates.rates[region])]);
   }, [count, rates.times[count - 1]]);

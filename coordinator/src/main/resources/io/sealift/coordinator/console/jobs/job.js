@@ -3,7 +3,7 @@ import { html, useEffect, useState } from '../html.js';
 import { address, go } from '../address.js';
 import { api, isMissing } from '../api.js';
 import { duration, rate } from '../format.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { Alert, Empty, failureText, Heading, Id, Loading, Progress, State, When } from '../parts/basics.js';
 import { Link } from '../parts/links.js';
 import { usePolled } from '../parts/polled.js';

@@ -2,7 +2,7 @@
 import { html } from '../html.js';
 import { address } from '../address.js';
 import { api } from '../api.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { Alert, Empty, failureText, Heading, Id, Loading, When } from '../parts/basics.js';
 import { Choice, RegionChoice } from '../parts/filters.js';
 import { usePolled } from '../parts/polled.js';

@@ -1,6 +1,6 @@
 // Changes the rate limit and the priority of a job.
 import { html } from '../html.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { Field } from '../parts/basics.js';
 import { Asking } from '../parts/dialog.js';
 

@@ -1,8 +1,8 @@
 // The account's unfinished work other than copies. Shows nothing if there is none.
 import { html, useState } from '../html.js';
 import { api } from '../api.js';
-import { knows, t } from '../i18n.js';
-import { Alert, Detail, failureText, State, When } from '../parts/basics.js';
+import { knows, t } from '../texts.js';
+import { Alert, failureText, State, When } from '../parts/basics.js';
 import { Asking } from '../parts/dialog.js';
 import { usePolled } from '../parts/polled.js';
 import { Table } from '../parts/table.js';
@@ -31,7 +31,7 @@ export function Operations({ mayChange }) {
   return html`${value?.total > 0 && html`<section class="section"><h2>${t('operations')}</h2>
       ${failure && html`<${Alert}>${failureText(failure)}<//>`}
       <${Table} caption=${t('operations')} columns=${columns(mayChange && setChosen)} rows=${value.operations} rowKey=${({ operationId }) => operationId}
-        below=${({ waitingReason }) => waitingReason && html`<span class="soft small"><${Detail} text=${waitingReason} /></span>`} />
+        below=${({ waitingReason }) => waitingReason && html`<span class="soft small">${waitingReason}</span>`} />
       ${value.total > MOST && html`<p class="hint">${t('more', { n: value.total - MOST })}</p>`}</section>`}
     ${chosen && html`<${Asking} title=${t('operations.ask')} go=${t('operations.cancel')} stay=${t('close')} ready onClose=${() => setChosen(null)} onDo=${cancel}>
       <p>${titleOf(chosen)} (${chosen.region})</p><//>`}`;

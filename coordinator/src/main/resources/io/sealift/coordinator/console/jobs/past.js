@@ -1,7 +1,7 @@
 // Where the time of a job went, and the history of its targets.
 import { html } from '../html.js';
 import { duration, time } from '../format.js';
-import { knows, t } from '../i18n.js';
+import { knows, t } from '../texts.js';
 import { Bar, State } from '../parts/basics.js';
 
 const STAGES = ['keyService', 'turn', 'limit', 'source', 'network', 'compare', 'open', 'seal', 'write', 'sync'];

@@ -1,7 +1,7 @@
 // A job in short: its title, and the progress of all its targets together.
 import { html } from '../html.js';
 import { bytes, duration, rate, sentText } from '../format.js';
-import { knows, t } from '../i18n.js';
+import { knows, t } from '../texts.js';
 import { Progress, State } from '../parts/basics.js';
 
 /** "web" and ":7 → 5 regions". A copy of a snapshot has no name. */

@@ -2,9 +2,9 @@
 import { html } from '../html.js';
 import { address } from '../address.js';
 import { sentText } from '../format.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { Key } from '../images/facts.js';
-import { Alert, Detail, Progress } from '../parts/basics.js';
+import { Alert, Progress } from '../parts/basics.js';
 import { Link } from '../parts/links.js';
 import { Menu } from '../parts/menu.js';
 import { Table } from '../parts/table.js';
@@ -39,8 +39,8 @@ const Disks = ({ target }) => html`<ul class="plain disks">${target.disks.map((d
   <${Progress} value=${share(disk)} state=${target.state} label=${t('progress.of', { name: `${target.region}, ${t('job.disk', { n: i + 1 })}` })} /></li>`)}</ul>`;
 
 function Below({ target, kind, onControl }) {
-  return html`${target.waitingReason && html`<${Alert} kind="warn"><span>${reasonText('waitingReason', target.waitingReason)}</span> <span class="small"><${Detail} text=${target.waitingReason.message} /></span><//>`}
-    ${target.failure && html`<${Alert}><span>${reasonText('failure', target.failure)}</span> <span class="small"><${Detail} text=${target.failure.message} /></span>
+  return html`${target.waitingReason && html`<${Alert} kind="warn"><span>${reasonText('waitingReason', target.waitingReason)}</span> <span class="small">${target.waitingReason.message}</span><//>`}
+    ${target.failure && html`<${Alert}><span>${reasonText('failure', target.failure)}</span> <span class="small">${target.failure.message}</span>
       ${target.failure.code.startsWith('KEY_') && html`<a href=${address('keys')}>${t('nav.keys')}</a>`}
       ${onControl && CAN.retry(target, kind) && html`<button type="button" class="link" aria-label=${t('job.retry.of', target)} onClick=${() => onControl('retry', target.region)}>${t('do.retry')}</button>`}
       ${kind === 'SNAPSHOT_COPY' && html`<span>${t('job.snapshot.again')}</span>`}

@@ -1,7 +1,7 @@
 // Dialogs that create, disable and delete keys.
 import { html, useEffect, useState } from '../html.js';
 import { regionNames } from '../api.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { Field, Id } from '../parts/basics.js';
 import { Asking, Dialog } from '../parts/dialog.js';
 import { keyName } from './names.js';

@@ -1,7 +1,7 @@
 // The keys of the account and of the regions.
 import { html, useState } from '../html.js';
 import { api, settled } from '../api.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { Alert, Empty, failureText, Heading, Icon, Id, Loading, State, When } from '../parts/basics.js';
 import { RegionChoice } from '../parts/filters.js';
 import { Menu } from '../parts/menu.js';

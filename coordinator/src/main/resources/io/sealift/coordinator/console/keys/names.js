@@ -1,6 +1,6 @@
 // The names of keys.
 import { html } from '../html.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 
 /** The service key, as images and rules name it. */
 export const SERVICE_KEY = 'alias/acs/ecs';

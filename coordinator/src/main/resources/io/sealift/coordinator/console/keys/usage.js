@@ -3,7 +3,7 @@ import { html, useEffect, useState } from '../html.js';
 import { address } from '../address.js';
 import { api } from '../api.js';
 import { nameOf } from '../format.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { SERVICE_KEY } from './names.js';
 import { Alert, failureText, Loading } from '../parts/basics.js';
 import { ruledFamilies, someOf } from '../versions/facts.js';

@@ -3,7 +3,7 @@ import { html } from '../html.js';
 import { address } from '../address.js';
 import { api } from '../api.js';
 import { bytes, rate } from '../format.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { ImportCommand } from '../import/command.js';
 import { ImportButton } from '../import/button.js';
 import { Uploads } from '../import/running.js';

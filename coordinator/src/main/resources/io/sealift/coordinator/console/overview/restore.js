@@ -1,7 +1,7 @@
 // The steps that remain after the restore of a backup, or after a rebuild. For administrators.
 import { html, useState } from '../html.js';
 import { api } from '../api.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { Alert, State } from '../parts/basics.js';
 import { Asking } from '../parts/dialog.js';
 import { usePolled } from '../parts/polled.js';

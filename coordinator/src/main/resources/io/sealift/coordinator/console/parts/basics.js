@@ -2,7 +2,7 @@
 import { html, useEffect, useState } from '../html.js';
 import { address } from '../address.js';
 import { ago, time } from '../format.js';
-import { knows, language, t } from '../i18n.js';
+import { knows, t } from '../texts.js';
 
 const ICONS = {
   alert: 'M8 5.5v3.2M8 11v.1M7.1 2.3 1.6 12a1 1 0 0 0 .9 1.5h11a1 1 0 0 0 .9-1.5L8.9 2.3a1 1 0 0 0-1.8 0z',
@@ -18,15 +18,11 @@ const ICONS = {
 
 export const Icon = ({ name }) => html`<svg class="icon" viewBox="0 0 16 16" aria-hidden="true"><path d=${ICONS[name]} /></svg>`;
 
-/** A message of the server. It is English, so other languages show it only on request. */
-export const Detail = ({ text }) => text && (language() === 'en' ? html`<span>${text}</span>` : html`<details class="detail"><summary>${t('detail')}</summary><span lang="en">${text}</span></details>`);
-
 /** The text for a failure, with the server's message if there is one. */
 export function failureText(failure) {
   const name = ['error.', 'failure.'].map((kind) => kind + failure.code).find(knows);
   const general = t(name || 'error.INTERNAL');
-  if (!failure.message) return general;
-  return language() === 'en' ? `${general} (${failure.message})` : html`${general} <${Detail} text=${failure.message} />`;
+  return failure.message ? `${general} (${failure.message})` : general;
 }
 
 /** A message that screen readers announce at once. `kind` is error, warn, info or good. */

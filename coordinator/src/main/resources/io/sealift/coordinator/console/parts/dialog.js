@@ -1,6 +1,6 @@
 // Dialogs.
 import { html, useEffect, useRef, useState } from '../html.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { Alert, failureText, Icon } from './basics.js';
 
 /** A dialog that holds the keyboard focus and returns it. Escape closes it. */

@@ -1,7 +1,7 @@
 // What a person chooses above a list.
 import { html, useEffect, useRef, useState } from '../html.js';
 import { regionNames } from '../api.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { Icon } from './basics.js';
 
 /**

@@ -1,6 +1,6 @@
 // A table with paging. On a narrow screen, its rows become cards.
 import { html } from '../html.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 
 /**
  * @param columns [{id, label, cell(row), sort: {ascending, descending?}, align?, isLabelled?, isWide?, isRare?, only?}].

@@ -2,7 +2,7 @@
 import { html, useState } from '../html.js';
 import { api } from '../api.js';
 import { time } from '../format.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { Alert, CommandBlock, Field, State } from '../parts/basics.js';
 import { Asking, Dialog } from '../parts/dialog.js';
 

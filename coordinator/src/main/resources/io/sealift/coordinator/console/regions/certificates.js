@@ -2,7 +2,7 @@
 import { html } from '../html.js';
 import { api } from '../api.js';
 import { time } from '../format.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { Alert } from '../parts/basics.js';
 import { usePolled } from '../parts/polled.js';
 

@@ -1,7 +1,7 @@
 // How each region receives images: its links, its hub and its bandwidth calendar.
 import { html, useState } from '../html.js';
 import { rate } from '../format.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { State } from '../parts/basics.js';
 import { Menu } from '../parts/menu.js';
 import { Table } from '../parts/table.js';

@@ -3,7 +3,7 @@ import { html } from '../html.js';
 import { address } from '../address.js';
 import { api } from '../api.js';
 import { bytes, rate } from '../format.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { rateText } from '../jobs/summary.js';
 import { Alert, Bar, Empty, failureText, Heading, Loading, State, When } from '../parts/basics.js';
 import { RegionChoice } from '../parts/filters.js';

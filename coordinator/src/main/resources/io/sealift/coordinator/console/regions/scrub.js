@@ -1,7 +1,7 @@
 // The regions' checks for damage, and their settings.
 import { html, useState } from '../html.js';
 import { days, duration, rate } from '../format.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { Field, When } from '../parts/basics.js';
 import { Asking } from '../parts/dialog.js';
 import { Menu } from '../parts/menu.js';

@@ -1,7 +1,7 @@
 // Changes a region's hub and its bandwidth calendar.
 import { html, useState } from '../html.js';
 import { api } from '../api.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { Field } from '../parts/basics.js';
 import { Asking } from '../parts/dialog.js';
 

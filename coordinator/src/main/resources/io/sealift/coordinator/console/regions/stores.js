@@ -1,6 +1,6 @@
 // The kind and the health of each region's store and key protection.
 import { html } from '../html.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { Alert, State } from '../parts/basics.js';
 import { Table } from '../parts/table.js';
 import { someOf } from '../versions/facts.js';

@@ -3,7 +3,7 @@ import { html, useState } from '../html.js';
 import { address, go } from '../address.js';
 import { api } from '../api.js';
 import { bytes } from '../format.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { Alert, Bar, failureText, Field } from '../parts/basics.js';
 import { Asking } from '../parts/dialog.js';
 import { Menu } from '../parts/menu.js';

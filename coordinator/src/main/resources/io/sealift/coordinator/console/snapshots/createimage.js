@@ -2,7 +2,7 @@
 import { html, useEffect, useMemo, useState } from '../html.js';
 import { api } from '../api.js';
 import { nameOf, tokens } from '../format.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { TagFields, tagsOf } from '../images/tags.js';
 import { Alert, failureText, Field, Id } from '../parts/basics.js';
 import { Asking } from '../parts/dialog.js';

@@ -2,7 +2,7 @@
 import { html } from '../html.js';
 import { api } from '../api.js';
 import { nameOf } from '../format.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { Field, When } from '../parts/basics.js';
 import { Asking } from '../parts/dialog.js';
 

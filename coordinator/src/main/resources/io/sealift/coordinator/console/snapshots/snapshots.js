@@ -4,7 +4,7 @@ import { address, go } from '../address.js';
 import { api } from '../api.js';
 import { CopyDialog } from '../copy/copy.js';
 import { nameOf } from '../format.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { Key, Size } from '../images/facts.js';
 import { ImagesHeading } from '../images/heading.js';
 import { Alert, Empty, failureText, Id, Loading, Said, State, When } from '../parts/basics.js';

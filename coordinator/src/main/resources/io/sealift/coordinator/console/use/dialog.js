@@ -1,7 +1,7 @@
 // "Use this image": the commands that start a VM from one version.
 import { html, useEffect, useState } from '../html.js';
 import { api } from '../api.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { isMade } from '../images/facts.js';
 import { Alert, CommandBlock, failureText, Field, Loading, LoginHint } from '../parts/basics.js';
 import { Dialog } from '../parts/dialog.js';

@@ -2,7 +2,7 @@
 import { html, useState } from '../html.js';
 import { api } from '../api.js';
 import { CopyDialog } from '../copy/copy.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { Alert, failureText, Said } from '../parts/basics.js';
 import { Asking } from '../parts/dialog.js';
 import { Menu } from '../parts/menu.js';

@@ -3,7 +3,7 @@ import { html } from '../html.js';
 import { address } from '../address.js';
 import { api } from '../api.js';
 import { ago, time } from '../format.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { State } from '../parts/basics.js';
 
 /** "web:7" */

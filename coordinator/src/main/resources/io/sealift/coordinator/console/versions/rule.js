@@ -3,7 +3,7 @@ import { html, useEffect, useState } from '../html.js';
 import { api } from '../api.js';
 import { TransferField } from '../copy/options.js';
 import { ago } from '../format.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { KeyOptions, ownKeys, SERVICE_KEY } from '../keys/names.js';
 import { Alert, failureText, Field, Loading } from '../parts/basics.js';
 import { Asking, Dialog } from '../parts/dialog.js';

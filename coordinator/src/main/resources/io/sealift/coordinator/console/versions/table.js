@@ -1,7 +1,7 @@
 // The start page: which region has which version of each image.
 import { html } from '../html.js';
 import { api } from '../api.js';
-import { t } from '../i18n.js';
+import { t } from '../texts.js';
 import { ImagesHeading, NoImages } from '../images/heading.js';
 import { Restore } from '../overview/restore.js';
 import { Alert, failureText, Loading } from '../parts/basics.js';

@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -18,13 +17,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rules that the files of the console follow. */
 final class ConsoleFilesTest {
   private static final int MOST_BYTES = 300 << 10;
   private static final Pattern TEXT = Pattern.compile("(?m)^  '([^']+)': '(.*)',$");
-  private static final Pattern PLACE = Pattern.compile("\\{\\w+}");
   private static final Pattern USED = Pattern.compile("\\bt\\('([^']+)'[,)]");
 
   /** A class that is neither fixed text nor a choice between two fixed texts. */
@@ -120,37 +117,15 @@ final class ConsoleFilesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"ja", "zh"})
-  void everyLanguageHasAllTextsWithTheSamePlaces(String language) {
-    assertThat(places(language)).isEqualTo(places("en"));
-  }
-
-  private Set<String> places(String language) {
-    Set<String> places = new TreeSet<>();
-    Matcher matcher = TEXT.matcher(text("i18n/" + language + ".js"));
-    while (matcher.find()) {
-      places.add(
-          matcher.group(1)
-              + PLACE
-                  .matcher(matcher.group(2))
-                  .results()
-                  .map(place -> place.group())
-                  .sorted()
-                  .toList());
-    }
-    return places;
-  }
-
-  @ParameterizedTest
   @EnumSource
   void everyFailureIsExplained(FailureCode code) {
-    assertThat(text("i18n/en.js")).contains("  'failure." + code + "': '");
+    assertThat(text("texts.js")).contains("  'failure." + code + "': '");
   }
 
   @Test
   void everyTextThatIsUsedIsThere() {
     Set<String> known =
-        TEXT.matcher(text("i18n/en.js")).results().map(r -> r.group(1)).collect(Collectors.toSet());
+        TEXT.matcher(text("texts.js")).results().map(r -> r.group(1)).collect(Collectors.toSet());
     files
         .all()
         .keySet()

@@ -25,7 +25,7 @@ public final class BrowserUpload implements AutoCloseable {
 
   private BrowserUpload(URI endpoint, AccessKey key) {
     user =
-        new ConsoleUser(chromium.profile(ConsoleUser.WIDE, ConsoleUser.HEIGHT, "en-GB"), endpoint)
+        new ConsoleUser(chromium.profile(ConsoleUser.WIDE, ConsoleUser.HEIGHT), endpoint)
             .open("#/keys")
             .signedIn(key);
     user.page()

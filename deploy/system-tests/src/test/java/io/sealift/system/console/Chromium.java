@@ -64,12 +64,12 @@ final class Chromium implements AutoCloseable {
   }
 
   /** A new profile, without cookies. */
-  BrowserContext profile(int width, int height, String locale) {
+  BrowserContext profile(int width, int height) {
     BrowserContext profile =
         browser.newContext(
             new Browser.NewContextOptions()
                 .setViewportSize(width, height)
-                .setLocale(locale)
+                .setLocale("en-GB")
                 // Clusters with TLS have their own authority.
                 .setIgnoreHTTPSErrors(true)
                 .setColorScheme(ColorScheme.LIGHT));

@@ -25,8 +25,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** What people do with the console. */
 @InBrowser
@@ -347,32 +345,6 @@ class ConsoleIT {
     assertThat(user.page()).hasURL(Pattern.compile(".*#/versions/web\\?" + chosen + ".*"));
     user.open("#/images/%zz");
     assertThat(user.heading("Image not found")).isVisible();
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "en-GB, Images, Import disk, ja, イメージ",
-    "ja-JP, イメージ, ディスクをインポート, zh, 镜像",
-    "zh-CN, 镜像, 导入磁盘, en, Images",
-    "fr-FR, Images, Import disk, zh, 镜像"
-  })
-  void theBrowsersLanguageIsSpokenAndAnotherOnRequest(
-      String locale, String images, String start, String other, String imagesInOther) {
-    ConsoleUser user = users.come(locale).open("");
-    user.signedIn(cluster.administratorKey());
-
-    assertThat(user.heading(images)).isVisible();
-    assertThat(user.button(start)).isVisible();
-    user.page().locator("#search").fill("we");
-    user.account();
-    user.page().locator("#language").focus();
-    user.choose("language", other);
-    assertThat(user.heading(imagesInOther)).isVisible();
-    assertThat(user.page().locator("#language")).isFocused();
-    assertThat(user.page().locator("#search")).hasValue("we");
-    assertThat(user.page().locator("html")).hasAttribute("lang", other);
-    user.page().reload();
-    assertThat(user.heading(imagesInOther)).isVisible();
   }
 
   @Test

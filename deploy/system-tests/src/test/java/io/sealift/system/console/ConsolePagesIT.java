@@ -18,8 +18,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** All pages, with examples of much that happens in a cluster. */
 @InBrowser
@@ -68,8 +66,8 @@ class ConsolePagesIT {
     cluster.close();
   }
 
-  private ConsoleUser user(String locale) throws Exception {
-    ConsoleUser user = users.come(locale);
+  private ConsoleUser user() throws Exception {
+    ConsoleUser user = users.come();
     try (InputStream examples = ConsolePagesIT.class.getResourceAsStream(EXAMPLES)) {
       assertThat(examples).isNotNull();
       user.page().addInitScript(new String(examples.readAllBytes(), UTF_8));
@@ -78,7 +76,7 @@ class ConsolePagesIT {
   }
 
   private ConsoleUser at(String view) throws Exception {
-    return see(user("en-GB"), view);
+    return see(user(), view);
   }
 
   /** Opens a page and waits for its data. */
@@ -99,33 +97,18 @@ class ConsolePagesIT {
     return box.y + box.height;
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"en-GB", "ja-JP", "zh-CN"})
-  void nothingRunsOutOfItsPlaceOnAnyPage(String locale) throws Exception {
-    ConsoleUser user = user(locale);
+  @Test
+  void nothingRunsOutOfItsPlaceOnAnyPage() throws Exception {
+    ConsoleUser user = user();
 
     PAGES.forEach((name, view) -> see(user, view).measure(name));
   }
 
   @Test
   void everyPageIsAccessibleInLightAndDark() throws Exception {
-    ConsoleUser user = user("en-GB");
+    ConsoleUser user = user();
 
     PAGES.forEach((name, view) -> see(user, view).examine(name));
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"ja-JP", "zh-CN"})
-  void allOfItIsSaidInTheBrowsersLanguage(String locale) throws Exception {
-    ConsoleUser user = user(locale);
-
-    for (String page : List.of("overview", "copies", "jobs", "snapshots", "keys", "regions")) {
-      see(user, "#/" + page);
-      String heads = "nav a, h1, h2, summary, dt, thead th:not([data-column=id], :has(input))";
-      for (String head : user.page().locator(heads).allTextContents()) {
-        assertThat(head).as(page).matches("(?s).*[^\\p{ASCII}].*");
-      }
-    }
   }
 
   @Test
@@ -263,7 +246,7 @@ class ConsolePagesIT {
 
   @Test
   void theMenuOfANameFitsOnAPhoneAndNamesThePinThatForbidsDeletion() throws Exception {
-    ConsoleUser user = user("en-GB");
+    ConsoleUser user = user();
     user.page().setViewportSize(ConsoleUser.PHONE, ConsoleUser.HEIGHT);
 
     Locator menu = see(user, "#/versions/web-frontend").menu(user.top());
@@ -363,7 +346,7 @@ class ConsolePagesIT {
 
   @Test
   void theHeaderHasOneLineOnAPhoneAndOpensTheMenu() throws Exception {
-    ConsoleUser user = user("en-GB");
+    ConsoleUser user = user();
     user.page().setViewportSize(ConsoleUser.PHONE, ConsoleUser.HEIGHT);
     see(user, "#/overview");
 

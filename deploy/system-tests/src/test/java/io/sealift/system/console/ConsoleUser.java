@@ -89,7 +89,7 @@ final class ConsoleUser {
         AriaRole.BUTTON, new Page.GetByRoleOptions().setName(name).setExact(true));
   }
 
-  /** Opens the panel with the account, its role, the language and the button to sign out. */
+  /** Opens the panel with the account, its role and the button to sign out. */
   Locator account() {
     page.locator("header .popup > button").click();
     return page.locator("header .panel");

@@ -50,19 +50,14 @@ final class ConsoleUsers implements BeforeAllCallback, AfterEachCallback, AfterA
     }
   }
 
-  /** A new person, with this language in the browser. */
-  ConsoleUser come(String locale) {
+  /** A new person, in a browser without cookies. */
+  ConsoleUser come() {
     if (chromium == null) {
       throw new IllegalStateException("no browser runs");
     }
     ConsoleUser user =
-        new ConsoleUser(
-            chromium.profile(ConsoleUser.WIDE, ConsoleUser.HEIGHT, locale), endpoint.get());
+        new ConsoleUser(chromium.profile(ConsoleUser.WIDE, ConsoleUser.HEIGHT), endpoint.get());
     users.add(user);
     return user;
-  }
-
-  ConsoleUser come() {
-    return come("en-GB");
   }
 }

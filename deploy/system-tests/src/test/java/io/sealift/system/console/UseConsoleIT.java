@@ -55,7 +55,7 @@ class UseConsoleIT {
   }
 
   private ConsoleUser open(AccessKey key, String view) {
-    ConsoleUser user = users.come("en-GB").open(view).signedIn(key);
+    ConsoleUser user = users.come().open(view).signedIn(key);
     user.page().context().grantPermissions(List.of("clipboard-read", "clipboard-write"));
     user.button("Use this image").click();
     user.page().locator(".steps").waitFor();
@@ -146,7 +146,7 @@ class UseConsoleIT {
 
   @Test
   void noNameAddsACommandOrAnOption(@TempDir Path directory) throws IOException {
-    ConsoleUser user = users.come("en-GB").open("");
+    ConsoleUser user = users.come().open("");
     String hostile = "a'; touch x; $(touch x) `touch x` \"\\ *";
     String command =
         """

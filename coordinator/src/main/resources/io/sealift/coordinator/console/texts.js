@@ -1,4 +1,5 @@
-export default {
+// All texts of the console, by name.
+const texts = {
   'loading': 'Loading …',
   'overview.attention': 'Needs attention',
   'overview.running': 'Running copies',
@@ -61,7 +62,6 @@ export default {
   'nav.jobs': 'Jobs',
   'nowhere': 'Page not found',
   'resting': 'Updates stopped after 10 minutes without activity. Move the pointer or press a key to continue.',
-  'language': 'Language',
   'region': 'Region',
   'region.all': 'All regions',
   'signout': 'Sign out',
@@ -653,7 +653,6 @@ export default {
   'audit.action': 'Action',
   'audit.count': '{n} times',
   'audit.resources': 'Objects',
-  'detail': 'Details',
   'sent': '{sent} of {total} sent, {saved} % saved',
   'sent.all': '{sent} sent',
   'versions': 'Versions',
@@ -759,3 +758,11 @@ export default {
   'reason.no region that has it can be reached': 'No region with this version can be reached.',
   'reason.its key is disabled': 'Its key is disabled.',
 };
+
+/** The text with this name. Replaces its {places} with the given values. */
+export function t(name, places = {}) {
+  return (texts[name] ?? name).replace(/\{(\w+)\}/g, (whole, place) => (place in places ? String(places[place]) : whole));
+}
+
+/** Whether a text with this name exists. */
+export const knows = (name) => name in texts;
