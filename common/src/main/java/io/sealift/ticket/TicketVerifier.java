@@ -128,7 +128,7 @@ public final class TicketVerifier {
     if (ticket.expires().isAfter(now.plus(MOST_VALIDITY))) {
       throw new TicketRefusedException("ticket is valid for longer than allowed");
     }
-    requireStanding(text, ticket);
+    requireNotWithdrawn(text, ticket);
     return ticket;
   }
 
@@ -138,7 +138,8 @@ public final class TicketVerifier {
    *
    * @throws TicketRefusedException if the signer's key or one of the rights was withdrawn
    */
-  public void requireStanding(String text, TransferTicket ticket) throws TicketRefusedException {
+  public void requireNotWithdrawn(String text, TransferTicket ticket)
+      throws TicketRefusedException {
     requireSigner(text);
     for (Right right : ticket.rights()) {
       if (withdrawn.contains(right)) {

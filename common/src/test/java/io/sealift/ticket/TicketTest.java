@@ -150,13 +150,13 @@ class TicketTest {
     var ticket = new TransferTicket.Download(ACCOUNT, NORTH, SNAPSHOT, RIGHTS, EXPIRES);
     String text = signer.sign(ticket);
     verifier.withdraw(Right.accessKey("ak-2"));
-    verifier.requireStanding(text, ticket);
+    verifier.requireNotWithdrawn(text, ticket);
 
     verifier.withdraw(ACCESS_KEY);
 
     refused(text, "ticket needs access-key/ak-1, which was withdrawn");
     assertThatExceptionOfType(TicketRefusedException.class)
-        .isThrownBy(() -> verifier.requireStanding(text, ticket));
+        .isThrownBy(() -> verifier.requireNotWithdrawn(text, ticket));
     verifier.restore(ACCESS_KEY);
     assertThat(verifier.verify(text)).isEqualTo(ticket);
   }

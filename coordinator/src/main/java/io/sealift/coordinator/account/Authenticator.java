@@ -4,7 +4,7 @@ import io.sealift.api.Reason;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.account.Authentication.Signed;
 import io.sealift.coordinator.account.Credentials.Credential;
-import io.sealift.coordinator.account.Credentials.Standing;
+import io.sealift.coordinator.account.Credentials.Status;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.copy.Hex;
 import io.sealift.signature.Acs3Signature;
@@ -206,7 +206,7 @@ public final class Authenticator {
   }
 
   public boolean isEnabled(String accessKeyId) {
-    return view.read(state -> credentials.find(state, accessKeyId)).standing() == Standing.ENABLED;
+    return view.read(state -> credentials.find(state, accessKeyId)).status() == Status.ENABLED;
   }
 
   public RefusalLimit refusals() {

@@ -20,7 +20,7 @@ final class Credentials {
   private static final String NOBODY = "nobody";
 
   /** Whether a key may be used. */
-  enum Standing {
+  enum Status {
     ENABLED,
     DISABLED,
     SUSPENDED,
@@ -29,24 +29,24 @@ final class Credentials {
 
   /** A key as the journal stores it. The identity is empty if the key is disabled or unknown. */
   record Stored(
-      Optional<Identity> identity, Standing standing, String accessKeyId, String sealedSecret) {}
+      Optional<Identity> identity, Status status, String accessKeyId, String sealedSecret) {}
 
   /** A key with its unsealed secret. The identity is empty if the key is disabled or unknown. */
-  record Credential(Optional<Identity> identity, Standing standing, String secret) {
+  record Credential(Optional<Identity> identity, Status status, String secret) {
     /**
      * Returns the owner if the key is enabled and the signature matches. Otherwise the caller gets
      * the same text, unless it knows the secret of a suspended key. Only the reason of the refusal
      * tells the cases apart.
      */
     Identity require(boolean matches, String field) {
-      if (standing == Standing.UNKNOWN) {
+      if (status == Status.UNKNOWN) {
         throw new RefusedException(Reason.UNKNOWN_ACCESS_KEY, field);
       }
       if (!matches) {
         throw new RefusedException(Reason.WRONG_SIGNATURE, field);
       }
       Reason reason =
-          standing == Standing.SUSPENDED ? Reason.SUSPENDED_ACCESS_KEY : Reason.DISABLED_ACCESS_KEY;
+          status == Status.SUSPENDED ? Reason.SUSPENDED_ACCESS_KEY : Reason.DISABLED_ACCESS_KEY;
       return identity.orElseThrow(() -> new RefusedException(reason, field));
     }
   }
@@ -56,8 +56,7 @@ final class Credentials {
 
   Credentials(SecretSealer sealer) {
     this.sealer = sealer;
-    this.nobody =
-        new Stored(Optional.empty(), Standing.UNKNOWN, NOBODY, sealer.seal(NOBODY, NOBODY));
+    this.nobody = new Stored(Optional.empty(), Status.UNKNOWN, NOBODY, sealer.seal(NOBODY, NOBODY));
   }
 
   /** Looks up the key. Fast enough to run under the view's lock. */
@@ -80,12 +79,12 @@ final class Credentials {
   private static Stored stored(ClusterState state, Account account, StoredAccessKey key) {
     if (key.enabled()) {
       return new Stored(
-          Optional.of(Identity.of(account, key)), Standing.ENABLED, key.id(), key.sealedSecret());
+          Optional.of(Identity.of(account, key)), Status.ENABLED, key.id(), key.sealedSecret());
     }
     boolean isSuspended = state.find(Suspended.AccessKey.key(key.id())).isPresent();
     return new Stored(
         Optional.empty(),
-        isSuspended ? Standing.SUSPENDED : Standing.DISABLED,
+        isSuspended ? Status.SUSPENDED : Status.DISABLED,
         key.id(),
         key.sealedSecret());
   }
@@ -97,9 +96,9 @@ final class Credentials {
           .atError()
           .addKeyValue("accessKeyId", stored.accessKeyId())
           .log("access key was sealed under another key file");
-      return new Credential(Optional.empty(), Standing.UNKNOWN, NOBODY);
+      return new Credential(Optional.empty(), Status.UNKNOWN, NOBODY);
     }
-    return new Credential(stored.identity(), stored.standing(), secret.get());
+    return new Credential(stored.identity(), stored.status(), secret.get());
   }
 
   /** Looks up the key under the view's lock, and unseals its secret afterwards. */

@@ -37,8 +37,8 @@ public sealed interface FamilyCommand extends Command {
   record StopReplication(String name) implements FamilyCommand {}
 
   /**
-   * Changes the standing of a version. A repeated command changes nothing more. Outcome: the
-   * version, as {@code web:7}.
+   * Changes the status of a version. A repeated command changes nothing more. Outcome: the version,
+   * as {@code web:7}.
    *
    * @param force whether the latest version may be withdrawn without an earlier complete one
    */

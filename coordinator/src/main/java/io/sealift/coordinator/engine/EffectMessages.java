@@ -124,7 +124,7 @@ public final class EffectMessages {
   private Stream<ProducerRecord<String, byte[]>> suspended(ClusterState state) {
     return Suspended.all(state).stream()
         .filter(Suspended.AccessKey.class::isInstance)
-        .map(key -> told(Right.accessKey(key.name()), Changes.Standing.WITHDRAWN));
+        .map(key -> told(Right.accessKey(key.name()), Changes.RightStatus.WITHDRAWN));
   }
 
   /**
@@ -156,7 +156,7 @@ public final class EffectMessages {
         .filter(RegionStore.class::isInstance)
         .map(store -> accepted((RegionStore) store))
         .forEach(messages::add);
-    changes.rights().forEach((right, standing) -> messages.add(told(right, standing)));
+    changes.rights().forEach((right, status) -> messages.add(told(right, status)));
     for (JobEventMessage event : changes.events()) {
       messages.add(new ProducerRecord<>(Topics.JOB_EVENTS, event.subject(), json(event)));
     }
@@ -196,9 +196,11 @@ public final class EffectMessages {
     }
   }
 
-  private ProducerRecord<String, byte[]> told(Right right, Changes.Standing standing) {
+  private ProducerRecord<String, byte[]> told(Right right, Changes.RightStatus status) {
     RightWithdrawn withdrawn = new RightWithdrawn(right);
-    return standing == Changes.Standing.WITHDRAWN ? control(withdrawn) : tombstone(withdrawn.key());
+    return status == Changes.RightStatus.WITHDRAWN
+        ? control(withdrawn)
+        : tombstone(withdrawn.key());
   }
 
   private ProducerRecord<String, byte[]> accepted(RegionStore store) {

@@ -143,7 +143,7 @@ record CatalogDecider(
         new Releases(
             changes, lifecycle.versions(), new FamilyVersions(state(), image.version().family()));
     Version version = Version.of(state(), image.version());
-    if (ImageProfile.of(state(), image.imageId()).standing() == ImageProfile.Standing.DEPRECATED) {
+    if (ImageProfile.of(state(), image.imageId()).status() == ImageProfile.Status.DEPRECATED) {
       releases.withdraw(version, false);
     } else if (change.status().isPresent()) {
       releases.release(version);

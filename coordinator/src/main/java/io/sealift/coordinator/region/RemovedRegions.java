@@ -34,7 +34,7 @@ public record RemovedRegions(Path directory) {
                   new Region(
                       new RegionId(name.group(1)),
                       Integer.parseInt(name.group(2)),
-                      Region.Standing.REMOVED))
+                      Region.Status.REMOVED))
           .toList();
     }
   }

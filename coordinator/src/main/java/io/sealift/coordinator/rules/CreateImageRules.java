@@ -70,7 +70,7 @@ public final class CreateImageRules {
             Numbering.next(state, account, request.traits(), request.name())
                 .orElse(VersionId.unnamed(account, id)));
     ImageProfile profile =
-        new ImageProfile(id, ImageProfile.Standing.CURRENT, request.traits(), List.of());
+        new ImageProfile(id, ImageProfile.Status.CURRENT, request.traits(), List.of());
     return CatalogChange.of(id.value(), image, profile);
   }
 

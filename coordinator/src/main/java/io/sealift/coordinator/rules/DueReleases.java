@@ -4,7 +4,7 @@ import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.HeldFamily;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Version;
-import io.sealift.coordinator.state.Version.Standing;
+import io.sealift.coordinator.state.Version.Status;
 import java.util.List;
 
 /** The versions that a rule can release without a further copy. The engine and dry runs ask it. */
@@ -16,7 +16,7 @@ public record DueReleases(FamilyVersions family, ReplicationRule rule) {
     return family
         .newestFirst()
         .takeWhile(version -> !family.isReleased(version))
-        .filter(version -> !version.has(Standing.WITHDRAWN) && !version.has(Standing.SKIPPED))
+        .filter(version -> !version.has(Status.WITHDRAWN) && !version.has(Status.SKIPPED))
         .filter(version -> family.isComplete(version.id(), rule.required(family.state().regions())))
         .toList();
   }

@@ -218,7 +218,7 @@ public record ImageReference(
    * a number gave a withdrawn one.
    */
   public Optional<String> notice(Image found) {
-    if (Version.of(family.state(), found.version()).has(Version.Standing.WITHDRAWN)) {
+    if (Version.of(family.state(), found.version()).has(Version.Status.WITHDRAWN)) {
       return Optional.of(found.version() + " is withdrawn");
     }
     return family
@@ -235,7 +235,7 @@ public record ImageReference(
     return family
         .newestFirst()
         .takeWhile(newest -> number.isEmpty() && newest.number() > found.version().number())
-        .filter(newest -> newest.standing().isOpen())
+        .filter(newest -> newest.status().isOpen())
         .filter(newest -> !family.images(newest.id()).allMatch(FamilyVersions::isVacant))
         .findFirst()
         .map(
@@ -251,7 +251,7 @@ public record ImageReference(
   private Optional<Version> unfinished(Predicate<Version> fits) {
     return family
         .newestFirst()
-        .filter(version -> version.has(Version.Standing.RELEASED))
+        .filter(version -> version.has(Version.Status.RELEASED))
         .filter(fits)
         .findFirst();
   }

@@ -11,7 +11,7 @@ import io.sealift.coordinator.state.FamilyShare;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.ImageProfile.Share;
-import io.sealift.coordinator.state.ImageProfile.Standing;
+import io.sealift.coordinator.state.ImageProfile.Status;
 import io.sealift.coordinator.state.ImageProfile.Traits;
 import io.sealift.coordinator.state.Suspended;
 import io.sealift.coordinator.state.Version;
@@ -74,7 +74,7 @@ public final class ImageRules {
         image.imageId().value(),
         image.withAttributes(attributes).as(version(state, image, change)),
         new ImageProfile(
-            image.imageId(), standing(state, image, profile, change), traits, profile.shares()));
+            image.imageId(), status(state, image, profile, change), traits, profile.shares()));
   }
 
   /**
@@ -120,32 +120,32 @@ public final class ImageRules {
         Reason.MALFORMED_STATUS, "status", change.status(), List.of("Deprecated", "Available"));
   }
 
-  private static Standing standing(
+  private static Status status(
       ClusterState state, Image image, ImageProfile profile, ImageChange change) {
     if (change.status().isEmpty()) {
-      return profile.standing();
+      return profile.status();
     }
     if (change.status().get().equals("Available")) {
-      if (profile.standing() != Standing.DEPRECATED
-          && !Version.of(state, image.version()).has(Version.Standing.WITHDRAWN)) {
+      if (profile.status() != Status.DEPRECATED
+          && !Version.of(state, image.version()).has(Version.Status.WITHDRAWN)) {
         throw new RefusedException(Reason.NOT_DEPRECATED, "status", image.imageId());
       }
-      return Standing.CURRENT;
+      return Status.CURRENT;
     }
     requireCurrent(image, profile);
     if (!profile.shares().isEmpty()) {
       throw new RefusedException(Reason.IMAGE_SHARED, "status", image.imageId());
     }
-    return Standing.DEPRECATED;
+    return Status.DEPRECATED;
   }
 
   private static void requireCurrent(Image image, ImageProfile profile) {
-    if (image.status() != Image.Status.AVAILABLE || profile.standing() == Standing.DEPRECATED) {
+    if (image.status() != Image.Status.AVAILABLE || profile.status() == Status.DEPRECATED) {
       throw new RefusedException(
           Reason.IMAGE_NOT_AVAILABLE,
           "imageId",
           image.imageId(),
-          profile.standing() == Standing.DEPRECATED ? profile.standing() : image.status());
+          profile.status() == Status.DEPRECATED ? profile.status() : image.status());
     }
   }
 

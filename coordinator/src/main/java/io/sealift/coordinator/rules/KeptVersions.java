@@ -8,7 +8,7 @@ import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.Version;
-import io.sealift.coordinator.state.Version.Standing;
+import io.sealift.coordinator.state.Version.Status;
 import io.sealift.coordinator.state.VersionId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,8 +28,8 @@ import java.util.function.Predicate;
  */
 public record KeptVersions(List<VersionId> wanted, Set<VersionId> expired) {
 
-  private static final Set<Standing> COPIED =
-      EnumSet.of(Standing.CANDIDATE, Standing.READY, Standing.RELEASED);
+  private static final Set<Status> COPIED =
+      EnumSet.of(Status.CANDIDATE, Status.READY, Status.RELEASED);
 
   /** Keeps the newest released versions, all that are newer than the latest, and pinned ones. */
   public static KeptVersions of(FamilyVersions family, ReplicationRule rule) {
@@ -51,13 +51,13 @@ public record KeptVersions(List<VersionId> wanted, Set<VersionId> expired) {
       }
       if (!counts && rule.keep().isPresent() && version.number() < latest && !version.pinned()) {
         expired.add(version.id());
-      } else if (COPIED.contains(version.standing()) && family.isFinished(version)) {
+      } else if (COPIED.contains(version.status()) && family.isFinished(version)) {
         copied.add(version);
       }
     }
     copied.sort(
         Comparator.<Version, Boolean>comparing(version -> version.number() != latest)
-            .thenComparing(version -> !version.has(Standing.CANDIDATE)));
+            .thenComparing(version -> !version.has(Status.CANDIDATE)));
     return new KeptVersions(copied.stream().map(Version::id).toList(), expired);
   }
 
@@ -92,11 +92,11 @@ public record KeptVersions(List<VersionId> wanted, Set<VersionId> expired) {
   public static boolean isNewestOfRegion(FamilyVersions family, Image image) {
     return image.isFinished()
         && !FamilyVersions.isVacant(image)
-        && Version.of(family.state(), image.version()).has(Standing.RELEASED)
+        && Version.of(family.state(), image.version()).has(Status.RELEASED)
         && family
             .newestFirst()
             .takeWhile(version -> version.number() > image.version().number())
-            .filter(version -> version.has(Standing.RELEASED))
+            .filter(version -> version.has(Status.RELEASED))
             .flatMap(version -> family.in(version.id(), image.region()).stream())
             .noneMatch(family::isUsable);
   }

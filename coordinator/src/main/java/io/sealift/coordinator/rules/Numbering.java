@@ -74,7 +74,7 @@ public final class Numbering {
                             .images(version.id())
                             .map(Image::region)
                             .noneMatch(targets::contains))
-            .filter(version -> version.has(Version.Standing.RELEASED));
+            .filter(version -> version.has(Version.Status.RELEASED));
     return Stream.concat(family.newestFirst().limit(1), unreached)
         .map(Version::id)
         .filter(version -> family.descendsFrom(version, origins))

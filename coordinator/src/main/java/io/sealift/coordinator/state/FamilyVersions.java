@@ -1,6 +1,6 @@
 package io.sealift.coordinator.state;
 
-import io.sealift.coordinator.state.Version.Standing;
+import io.sealift.coordinator.state.Version.Status;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
@@ -78,7 +78,7 @@ public record FamilyVersions(ClusterState state, FamilyId id, AccountId viewer) 
 
   /** Whether a bare name can mean the version. */
   public boolean isReleased(Version version) {
-    return version.has(Standing.RELEASED) && isFinished(version);
+    return version.has(Status.RELEASED) && isFinished(version);
   }
 
   /**
@@ -92,7 +92,7 @@ public record FamilyVersions(ClusterState state, FamilyId id, AccountId viewer) 
   /** Returns a region's image of the highest released version that it has. */
   public Optional<Image> latestIn(RegionId region) {
     return newestFirst()
-        .filter(version -> version.has(Standing.RELEASED))
+        .filter(version -> version.has(Status.RELEASED))
         .flatMap(version -> in(version.id(), region).filter(Image::isFinished).stream())
         .findFirst();
   }

@@ -119,9 +119,7 @@ public final class ImageIndex {
       case WAITING -> Stage.WAITING;
       case CREATING -> Stage.CREATING;
       case AVAILABLE ->
-          profile.standing() == ImageProfile.Standing.DEPRECATED
-              ? Stage.DEPRECATED
-              : Stage.AVAILABLE;
+          profile.status() == ImageProfile.Status.DEPRECATED ? Stage.DEPRECATED : Stage.AVAILABLE;
       case CREATE_FAILED -> Stage.CREATE_FAILED;
       case DAMAGED -> Stage.DAMAGED;
       case LOST -> Stage.LOST;
@@ -157,7 +155,7 @@ public final class ImageIndex {
   }
 
   private static boolean isWithdrawn(@Nullable Entity entity) {
-    return entity instanceof Version version && version.has(Version.Standing.WITHDRAWN);
+    return entity instanceof Version version && version.has(Version.Status.WITHDRAWN);
   }
 
   private void shareChanged(@Nullable FamilyShare before, @Nullable FamilyShare after) {

@@ -1,6 +1,7 @@
 package io.sealift.coordinator.state;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.Right;
@@ -16,7 +17,8 @@ import java.util.stream.Collectors;
  *
  * @param shares the shares of this single image; {@link ShareIndex} also knows those of its name
  */
-public record ImageProfile(ImageId imageId, Standing standing, Traits traits, List<Share> shares)
+public record ImageProfile(
+    ImageId imageId, @JsonProperty("standing") Status status, Traits traits, List<Share> shares)
     implements Entity {
   public static final String KIND = "image-profile/";
 
@@ -26,7 +28,7 @@ public record ImageProfile(ImageId imageId, Standing standing, Traits traits, Li
 
   /** Returns an empty profile. */
   public static ImageProfile of(ImageId imageId) {
-    return new ImageProfile(imageId, Standing.CURRENT, Traits.NONE, List.of());
+    return new ImageProfile(imageId, Status.CURRENT, Traits.NONE, List.of());
   }
 
   /** Returns the image's profile, or an empty one if there is none. */
@@ -51,11 +53,11 @@ public record ImageProfile(ImageId imageId, Standing standing, Traits traits, Li
   }
 
   public ImageProfile withShares(List<Share> others) {
-    return new ImageProfile(imageId, standing, traits, others);
+    return new ImageProfile(imageId, status, traits, others);
   }
 
   /** Whether the owner still recommends the image. */
-  public enum Standing {
+  public enum Status {
     CURRENT,
     DEPRECATED
   }

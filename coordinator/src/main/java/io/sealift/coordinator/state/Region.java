@@ -1,6 +1,7 @@
 package io.sealift.coordinator.state;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.Principals;
 import java.util.Optional;
@@ -11,11 +12,12 @@ import java.util.Optional;
  *
  * @param generation 1 or more, and higher each time that the name is added again
  */
-public record Region(RegionId region, int generation, Standing standing) implements Entity {
+public record Region(RegionId region, int generation, @JsonProperty("standing") Status status)
+    implements Entity {
   public static final String KIND = "region/";
 
   /** How the region came, or that it has gone. */
-  public enum Standing {
+  public enum Status {
     /** By the setting {@code regions}. */
     CONFIGURED,
     /** By an administrator. */
@@ -24,7 +26,7 @@ public record Region(RegionId region, int generation, Standing standing) impleme
   }
 
   public static Region configured(RegionId region) {
-    return new Region(region, 1, Standing.CONFIGURED);
+    return new Region(region, 1, Status.CONFIGURED);
   }
 
   /** Also returns a removed region. */
@@ -45,7 +47,7 @@ public record Region(RegionId region, int generation, Standing standing) impleme
                     region,
                     Math.max(
                         lowestGeneration, of(state, region).map(Region::generation).orElse(0) + 1),
-                    Standing.ADDED));
+                    Status.ADDED));
   }
 
   @Override
@@ -55,11 +57,11 @@ public record Region(RegionId region, int generation, Standing standing) impleme
 
   @JsonIgnore
   public boolean isRemoved() {
-    return standing == Standing.REMOVED;
+    return status == Status.REMOVED;
   }
 
   public Region removed() {
-    return new Region(region, generation, Standing.REMOVED);
+    return new Region(region, generation, Status.REMOVED);
   }
 
   /** The Kafka user of its agents, which is the common name of their certificates. */

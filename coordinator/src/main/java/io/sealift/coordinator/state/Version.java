@@ -1,6 +1,7 @@
 package io.sealift.coordinator.state;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.RegionId;
@@ -10,8 +11,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The standing of a version. It exists as long as one of its images does. A version without a
- * record is released.
+ * The status of a version. It exists as long as one of its images does. A version without a record
+ * is released.
  *
  * @param label free text of the user, such as a build number
  * @param pinned whether retention must keep it
@@ -21,7 +22,7 @@ import java.util.stream.Stream;
 @JsonTypeName("image-version")
 public record Version(
     VersionId id,
-    Standing standing,
+    @JsonProperty("standing") Status status,
     Optional<String> label,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ImportedFrom> importedFrom,
     boolean pinned,
@@ -43,7 +44,7 @@ public record Version(
    *      └────────────┴──► SKIPPED
    * </pre>
    */
-  public enum Standing {
+  public enum Status {
     /** Its import runs, or another version is the candidate. */
     WAITING,
     /** The one version that is being copied for its release. */
@@ -75,7 +76,7 @@ public record Version(
             () ->
                 new Version(
                     id,
-                    Standing.RELEASED,
+                    Status.RELEASED,
                     Optional.empty(),
                     Optional.empty(),
                     false,
@@ -96,32 +97,32 @@ public record Version(
     return id.number();
   }
 
-  public boolean has(Standing wanted) {
-    return standing == wanted;
+  public boolean has(Status wanted) {
+    return status == wanted;
   }
 
   public Optional<Copy> copyTo(RegionId region) {
     return copies.stream().filter(copy -> copy.region().equals(region)).findFirst();
   }
 
-  public Version with(Standing other) {
+  public Version with(Status other) {
     return new Version(id, other, label, importedFrom, pinned, expiredAt, copies);
   }
 
   public Version withPin(boolean other) {
     return new Version(
-        id, standing, label, importedFrom, other, expiredAt.filter(at -> !other), copies);
+        id, status, label, importedFrom, other, expiredAt.filter(at -> !other), copies);
   }
 
   public Version withExpiry(Optional<Instant> other) {
-    return new Version(id, standing, label, importedFrom, pinned, other, copies);
+    return new Version(id, status, label, importedFrom, pinned, other, copies);
   }
 
   /** Replaces or removes the job for a region. */
   public Version withCopy(RegionId region, Optional<Copy> other) {
     return new Version(
         id,
-        standing,
+        status,
         label,
         importedFrom,
         pinned,

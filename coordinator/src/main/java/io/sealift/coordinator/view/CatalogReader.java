@@ -160,7 +160,7 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
         ImageJson.Status.of(
             unusable.map(Unusable::stage).orElseGet(() -> ImageIndex.Stage.of(state, image))),
         unusable.map(cause -> cause.reason() + (isOwn ? repairFailure(state, image) : "")),
-        Optional.of(version.has(Version.Standing.WITHDRAWN)).filter(withdrawn -> withdrawn),
+        Optional.of(version.has(Version.Status.WITHDRAWN)).filter(withdrawn -> withdrawn),
         percent(state, image, now),
         Optional.of(KeyAlias.nameOf(state, image.keyReference())).filter(name -> isOwn),
         Optional.of(image.keyReference()).filter(key -> isOwn && image.isEncrypted()),

@@ -229,8 +229,8 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
   }
 
   private static VersionState state(Version version, List<Image> images) {
-    if (images.stream().anyMatch(Image::isFinished) || version.has(Version.Standing.WITHDRAWN)) {
-      return VersionState.valueOf(version.standing().name());
+    if (images.stream().anyMatch(Image::isFinished) || version.has(Version.Status.WITHDRAWN)) {
+      return VersionState.valueOf(version.status().name());
     }
     return images.stream().anyMatch(Image::isBeingMade)
         ? VersionState.CREATING

@@ -72,8 +72,8 @@ public record RestoreJson(
             .filter(
                 version ->
                     family.isFinished(version)
-                        && !version.has(Version.Standing.WITHDRAWN)
-                        && !version.has(Version.Standing.SKIPPED))
+                        && !version.has(Version.Status.WITHDRAWN)
+                        && !version.has(Version.Status.SKIPPED))
             .toList();
     ReplicationRule rule = family.rule().orElseThrow();
     Set<VersionId> expiring =

@@ -12,7 +12,7 @@ import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.ImageProfile.Share;
-import io.sealift.coordinator.state.ImageProfile.Standing;
+import io.sealift.coordinator.state.ImageProfile.Status;
 import io.sealift.coordinator.state.ImageProfile.Traits;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Snapshot;
@@ -83,7 +83,7 @@ final class DocumentedErrorsTest {
     cluster.put(
         old.withAttributes(
             new Image.Attributes("old", Optional.empty(), Optional.of("rg-1"), Map.of())));
-    cluster.put(new ImageProfile(old.imageId(), Standing.DEPRECATED, WITH_NEW_METADATA, List.of()));
+    cluster.put(new ImageProfile(old.imageId(), Status.DEPRECATED, WITH_NEW_METADATA, List.of()));
     cluster.image("shared", ALICE, Image.Status.AVAILABLE, KeyReference.DEFAULT, "shared");
     cluster.put(ImageProfile.of(new ImageId("m-shared")).withShares(shares()));
     Image held = cluster.image("held", ALICE, Image.Status.AVAILABLE, KeyReference.DEFAULT, "held");

@@ -204,7 +204,7 @@ final class FamilyRoutesTest extends WithApi {
     api.cluster.put(
         new Version(
             new FamilyId(ALICE, "web").version(4),
-            Version.Standing.READY,
+            Version.Status.READY,
             Optional.empty(),
             Optional.empty(),
             false,

@@ -8,7 +8,7 @@ import io.sealift.coordinator.command.Command.SubmitCopy;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
-import io.sealift.coordinator.state.ImageProfile.Standing;
+import io.sealift.coordinator.state.ImageProfile.Status;
 import io.sealift.coordinator.state.ImageProfile.Traits;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
@@ -94,7 +94,7 @@ final class SameWishTest {
     api = new ApiFixture(directory);
     rpc = new RpcClient(api);
     GoodRequests.seed(api.cluster);
-    api.cluster.put(new ImageProfile(new ImageId("m-1"), Standing.CURRENT, WINDOWS, List.of()));
+    api.cluster.put(new ImageProfile(new ImageId("m-1"), Status.CURRENT, WINDOWS, List.of()));
     engine = new DecidingEngine(api.view);
     api.engine.decides(
         (account, command) -> {

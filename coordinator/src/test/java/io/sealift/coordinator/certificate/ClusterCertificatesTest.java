@@ -87,7 +87,7 @@ class ClusterCertificatesTest {
       assertThat(renewals(shown)).isEmpty();
     }
     for (Region region :
-        List.of(Region.configured(SOUTH).removed(), new Region(SOUTH, 2, Region.Standing.ADDED))) {
+        List.of(Region.configured(SOUTH).removed(), new Region(SOUTH, 2, Region.Status.ADDED))) {
       view.apply(region.key(), region);
       assertThat(renewals(right)).isEmpty();
     }

@@ -140,7 +140,7 @@ final class TestEntities {
         "image-profile",
         new ImageProfile(
             IMAGE,
-            ImageProfile.Standing.DEPRECATED,
+            ImageProfile.Status.DEPRECATED,
             new ImageProfile.Traits(
                 Optional.of("family"),
                 Optional.of("Ubuntu"),

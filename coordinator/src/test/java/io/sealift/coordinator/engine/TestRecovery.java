@@ -146,7 +146,7 @@ final class TestRecovery {
     RegionId south = TestEntities.SOUTH;
     return Map.of(
         "region",
-        new Region(south, 2, Region.Standing.ADDED),
+        new Region(south, 2, Region.Status.ADDED),
         "suspended-region",
         new Suspended.OfRegion(south),
         "region-rate",

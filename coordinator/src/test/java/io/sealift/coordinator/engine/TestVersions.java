@@ -62,7 +62,7 @@ final class TestVersions {
         "image-version",
         new Version(
             WEB.version(8),
-            Version.Standing.CANDIDATE,
+            Version.Status.CANDIDATE,
             Optional.of("build 1041"),
             Optional.of(
                 new ImportedFrom(

@@ -265,7 +265,7 @@ class NeededKeysTest {
     new Changes(cluster.state, cluster.now).remove(removed.key());
     stores.keys.add(removed.description());
     cluster.accepted(ROOT, new Command.RebuildRegion(NORTH.value(), Effect.ADD));
-    Map<Right, Changes.Standing> told = new HashMap<>();
+    Map<Right, Changes.RightStatus> told = new HashMap<>();
 
     for (ReportMessage report : stores.reports(cluster.take(TaskMessage.ReadManifests.class))) {
       cluster.report(report);
@@ -273,7 +273,7 @@ class NeededKeysTest {
     }
 
     assertThat(told)
-        .containsEntry(Right.key(key), Changes.Standing.RESTORED)
-        .containsEntry(Right.image(newer.imageId()), Changes.Standing.RESTORED);
+        .containsEntry(Right.key(key), Changes.RightStatus.RESTORED)
+        .containsEntry(Right.image(newer.imageId()), Changes.RightStatus.RESTORED);
   }
 }

@@ -15,7 +15,7 @@ import io.sealift.coordinator.rules.ImageReference;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.TargetCopy;
-import io.sealift.coordinator.state.Version.Standing;
+import io.sealift.coordinator.state.Version.Status;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.KeyId;
@@ -104,7 +104,7 @@ class ReplicationTest {
     web.recover(SOUTH);
 
     assertThat(web.copiesTo(SOUTH)).containsExactly(1, 2, 5);
-    assertThat(List.of(3, 4)).allMatch(number -> web.version(number).has(Standing.SKIPPED));
+    assertThat(List.of(3, 4)).allMatch(number -> web.version(number).has(Status.SKIPPED));
     assertThat(web.latest()).isEqualTo(5);
   }
 
@@ -304,7 +304,7 @@ class ReplicationTest {
     web.imported();
 
     assertThat(web.latest()).isEqualTo(3);
-    assertThat(web.version(2).standing()).isEqualTo(Standing.SKIPPED);
+    assertThat(web.version(2).status()).isEqualTo(Status.SKIPPED);
   }
 
   @Test

@@ -187,7 +187,7 @@ class RestoreTest {
         .forEach(cluster::report);
 
     assertThat(cluster.last.rights())
-        .containsEntry(Right.image(image.imageId()), Changes.Standing.RESTORED);
+        .containsEntry(Right.image(image.imageId()), Changes.RightStatus.RESTORED);
   }
 
   @Test

@@ -197,8 +197,8 @@ class VersionRestoreTest {
             Optional.empty()));
     Image other = web.imported(ACME, web.request("db", empty(), empty(), empty()));
 
-    assertThat(Version.of(cluster.state, other.version()).standing())
-        .isEqualTo(Version.Standing.RELEASED);
+    assertThat(Version.of(cluster.state, other.version()).status())
+        .isEqualTo(Version.Status.RELEASED);
     assertThat(Restore.isUnconfirmed(cluster.state)).as("keys are destroyed on time").isFalse();
     assertThat(web.availableIn(SOUTH)).containsExactly(1, 2);
     assertThat(web.latest()).isEqualTo(1);

@@ -122,7 +122,7 @@ class VersionSafetyTest {
     web.stop(SOUTH);
     web.imports(2);
     web.copied("web:3", TestCluster.to(WEST));
-    assertThat(web.version(2).standing()).isEqualTo(Version.Standing.CANDIDATE);
+    assertThat(web.version(2).status()).isEqualTo(Version.Status.CANDIDATE);
 
     web.stop(NORTH);
     web.recover(SOUTH);
@@ -137,7 +137,7 @@ class VersionSafetyTest {
     web.stop(SOUTH);
     web.imports(3);
     web.run(TestFamily.delete("web:2", empty(), false));
-    assertThat(web.version(3).standing()).isEqualTo(Version.Standing.SKIPPED);
+    assertThat(web.version(3).status()).isEqualTo(Version.Status.SKIPPED);
 
     web.run(TestFamily.delete("web:4", empty(), false));
     web.recover(SOUTH);

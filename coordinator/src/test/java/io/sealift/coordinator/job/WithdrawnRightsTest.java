@@ -24,7 +24,7 @@ import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Account.Role;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
-import io.sealift.coordinator.state.ImageProfile.Standing;
+import io.sealift.coordinator.state.ImageProfile.Status;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
@@ -143,7 +143,7 @@ class WithdrawnRightsTest {
 
     assertThat(cluster.again(copy).state()).isInstanceOf(TargetState.CreateFailed.class);
     assertThat(cluster.last.rights())
-        .containsEntry(Right.image(image.imageId()), Changes.Standing.WITHDRAWN);
+        .containsEntry(Right.image(image.imageId()), Changes.RightStatus.WITHDRAWN);
     assertThat(refusal(copy.jobId(), Action.RETRY)).startsWith("CONFLICT jobId: ");
   }
 
@@ -194,7 +194,7 @@ class WithdrawnRightsTest {
 
     change("ak-bold", KeyChange.DISABLE);
     assertThat(cluster.last.rights())
-        .containsExactly(Map.entry(Right.accessKey("ak-bold"), Changes.Standing.WITHDRAWN));
+        .containsExactly(Map.entry(Right.accessKey("ak-bold"), Changes.RightStatus.WITHDRAWN));
     assertThat(cluster.again(copy).state()).isInstanceOf(TargetState.Creating.class);
     change("ak-bold-2", KeyChange.DELETE);
 
@@ -204,7 +204,7 @@ class WithdrawnRightsTest {
         "account bold is disabled: it has no enabled access key");
     change("ak-bold", KeyChange.ENABLE);
     assertThat(cluster.last.rights())
-        .containsExactly(Map.entry(Right.accessKey("ak-bold"), Changes.Standing.RESTORED));
+        .containsExactly(Map.entry(Right.accessKey("ak-bold"), Changes.RightStatus.RESTORED));
   }
 
   @Test
@@ -232,7 +232,7 @@ class WithdrawnRightsTest {
     ImageProfile current = ImageProfile.of(cluster.state, image.imageId());
     cluster.state.apply(
         current.key(),
-        new ImageProfile(image.imageId(), Standing.DEPRECATED, current.traits(), current.shares()));
+        new ImageProfile(image.imageId(), Status.DEPRECATED, current.traits(), current.shares()));
 
     assertThat(refusal(copy.jobId(), Action.RESUME))
         .isEqualTo(

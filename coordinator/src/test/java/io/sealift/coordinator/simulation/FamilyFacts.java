@@ -56,8 +56,8 @@ record FamilyFacts(
     return Optional.ofNullable(records.get(number));
   }
 
-  Version.Standing standing(int number) {
-    return record(number).map(Version::standing).orElse(Version.Standing.RELEASED);
+  Version.Status status(int number) {
+    return record(number).map(Version::status).orElse(Version.Status.RELEASED);
   }
 
   boolean isPinned(int number) {
@@ -69,7 +69,7 @@ record FamilyFacts(
     return numbers().stream()
         .filter(
             number ->
-                standing(number) == Version.Standing.RELEASED
+                status(number) == Version.Status.RELEASED
                     && images(number).anyMatch(Image::isFinished))
         .toList();
   }
@@ -131,7 +131,7 @@ record FamilyFacts(
                 "%d %s%s %s"
                     .formatted(
                         number,
-                        standing(number),
+                        status(number),
                         isPinned(number) ? " pinned" : "",
                         images(number)
                             .map(image -> image.region() + " " + image.status())

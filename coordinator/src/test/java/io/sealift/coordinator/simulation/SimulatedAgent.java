@@ -90,8 +90,8 @@ final class SimulatedAgent {
 
   private void readControls(int limit) {
     for (; controlsRead < Math.min(limit, cluster.controls.size()); controlsRead++) {
-      DirectiveMessage.JobDirectives orders = cluster.controls.get(controlsRead);
-      directives.put(orders.jobId(), orders);
+      DirectiveMessage.JobDirectives ofJob = cluster.controls.get(controlsRead);
+      directives.put(ofJob.jobId(), ofJob);
     }
   }
 
@@ -117,7 +117,7 @@ final class SimulatedAgent {
 
   TargetDirective.State directive(CopyJobId job) {
     return Optional.ofNullable(directives.get(job))
-        .map(orders -> orders.targets().getOrDefault(region.id, TargetDirective.RUN).state())
+        .map(ofJob -> ofJob.targets().getOrDefault(region.id, TargetDirective.RUN).state())
         .orElse(TargetDirective.State.RUN);
   }
 

@@ -166,10 +166,10 @@ final class SimulatedCoordinator {
         .due(changes, now, subject -> false)
         .forEach(decision -> decide(changes, Optional.empty(), decision.work()));
     List<TaskMessage> tasks = tasks(held, changes, now);
-    List<DirectiveMessage.JobDirectives> orders =
+    List<DirectiveMessage.JobDirectives> directives =
         directives(held, changes, new TreeSet<>(changes.directedJobs()));
     if (!changes.isEmpty()) {
-      append(held, changes, tasks, orders);
+      append(held, changes, tasks, directives);
     }
   }
 
@@ -224,13 +224,13 @@ final class SimulatedCoordinator {
 
   private List<DirectiveMessage.JobDirectives> directives(
       Ownership held, Changes changes, Iterable<CopyJobId> jobs) {
-    List<DirectiveMessage.JobDirectives> orders = new ArrayList<>();
+    List<DirectiveMessage.JobDirectives> directives = new ArrayList<>();
     for (CopyJobId job : jobs) {
-      Optional<DirectiveMessage.JobDirectives> order =
+      Optional<DirectiveMessage.JobDirectives> directive =
           Directives.of(changes.state(), job, held.decider.roster(), changes.time());
-      order.ifPresent(orders::add);
+      directive.ifPresent(directives::add);
     }
-    return orders;
+    return directives;
   }
 
   /**
@@ -241,7 +241,7 @@ final class SimulatedCoordinator {
       Ownership held,
       Changes changes,
       List<TaskMessage> tasks,
-      List<DirectiveMessage.JobDirectives> orders) {
+      List<DirectiveMessage.JobDirectives> directives) {
     if (cluster.isKafkaAway()) {
       scheduler.note(name + " cannot append");
       lose(changes);
@@ -260,7 +260,7 @@ final class SimulatedCoordinator {
       cluster.model.expect(changes.events());
       cluster.journal.land(held.claimed.generation(), changes.records());
       cluster.committed = held.offsets;
-      cluster.controls.addAll(orders);
+      cluster.controls.addAll(directives);
       follow(tasks);
     }
     if (fails) {

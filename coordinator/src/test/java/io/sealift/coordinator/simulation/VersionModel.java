@@ -14,7 +14,7 @@ import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.Version;
-import io.sealift.coordinator.state.Version.Standing;
+import io.sealift.coordinator.state.Version.Status;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
@@ -108,13 +108,11 @@ final class VersionModel {
       ClusterState state, Optional<Command> command, FamilyFacts before, FamilyFacts after) {
     int latest = after.latest();
     require(
-        after.numbers().stream()
-                .filter(number -> after.standing(number) == Standing.CANDIDATE)
-                .count()
+        after.numbers().stream().filter(number -> after.status(number) == Status.CANDIDATE).count()
             <= 1,
         "two candidates",
         after);
-    note(Seen.SKIP, after.numbers().stream().anyMatch(n -> after.standing(n) == Standing.SKIPPED));
+    note(Seen.SKIP, after.numbers().stream().anyMatch(n -> after.status(n) == Status.SKIPPED));
     boolean isForced =
         command.orElse(null) instanceof FamilyCommand.ChangeVersion change && change.force();
     if (latest == before.latest() || latest == 0 || after.rule().isEmpty() || isForced) {
@@ -332,20 +330,18 @@ final class VersionModel {
   }
 
   private Optional<String> problem(FamilyFacts family, int number) {
-    Standing standing = family.standing(number);
+    Status status = family.status(number);
     if (!family.keeps(number)) {
       return Optional.of("is not deleted")
           .filter(
               text -> !family.images(number).allMatch(image -> family.isLastResort(image, family)));
     }
-    if (!family.isAnywhere(number)
-        || standing == Standing.SKIPPED
-        || standing == Standing.WITHDRAWN) {
+    if (!family.isAnywhere(number) || status == Status.SKIPPED || status == Status.WITHDRAWN) {
       return Optional.empty();
     }
-    if (standing == Standing.WAITING
-        || standing == Standing.CANDIDATE
-        || (standing == Standing.READY
+    if (status == Status.WAITING
+        || status == Status.CANDIDATE
+        || (status == Status.READY
             && number > family.latest()
             && !family.rule().orElseThrow().manual())) {
       return Optional.of("is not released");

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.state.ImageIndex.Relation;
 import io.sealift.coordinator.state.ImageIndex.Stage;
 import io.sealift.coordinator.state.ImageProfile.Share;
-import io.sealift.coordinator.state.ImageProfile.Standing;
+import io.sealift.coordinator.state.ImageProfile.Status;
 import io.sealift.coordinator.state.ImageProfile.Traits;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
@@ -57,8 +57,8 @@ class ImageIndexTest {
         VersionId.unnamed(account, new ImageId("m-%03d".formatted(number))));
   }
 
-  private static ImageProfile profile(int number, Standing standing, List<Share> shares) {
-    return new ImageProfile(new ImageId("m-%03d".formatted(number)), standing, Traits.NONE, shares);
+  private static ImageProfile profile(int number, Status status, List<Share> shares) {
+    return new ImageProfile(new ImageId("m-%03d".formatted(number)), status, Traits.NONE, shares);
   }
 
   private List<String> ids(AccountId viewer, Relation relation, Stage... stages) {
@@ -81,7 +81,7 @@ class ImageIndexTest {
   @Test
   void anImageStandsAtTheStageThatItsProfileSays() {
     put(image(1, ALICE, EAST, Image.Status.AVAILABLE));
-    put(profile(1, Standing.DEPRECATED, List.of(new Share(BOB, NOON))));
+    put(profile(1, Status.DEPRECATED, List.of(new Share(BOB, NOON))));
 
     assertThat(ids(ALICE, Relation.OWN, Stage.AVAILABLE)).isEmpty();
     assertThat(ids(ALICE, Relation.OWN, Stage.DEPRECATED)).containsExactly("m-001");
@@ -137,7 +137,7 @@ class ImageIndexTest {
           put(
               profile(
                   number,
-                  random.nextBoolean() ? Standing.CURRENT : Standing.DEPRECATED,
+                  random.nextBoolean() ? Status.CURRENT : Status.DEPRECATED,
                   random.nextBoolean() ? List.of() : List.of(new Share(BOB, NOON))));
       case 3 -> put(share);
       case 4 -> state.apply(share.key(), null);

@@ -117,15 +117,15 @@ record ServeRun(
 
   /** Reports the reason if it cannot. */
   private boolean canRun(String title, Optional<String> missing, long bytes) {
-    Optional<String> obstacle =
+    Optional<String> skipReason =
         parent.toFile().getUsableSpace() < BenchRun.SPACE_FACTOR * bytes
             ? Optional.of("not enough space in " + parent)
             : missing;
-    obstacle.ifPresent(
+    skipReason.ifPresent(
         reason ->
             done.accept(
                 new Group(
                     title, List.of(new Outcome.NotMeasured("all cases", reason)), List.of())));
-    return obstacle.isEmpty();
+    return skipReason.isEmpty();
   }
 }

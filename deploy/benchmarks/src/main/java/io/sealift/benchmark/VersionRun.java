@@ -45,9 +45,9 @@ record VersionRun(BenchOptions options, Rounds rounds, Consumer<String> progress
       Path kept = options.debianDisks;
       Path disks =
           Files.createDirectories(kept == null ? work.resolve("disks") : kept.toAbsolutePath());
-      Optional<String> obstacle = createDisks(disks);
-      if (obstacle.isPresent()) {
-        done.accept(group(List.of(new Outcome.NotMeasured("all versions", obstacle.get()))));
+      Optional<String> skipReason = createDisks(disks);
+      if (skipReason.isPresent()) {
+        done.accept(group(List.of(new Outcome.NotMeasured("all versions", skipReason.get()))));
         return;
       }
       if (options.wantsDebian()) {

@@ -34,7 +34,7 @@ public final class TaskFetcher implements Runnable {
   private static final int FETCH_BYTES = 32 << 10;
   private static final long HEALTH_CHECK_MILLIS = 500;
   private static final String PART = "taking tasks";
-  private static final long TROUBLE_MILLIS = 2_000;
+  private static final long PAUSE_AFTER_ERROR_MILLIS = 2_000;
   private static final int MAX_POLL_INTERVAL_MILLIS = 3_600_000;
 
   private final KafkaSettings kafka;
@@ -141,7 +141,7 @@ public final class TaskFetcher implements Runnable {
     } catch (RuntimeException e) {
       LOGGER.atWarn().addKeyValue("reason", e.toString()).log("cannot take tasks, trying again");
       health.report(PART, e.toString());
-      pause(TROUBLE_MILLIS);
+      pause(PAUSE_AFTER_ERROR_MILLIS);
     }
   }
 
@@ -160,7 +160,7 @@ public final class TaskFetcher implements Runnable {
     if (outcome == AcknowledgeType.RELEASE) {
       // The next poll would get the same record again.
       consumer.commitAsync();
-      pause(TROUBLE_MILLIS);
+      pause(PAUSE_AFTER_ERROR_MILLIS);
     }
   }
 

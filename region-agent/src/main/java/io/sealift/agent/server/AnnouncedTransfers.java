@@ -28,7 +28,7 @@ final class AnnouncedTransfers {
    * A transfer with an accepted ticket.
    *
    * @param request the path of the only request that may start it
-   * @param standing ends the transfer when its ticket is withdrawn
+   * @param stop ends the transfer when its ticket is withdrawn
    * @param key seals the bytes of this transfer
    * @param transfer how the blocks of an upload cross
    */
@@ -36,7 +36,7 @@ final class AnnouncedTransfers {
   record Announced(
       String request,
       TransferTicket.OfUser ticket,
-      StopSignal standing,
+      StopSignal stop,
       byte[] key,
       Transfer transfer,
       TraceParent trace) {

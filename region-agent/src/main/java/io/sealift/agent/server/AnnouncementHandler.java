@@ -77,7 +77,7 @@ public final class AnnouncementHandler {
         new Announced(
             request.path(),
             ticket,
-            isSession ? gate.untilExpiry(request, ticket) : gate.standing(request, ticket),
+            isSession ? gate.untilExpiry(request, ticket) : gate.untilWithdrawn(request, ticket),
             key(start, request.path(), id),
             start.transfer().orElse(Transfer.FULL),
             trace);

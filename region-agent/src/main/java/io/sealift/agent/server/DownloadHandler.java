@@ -31,7 +31,7 @@ public record DownloadHandler(CommittedSnapshots snapshots, AttemptMetrics metri
 
   void read(AnnouncedTransfers.Announced session, ReadRequest request, SealedChannel channel)
       throws FailureException {
-    session.standing().check();
+    session.stop().check();
     metrics.readRequests().increment();
     try (Disk disk = open(session.ticket(), session.trace())) {
       request.answer(disk, channel, meter());

@@ -139,7 +139,7 @@ public final class UploadHandler {
       receive(upload, writer);
       SegmentReceipt receipt = writer.finish(attempt);
       upload.context().check();
-      upload.transfer().standing().check();
+      upload.transfer().stop().check();
       // The user decides how long an upload takes, so both may have changed meanwhile.
       requireUnfinished(upload.ticket());
       if (!unfinished.store().files(upload.ticket().snapshotId(), blocks.segment()).isEmpty()) {

@@ -123,7 +123,7 @@ public final class UserTransfers implements AutoCloseable {
             : Optional.empty();
     StopSignal stop =
         () -> {
-          transfer.standing().check();
+          transfer.stop().check();
           if (attempt.isPresent()) {
             attempt.get().check();
           }
@@ -153,9 +153,9 @@ public final class UserTransfers implements AutoCloseable {
       HttpServerRequest request, Announced session, ReadRequest read, Answers answers) {
     SealedChannel channel =
         new SealedChannel(
-            RequestWire.answerOnly(request, session.standing()),
+            RequestWire.answerOnly(request, session.stop()),
             TransferCipher.ofAgent(read.answerKey(session.key())),
-            session.standing());
+            session.stop());
     answers.sealWith(channel);
     run(
         reads,
@@ -203,7 +203,7 @@ public final class UserTransfers implements AutoCloseable {
       HttpServerRequest request, TransferTicket.OfUser ticket, Matcher path, TraceParent trace)
       throws HttpRefusalException, FailureException {
     int segment = Integer.parseInt(path.group(2));
-    StopSignal stop = gate.standing(request, ticket);
+    StopSignal stop = gate.untilWithdrawn(request, ticket);
     if (path.group(3).equals("map")) {
       return downloads.blockMap(ticket, segment, trace, stop);
     }

@@ -52,25 +52,25 @@ public record TicketGate(
    * Returns a signal that ends a transfer when its ticket becomes invalid. That takes at most a
    * tenth of a second after the signer's key, or a right that the ticket needs, was withdrawn.
    */
-  public StopSignal standing(HttpServerRequest request, TransferTicket ticket)
+  public StopSignal untilWithdrawn(HttpServerRequest request, TransferTicket ticket)
       throws HttpRefusalException {
     String text = text(request);
     return () -> {
       try {
-        tickets.requireStanding(text, ticket);
+        tickets.requireNotWithdrawn(text, ticket);
       } catch (TicketRefusedException e) {
         throw new FailureException(FailureCode.TICKET_REFUSED, String.valueOf(e.getMessage()), e);
       }
     };
   }
 
-  /** Like {@link #standing}, but the signal also ends the work when the ticket expires. */
+  /** Like {@link #untilWithdrawn}, but the signal also ends the work when the ticket expires. */
   public StopSignal untilExpiry(HttpServerRequest request, TransferTicket ticket)
       throws HttpRefusalException {
     String text = text(request);
-    StopSignal standing = standing(request, ticket);
+    StopSignal withdrawn = untilWithdrawn(request, ticket);
     return () -> {
-      standing.check();
+      withdrawn.check();
       if (tickets.timeOf(text).isAfter(ticket.expires())) {
         throw new FailureException(FailureCode.TICKET_REFUSED, "ticket has expired");
       }

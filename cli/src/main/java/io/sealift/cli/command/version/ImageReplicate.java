@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "replicate",
     description = {
-      "Copy each new version of an image to regions, by a standing rule.",
+      "Copy each new version of an image to regions, by a replication rule.",
       "A version becomes the latest when all required regions have it.",
       "Options that you leave out keep their values."
     })

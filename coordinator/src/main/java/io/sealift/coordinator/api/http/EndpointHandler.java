@@ -37,7 +37,7 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
    * @param action method and path, as the audit log names them
    * @param forAgent whether the request is only sent on to an agent
    */
-  record Rules(
+  record EndpointSpec(
       Access access,
       BodyFormat format,
       int maxBodyBytes,
@@ -65,27 +65,30 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
       String requestId) {}
 
   void handle(
-      HttpServerRequest request, Map<String, String> path, Rules rules, RouteHandler endpoint) {
+      HttpServerRequest request,
+      Map<String, String> path,
+      EndpointSpec spec,
+      RouteHandler endpoint) {
     HttpExchange exchange = pipeline.begin(request, ids.next());
     Map<String, String> query;
     RequestHead head;
     try {
-      head = RequestHead.of(exchange, rules.format(), rules.maxBodyBytes());
-      query = head.query().only(rules.query());
+      head = RequestHead.of(exchange, spec.format(), spec.maxBodyBytes());
+      query = head.query().only(spec.query());
     } catch (RefusedException e) {
       pipeline.write(exchange, response(exchange, e.refusal()));
       return;
     }
     pipeline.handle(
         exchange,
-        rules.action(),
+        spec.action(),
         (workers, audit) -> {
           // An agent records the use of the key for each segment that is uploaded.
-          if (!head.isLook() && !rules.forAgent()) {
+          if (!head.isLook() && !spec.forAgent()) {
             audit.changes();
           }
           path.forEach(audit::names);
-          return run(new Request(exchange, head, rules, workers, audit), path, query, endpoint);
+          return run(new Request(exchange, head, spec, workers, audit), path, query, endpoint);
         },
         failure -> {
           Refusal refusal = RequestPipeline.refusal(exchange, failure);
@@ -94,14 +97,18 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
   }
 
   private record Request(
-      HttpExchange exchange, RequestHead head, Rules rules, Executor workers, RequestAudit audit) {}
+      HttpExchange exchange,
+      RequestHead head,
+      EndpointSpec spec,
+      Executor workers,
+      RequestAudit audit) {}
 
   private CompletionStage<Response> run(
       Request request, Map<String, String> path, Map<String, String> query, RouteHandler endpoint) {
     HttpExchange exchange = request.exchange();
     RequestAudit audit = request.audit();
     Caller sender =
-        authenticator.authenticate(exchange, request.head(), request.rules().access(), audit);
+        authenticator.authenticate(exchange, request.head(), request.spec().access(), audit);
     authenticator.requireInScope(sender, path, audit);
     authenticator.renewedCookie(sender).ifPresent(cookie -> renew(exchange, cookie));
     return body(request)
@@ -123,7 +130,7 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
   }
 
   private CompletableFuture<Buffer> body(Request request) {
-    if (request.rules().format() == BodyFormat.BYTES) {
+    if (request.spec().format() == BodyFormat.BYTES) {
       pipeline.leaveBody(request.exchange());
       return CompletableFuture.completedFuture(Buffer.buffer());
     }
@@ -139,7 +146,7 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
     authenticator.requireSignedBody(request.head(), sender, bytes);
     authenticator.requireStillAccepted(sender);
     JsonNode fields = request.head().isLook() ? MissingNode.getInstance() : fields(bytes);
-    if (request.rules().access() == Access.SIGN_IN) {
+    if (request.spec().access() == Access.SIGN_IN) {
       return authenticator
           .signIn(request.exchange(), bytes, audit)
           .thenApply(caller -> new Admitted(caller, body));

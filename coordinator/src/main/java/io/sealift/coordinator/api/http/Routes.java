@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.sealift.api.Reason;
 import io.sealift.api.Refusal;
 import io.sealift.coordinator.account.Authenticator;
-import io.sealift.coordinator.api.http.EndpointHandler.Rules;
+import io.sealift.coordinator.api.http.EndpointHandler.EndpointSpec;
 import io.sealift.coordinator.api.http.RequestHead.BodyFormat;
 import io.sealift.coordinator.api.http.RestAuthenticator.Access;
 import io.sealift.copy.IdSource;
@@ -108,23 +108,23 @@ public final class Routes {
 
   /** Adds a signed POST that is sent on to an agent. The agent writes the audit records. */
   public Routes postForAgent(String path, RouteHandler endpoint, Class<?>... query) {
-    Rules rules =
-        new Rules(
+    EndpointSpec spec =
+        new EndpointSpec(
             Access.SIGNED,
             BodyFormat.JSON,
             MAX_BODY_BYTES,
             parameters(query),
             "POST " + path,
             true);
-    return add(HttpMethod.POST, path, rules, endpoint);
+    return add(HttpMethod.POST, path, spec, endpoint);
   }
 
   /** Adds a signed PUT for an agent. The endpoint reads the body itself, as it arrives. */
   public Routes put(String path, int maxBodyBytes, RouteHandler endpoint, Class<?>... query) {
-    Rules rules =
-        new Rules(
+    EndpointSpec spec =
+        new EndpointSpec(
             Access.SIGNED, BodyFormat.BYTES, maxBodyBytes, parameters(query), "PUT " + path, true);
-    return add(HttpMethod.PUT, path, rules, endpoint);
+    return add(HttpMethod.PUT, path, spec, endpoint);
   }
 
   /** Adds a signed POST that viewers may send too: it changes at most their own access. */
@@ -167,17 +167,17 @@ public final class Routes {
     return add(
         method,
         path,
-        new Rules(access, BodyFormat.JSON, maxBodyBytes, query, action, false),
+        new EndpointSpec(access, BodyFormat.JSON, maxBodyBytes, query, action, false),
         endpoint);
   }
 
-  private Routes add(HttpMethod method, String path, Rules rules, RouteHandler endpoint) {
+  private Routes add(HttpMethod method, String path, EndpointSpec spec, RouteHandler endpoint) {
     router
         .route(method, path)
         .handler(
             routing ->
                 endpoints.handle(
-                    routing.request(), Map.copyOf(routing.pathParams()), rules, endpoint));
+                    routing.request(), Map.copyOf(routing.pathParams()), spec, endpoint));
     methods.computeIfAbsent(path, key -> new ArrayList<>()).add(method.name());
     return this;
   }

@@ -238,7 +238,7 @@ public record FamiliesResource(
       Optional<Version> now = family.find(old.number());
       if (now.isEmpty()) {
         deletions.add(old.number());
-      } else if (!old.has(Version.Standing.RELEASED) && family.isReleased(now.get())) {
+      } else if (!old.has(Version.Status.RELEASED) && family.isReleased(now.get())) {
         releases.add(old.number());
       }
     }

@@ -48,7 +48,7 @@ public final class Changes {
   }
 
   /** How a change affected a right. */
-  public enum Standing {
+  public enum RightStatus {
     WITHDRAWN,
     RESTORED
   }
@@ -271,12 +271,12 @@ public final class Changes {
     return first;
   }
 
-  public Map<Right, Standing> rights() {
-    Map<Right, Standing> last = new LinkedHashMap<>();
-    renewed.forEach(right -> last.put(right, Standing.RESTORED));
+  public Map<Right, RightStatus> rights() {
+    Map<Right, RightStatus> last = new LinkedHashMap<>();
+    renewed.forEach(right -> last.put(right, RightStatus.RESTORED));
     for (Change change : log) {
-      change.withdrawn().forEach(right -> last.put(right, Standing.WITHDRAWN));
-      change.restored().forEach(right -> last.put(right, Standing.RESTORED));
+      change.withdrawn().forEach(right -> last.put(right, RightStatus.WITHDRAWN));
+      change.restored().forEach(right -> last.put(right, RightStatus.RESTORED));
     }
     return last;
   }

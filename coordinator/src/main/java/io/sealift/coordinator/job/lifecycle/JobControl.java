@@ -168,8 +168,8 @@ public record JobControl(
             .flatMap(changes.state()::image)
             .filter(
                 image ->
-                    ImageProfile.of(changes.state(), image.imageId()).standing()
-                        == ImageProfile.Standing.DEPRECATED);
+                    ImageProfile.of(changes.state(), image.imageId()).status()
+                        == ImageProfile.Status.DEPRECATED);
     if (deprecated.isPresent()) {
       throw RefusedException.conflict(
           "jobId",

@@ -255,7 +255,7 @@ public final class JobFactory {
             target.version().orElse(VersionId.unnamed(job.account(), id)));
     changes.put(image);
     if (!traits.equals(Traits.NONE)) {
-      changes.put(new ImageProfile(id, ImageProfile.Standing.CURRENT, traits, List.of()));
+      changes.put(new ImageProfile(id, ImageProfile.Status.CURRENT, traits, List.of()));
     }
     return image;
   }

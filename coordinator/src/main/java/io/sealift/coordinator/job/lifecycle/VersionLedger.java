@@ -8,7 +8,7 @@ import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImportedFrom;
 import io.sealift.coordinator.state.Version;
-import io.sealift.coordinator.state.Version.Standing;
+import io.sealift.coordinator.state.Version.Status;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.IdSource;
 import io.sealift.copy.ImageId;
@@ -18,7 +18,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Keeps the records of versions in step with their images, and announces each change of a standing.
+ * Keeps the records of versions in step with their images, and announces each change of a status.
  */
 public record VersionLedger(Changes changes, IdSource ids, Instant now) {
 
@@ -39,7 +39,7 @@ public record VersionLedger(Changes changes, IdSource ids, Instant now) {
         changes.put(
             new Version(
                 id,
-                hasRule ? Standing.WAITING : Standing.RELEASED,
+                hasRule ? Status.WAITING : Status.RELEASED,
                 label,
                 importedFrom,
                 false,
@@ -61,7 +61,7 @@ public record VersionLedger(Changes changes, IdSource ids, Instant now) {
   /** Without a rule, a version is released when its first image becomes available. */
   public void finished(Image image) {
     Version version = Version.of(state(), image.version());
-    if (version.has(Standing.RELEASED)
+    if (version.has(Status.RELEASED)
         && new FamilyVersions(state(), version.id().family())
                 .images(version.id())
                 .filter(Image::isFinished)
@@ -101,13 +101,13 @@ public record VersionLedger(Changes changes, IdSource ids, Instant now) {
     }
   }
 
-  /** Changes a standing. Users hear when a version is ready, released or withdrawn. */
-  public void move(Version version, Standing to) {
+  /** Changes a status. Users hear when a version is ready, released or withdrawn. */
+  public void move(Version version, Status to) {
     if (version.has(to)) {
       return;
     }
     changes.put(version.with(to));
-    if (to == Standing.READY || to == Standing.RELEASED || to == Standing.WITHDRAWN) {
+    if (to == Status.READY || to == Status.RELEASED || to == Status.WITHDRAWN) {
       tell(to.name().toLowerCase(Locale.ROOT), version, Optional.empty());
     }
   }

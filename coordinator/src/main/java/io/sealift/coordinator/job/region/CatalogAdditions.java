@@ -214,7 +214,7 @@ record CatalogAdditions(
       lifecycle.versions().entered(image, described.label(), described.importedFrom());
     }
     if (unfinished.isEmpty() && !version.equals(described.version())) {
-      lifecycle.versions().move(Version.of(state(), version), Version.Standing.WITHDRAWN);
+      lifecycle.versions().move(Version.of(state(), version), Version.Status.WITHDRAWN);
       notes.accept(
           "%s is another image now; the older one is %s, and withdrawn"
               .formatted(described.version(), version));
@@ -223,7 +223,7 @@ record CatalogAdditions(
     if (!described.traits().equals(ImageProfile.Traits.NONE)) {
       changes.put(
           new ImageProfile(
-              image.imageId(), ImageProfile.Standing.CURRENT, described.traits(), List.of()));
+              image.imageId(), ImageProfile.Status.CURRENT, described.traits(), List.of()));
     }
     notes.accept(image.words() + " was added");
   }

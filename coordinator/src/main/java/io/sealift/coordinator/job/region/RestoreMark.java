@@ -48,7 +48,7 @@ public final class RestoreMark {
     return entity instanceof Account
         || entity instanceof CopyTask
         || entity instanceof JoinTokens
-        || (entity instanceof Region region && region.standing() == Region.Standing.ADDED)
+        || (entity instanceof Region region && region.status() == Region.Status.ADDED)
         || entity instanceof FamilyShare
         || (entity instanceof ImageProfile profile && !profile.shares().isEmpty())
         || (entity instanceof Operation operation && operation.state() == Operation.State.RUNNING);

@@ -10,7 +10,7 @@ import io.sealift.coordinator.state.HeldFamily;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Version;
-import io.sealift.coordinator.state.Version.Standing;
+import io.sealift.coordinator.state.Version.Status;
 import io.sealift.copy.RegionId;
 import java.util.Comparator;
 import java.util.List;
@@ -42,29 +42,29 @@ public record Releases(Changes changes, VersionLedger ledger, FamilyVersions fam
     family
         .newestFirst()
         .findFirst()
-        .filter(newest -> newest.has(Standing.SKIPPED))
-        .ifPresent(newest -> ledger.move(newest, Standing.WAITING));
+        .filter(newest -> newest.has(Status.SKIPPED))
+        .ifPresent(newest -> ledger.move(newest, Status.WAITING));
     DueReleases due = new DueReleases(family, copies.rule());
     // Oldest first: a ready one is released before the next one gets ready.
     Optional<Version> next =
         due.complete().stream()
-            .filter(version -> due.isAutomatic() || !version.has(Standing.READY))
+            .filter(version -> due.isAutomatic() || !version.has(Status.READY))
             .min(
-                Comparator.<Version, Boolean>comparing(version -> !version.has(Standing.READY))
+                Comparator.<Version, Boolean>comparing(version -> !version.has(Status.READY))
                     .thenComparing(Version::number));
     if (next.isPresent()) {
-      ledger.move(next.get(), next.get().has(Standing.READY) ? Standing.RELEASED : Standing.READY);
+      ledger.move(next.get(), next.get().has(Status.READY) ? Status.RELEASED : Status.READY);
       return true;
     }
     List<Version> open =
         family
             .newestFirst()
-            .filter(version -> version.has(Standing.WAITING) || version.has(Standing.CANDIDATE))
+            .filter(version -> version.has(Status.WAITING) || version.has(Status.CANDIDATE))
             .toList();
     int ready =
         family
             .newestFirst()
-            .filter(version -> version.has(Standing.READY))
+            .filter(version -> version.has(Status.READY))
             .findFirst()
             .map(Version::number)
             .orElse(0);
@@ -83,18 +83,18 @@ public record Releases(Changes changes, VersionLedger ledger, FamilyVersions fam
             .toList();
     Optional<Version> candidate =
         able.stream()
-            .filter(version -> version.has(Standing.CANDIDATE) && !copies.needsUser(version.id()))
+            .filter(version -> version.has(Status.CANDIDATE) && !copies.needsUser(version.id()))
             .filter(
                 version ->
                     !copies.sources(version.id()).isEmpty()
                         || copies.sources(able.get(0).id()).isEmpty())
             .findFirst()
             .or(() -> able.stream().findFirst());
-    candidate.ifPresent(version -> ledger.move(version, Standing.CANDIDATE));
+    candidate.ifPresent(version -> ledger.move(version, Status.CANDIDATE));
     int turn = candidate.map(Version::number).orElse(passed);
     open.stream()
         .filter(version -> version.number() < turn)
-        .forEach(version -> ledger.move(version, Standing.SKIPPED));
+        .forEach(version -> ledger.move(version, Status.SKIPPED));
   }
 
   public void release(Version version) {
@@ -117,18 +117,18 @@ public record Releases(Changes changes, VersionLedger ledger, FamilyVersions fam
                     .formatted(version.id(), lacking));
       }
     }
-    ledger.move(version, Standing.RELEASED);
+    ledger.move(version, Status.RELEASED);
     family
         .images(version.id())
         .map(image -> ImageProfile.of(changes.state(), image.imageId()))
-        .filter(profile -> profile.standing() == ImageProfile.Standing.DEPRECATED)
+        .filter(profile -> profile.status() == ImageProfile.Status.DEPRECATED)
         .toList()
         .forEach(
             profile ->
                 changes.put(
                     new ImageProfile(
                         profile.imageId(),
-                        ImageProfile.Standing.CURRENT,
+                        ImageProfile.Status.CURRENT,
                         profile.traits(),
                         profile.shares())));
   }
@@ -141,7 +141,7 @@ public record Releases(Changes changes, VersionLedger ledger, FamilyVersions fam
   }
 
   void rollBack(Version version, boolean force) {
-    if (version.has(Standing.WITHDRAWN)) {
+    if (version.has(Status.WITHDRAWN)) {
       return;
     }
     if (version.number() < latest()) {
@@ -161,12 +161,12 @@ public record Releases(Changes changes, VersionLedger ledger, FamilyVersions fam
     if (version.number() == latest()) {
       stepBack(version, force);
     }
-    ledger.move(version, Standing.WITHDRAWN);
+    ledger.move(version, Status.WITHDRAWN);
   }
 
   public void withdraw(Version version, boolean force) {
     leave(version, force);
-    ledger.move(version, Standing.WITHDRAWN);
+    ledger.move(version, Status.WITHDRAWN);
   }
 
   /**
@@ -198,7 +198,7 @@ public record Releases(Changes changes, VersionLedger ledger, FamilyVersions fam
       earlier.stream()
           .takeWhile(version -> !canFollowRollback(version))
           .toList()
-          .forEach(version -> ledger.move(version, Standing.SKIPPED));
+          .forEach(version -> ledger.move(version, Status.SKIPPED));
     } else if (!force) {
       throw RefusedException.conflict(
           FIELD,

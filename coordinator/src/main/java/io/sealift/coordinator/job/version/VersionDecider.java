@@ -18,7 +18,7 @@ import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.Version;
-import io.sealift.coordinator.state.Version.Standing;
+import io.sealift.coordinator.state.Version.Status;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
 import java.util.Comparator;
@@ -67,8 +67,8 @@ public record VersionDecider(
       for (Version version : family.newestFirst().toList()) {
         // An import that still runs must not become the latest before the regions have it.
         Version next =
-            version.has(Standing.RELEASED) && !family.isFinished(version)
-                ? version.with(Standing.WAITING)
+            version.has(Status.RELEASED) && !family.isFinished(version)
+                ? version.with(Status.WAITING)
                 : version;
         // The change may have solved the problem of a failed copy, so it does not wait.
         for (Version.Copy copy : version.copies()) {
@@ -97,18 +97,18 @@ public record VersionDecider(
       Version plain =
           new Version(
               version.id(),
-              version.standing(),
+              version.status(),
               version.label(),
               version.importedFrom(),
               version.pinned(),
               Optional.empty(),
               List.of());
-      boolean isOpen = plain.standing().isOpen();
+      boolean isOpen = plain.status().isOpen();
       if (isOpen && family.isFinished(plain)) {
         releases(family).requireConfirmed();
-        lifecycle.versions().move(plain, Standing.RELEASED);
+        lifecycle.versions().move(plain, Status.RELEASED);
       } else if (isOpen || !plain.equals(version)) {
-        changes.put(isOpen ? plain.with(Standing.RELEASED) : plain);
+        changes.put(isOpen ? plain.with(Status.RELEASED) : plain);
       }
     }
     return family.id().name();

@@ -12,7 +12,7 @@ import { Menu } from '../parts/menu.js';
 import { usePolled } from '../parts/polled.js';
 import { Table } from '../parts/table.js';
 import { isReadable, UseDialog } from '../use/dialog.js';
-import { Standing, versionsAddress } from '../versions/facts.js';
+import { VersionStatus, versionsAddress } from '../versions/facts.js';
 import { Copies } from './copies.js';
 import { Export } from './export.js';
 import { isMade, Key, Size, Source, Status } from './facts.js';
@@ -60,7 +60,7 @@ export function Image({ view, session, mayChange: mayChangeOwn }) {
     close();
     found.again();
   };
-  return html`<${Heading} title=${nameOf(image)} back=${html`<a class="back" href=${versions}>← ${t('versions.of', { name: image.family })}</a>`} facts=${html`<${Status} image=${image} /><span>${t('in', { region: image.region })}</span><${VersionStanding} image=${image} isOwn=${isOwn} /><${Id} id=${image.imageId} />`}>
+  return html`<${Heading} title=${nameOf(image)} back=${html`<a class="back" href=${versions}>← ${t('versions.of', { name: image.family })}</a>`} facts=${html`<${Status} image=${image} /><span>${t('in', { region: image.region })}</span><${StatusOfVersion} image=${image} isOwn=${isOwn} /><${Id} id=${image.imageId} />`}>
       <div class="row controls">
         ${mayChange && html`<${Menu} label=${t('actions.of', { name: nameOf(image) })} items=${[
           (isAvailable || image.status === 'DAMAGED') && { text: t('image.verify'), onPress: verify },
@@ -95,14 +95,14 @@ export function Image({ view, session, mayChange: mayChangeOwn }) {
 const VERSIONS = 100;
 
 /** Whether the version of an image is the latest, withdrawn, pinned or about to be deleted. */
-function VersionStanding({ image, isOwn }) {
+function StatusOfVersion({ image, isOwn }) {
   const asked = { name: image.family, owner: isOwn ? 'self' : 'others', versions: VERSIONS };
   const { value } = usePolled(() => api.get('/v1/families', asked), JSON.stringify(asked), () => 5000);
   const family = value?.families.find(({ name, owner }) => name === image.family && owner === image.owner);
   const version = family?.versions.find((each) => each.version === image.version);
   // The state of the image already says that it is unfinished.
   if (!version || ['CREATING', 'FAILED'].includes(version.state)) return null;
-  return html`<${Standing} family=${family} version=${version} />`;
+  return html`<${VersionStatus} family=${family} version=${version} />`;
 }
 
 const DISKS = () => [

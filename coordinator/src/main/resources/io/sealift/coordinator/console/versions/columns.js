@@ -4,7 +4,7 @@ import { address } from '../address.js';
 import { bytes } from '../format.js';
 import { t } from '../texts.js';
 import { Icon, When } from '../parts/basics.js';
-import { CopyState, Standing } from './facts.js';
+import { CopyState, VersionStatus } from './facts.js';
 
 // Each region gets a column while their names, or the states below them, have this many characters together.
 const ROOM = 36;
@@ -45,7 +45,7 @@ export function regionColumns(regions) {
 export const Label = ({ version: { label } }) => label && html`<span class="label cut soft" title=${label}>${label}</span>`;
 
 export const factColumns = () => [
-  { id: 'standing', label: t('images.state'), cell: (line) => html`<${Standing} ...${line} />` },
+  { id: 'status', label: t('images.state'), cell: (line) => html`<${VersionStatus} ...${line} />` },
   { id: 'created', label: t('images.created'), isLabelled: true, cell: ({ version }) => html`<${When} at=${version.createdAt} />` },
   { id: 'size', label: t('images.size'), align: 'end', isRare: true, only: 'table', cell: ({ version }) => bytes(version.sizeBytes) },
 ];

@@ -28,7 +28,7 @@ const MOST_NAMED = 4;
 export const someOf = (names) => (names.length > MOST_NAMED + 1 ? `${names.slice(0, MOST_NAMED).join(', ')} ${t('more', { n: names.length - MOST_NAMED })}` : names.join(', '));
 
 /** Where a version stands. A released version needs no word, unless it is the latest of several. */
-export function Standing({ family, version }) {
+export function VersionStatus({ family, version }) {
   const { state, latest, pinned, deleteAt, needsUser } = version;
   const shown = state === 'CANDIDATE' && !isMoving({ versions: [version] }) ? 'state.WAITING' : 'version.' + state;
   const isStuck = needsUser && state === 'CANDIDATE';

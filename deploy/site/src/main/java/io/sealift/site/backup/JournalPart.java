@@ -180,7 +180,7 @@ record JournalPart(
         saved.regions().stream()
             .filter(
                 region ->
-                    region.standing() == Region.Standing.CONFIGURED
+                    region.status() == Region.Status.CONFIGURED
                         && !removed.contains(region.removed()))
             .map(Region::region)
             .toList(),
