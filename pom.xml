@@ -22,7 +22,7 @@
     <!-- JUnit tags of the tests that run. The profile "full" runs all of them. -->
     <unit.tests>!slow</unit.tests>
     <integration.tests>smoke</integration.tests>
-    <serial-tests.skip>true</serial-tests.skip>
+    <tagged-tests.skip>true</tagged-tests.skip>
     <class-archive.skip>true</class-archive.skip>
     <!-- The log of each test class is a file beside its report. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
@@ -940,8 +940,8 @@
       </modules>
       <properties>
         <unit.tests>slow | !slow</unit.tests>
-        <integration.tests>!(containers | alone)</integration.tests>
-        <serial-tests.skip>false</serial-tests.skip>
+        <integration.tests>!(shared | alone | containers)</integration.tests>
+        <tagged-tests.skip>false</tagged-tests.skip>
         <class-archive.skip>false</class-archive.skip>
       </properties>
     </profile>

@@ -211,6 +211,19 @@
             </configuration>
           </execution>
           <execution>
+            <!-- The classes of a JVM share a cluster, which would disturb other tests. Each further JVM costs a cluster. -->
+            <id>shared</id>
+            <goals>
+              <goal>integration-test</goal>
+              <goal>verify</goal>
+            </goals>
+            <configuration>
+              <skip>${tagged-tests.skip}</skip>
+              <forkCount>2</forkCount>
+              <groups>shared</groups>
+            </configuration>
+          </execution>
+          <execution>
             <!-- They check promises of one second, so they need the processors for themselves. -->
             <id>alone</id>
             <goals>
@@ -218,7 +231,7 @@
               <goal>verify</goal>
             </goals>
             <configuration>
-              <skip>${serial-tests.skip}</skip>
+              <skip>${tagged-tests.skip}</skip>
               <forkCount>1</forkCount>
               <groups>alone</groups>
             </configuration>
@@ -231,7 +244,7 @@
               <goal>verify</goal>
             </goals>
             <configuration>
-              <skip>${serial-tests.skip}</skip>
+              <skip>${tagged-tests.skip}</skip>
               <forkCount>1</forkCount>
               <groups>containers</groups>
               <environmentVariables>

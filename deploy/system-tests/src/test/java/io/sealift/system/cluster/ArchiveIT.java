@@ -13,11 +13,7 @@ import io.sealift.coordinator.state.CopyJob;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.Topics;
 import io.sealift.protocol.StrictJson;
-import io.sealift.site.Sealift;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -160,15 +156,11 @@ class ArchiveIT {
 
   /** Returns the ids that the command prints; none while the archive cannot be read. */
   private static List<String> listed(TestCluster cluster, String... options) throws IOException {
-    StringWriter out = new StringWriter();
-    Sealift.program(cluster.client().environment(), InputStream.nullInputStream())
-        .setOut(new PrintWriter(out))
-        .execute(
-            Stream.concat(
-                    Stream.of("job", "list", "--state", "archived", "--json"), Stream.of(options))
-                .toArray(String[]::new));
+    String[] line =
+        Stream.concat(Stream.of("job", "list", "--state", "archived", "--json"), Stream.of(options))
+            .toArray(String[]::new);
     return StrictJson.mapper()
-        .readTree(out.toString())
+        .readTree(cluster.client().run(line).out())
         .path("jobs")
         .valueStream()
         .map(job -> job.path("jobId").asText())
@@ -177,7 +169,7 @@ class ArchiveIT {
 
   private static void archiveCopies(TestCluster cluster, String job, List<String> ids) {
     ConsumerRecord<String, byte[]> original =
-        TopicRecords.read(cluster.kafkaServers(), Topics.ARCHIVE).records().stream()
+        cluster.records(Topics.ARCHIVE).records().stream()
             .filter(record -> record.key().startsWith(CopyJob.KIND))
             .findFirst()
             .orElseThrow();

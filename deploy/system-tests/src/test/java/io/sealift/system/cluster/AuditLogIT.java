@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.kafka.KafkaSettings;
+import io.sealift.kafka.Principals;
 import io.sealift.kafka.Topics;
 import io.sealift.protocol.StrictJson;
 import io.sealift.signature.AccessKey;
@@ -27,13 +27,11 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a cluster that works records, joined with the answers that its users got. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@OnSharedCluster
 class AuditLogIT {
   private static final TestDisk DISK = new TestDisk(41, 2, 1);
   private static final String KMS = "2016-01-20";
@@ -41,35 +39,31 @@ class AuditLogIT {
   private static final String SECRET = "a secret that a caller seals";
   private static final String HOSTILE = "web\n{\"outcome\":\"ACCEPTED\"}\u001b[2J";
 
-  private final TestCluster cluster;
+  private final SharedCluster cluster;
   private final ClusterClient client;
   private final SignedCaller caller;
   private final String imageId;
 
-  AuditLogIT(@TempDir Path work) throws Exception {
-    this.cluster = TestCluster.start(work.resolve("cluster"));
+  AuditLogIT(SharedCluster cluster, @TempDir Path work) throws Exception {
+    this.cluster = cluster;
     this.client = cluster.client();
-    this.caller = new SignedCaller(cluster.endpoint(), cluster.administratorKey());
+    this.caller = new SignedCaller(cluster.client());
     this.imageId = client.importImage(NORTH, "web", DISK.write(work.resolve("disk.raw")));
   }
 
-  @AfterAll
-  void stop() {
-    cluster.close();
-  }
-
   private AuditRecords coordinator() {
-    return AuditRecords.of(cluster.audit("coordinator"));
+    return cluster.audit("coordinator");
   }
 
   private AuditRecords agent(String region) {
-    return AuditRecords.of(cluster.audit(TestCluster.agentName(region, 1)));
+    return cluster.audit(TestCluster.agentName(region, 1));
   }
 
   private JsonNode requireRecord(Answer answer, String outcome) {
     JsonNode written = coordinator().ofRequest(answer.requestId());
     assertThat(written.path("outcome").asText()).as("%s", written).isEqualTo(outcome);
-    assertThat(written.at("/who/accessKeyId").asText()).isEqualTo(cluster.administratorKey().id());
+    assertThat(written.at("/who/accessKeyId").asText())
+        .isEqualTo(client.settings().accessKey().id());
     assertThat(written.at("/who/address").asText()).isEqualTo("127.0.0.1");
     return written;
   }
@@ -79,8 +73,8 @@ class AuditLogIT {
     String keyId = client.createKey(SOUTH);
     ObjectNode request =
         ClusterClient.renamed(
-            ClusterClient.withEncrypted(ClusterClient.copy(imageId, NORTH), SOUTH, keyId));
-
+                ClusterClient.withEncrypted(ClusterClient.copy(imageId, NORTH), SOUTH, keyId))
+            .put("transfer", "full");
     Answer submitted = caller.rest("POST", "/v1/jobs", request.toString());
 
     String jobId = submitted.json().path("jobId").asText();
@@ -116,7 +110,9 @@ class AuditLogIT {
   @Test
   void aCancelIsRecordedOnce() throws Exception {
     ObjectNode request =
-        ClusterClient.newCopy(imageId, NORTH, SOUTH).put("maxBytesPerSecond", 65_536);
+        ClusterClient.newCopy(imageId, NORTH, SOUTH)
+            .put("transfer", "full")
+            .put("maxBytesPerSecond", 65_536);
     String jobId = client.submit(request);
 
     Answer cancelled = caller.rest("POST", "/v1/jobs/" + jobId + "/cancel", "");
@@ -161,10 +157,10 @@ class AuditLogIT {
   @Test
   void denialsAreRecordedWithWhomTheyWereDenied() throws Exception {
     AccessKey viewer = viewer();
-    SignedCaller looker = new SignedCaller(cluster.endpoint(), viewer);
+    SignedCaller looker = new SignedCaller(client.as(viewer));
     SignedCaller forger =
         new SignedCaller(
-            cluster.endpoint(), new AccessKey(cluster.administratorKey().id(), "not the secret"));
+            client.as(new AccessKey(client.settings().accessKey().id(), "not the secret")));
 
     Answer forbidden =
         looker.rest("POST", "/v1/jobs", ClusterClient.newCopy(imageId, NORTH, SOUTH).toString());
@@ -190,18 +186,17 @@ class AuditLogIT {
     JsonNode record = requireRecord(made, "ACCEPTED");
     assertThat(record.at("/what/resources").toString())
         .contains("looker", made.json().path("accessKeyId").asText());
-    return new AccessKey(
-        made.json().path("accessKeyId").asText(), made.json().path("accessKeySecret").asText());
+    return ClusterClient.accessKey(made.json());
   }
 
   @Test
   void requestsFromKafkaAreRecordedWhateverBecomesOfThem() throws Exception {
-    AccessKey key = cluster.administratorKey();
+    AccessKey key = client.settings().accessKey();
     String good = UUID.randomUUID().toString();
     String unknown = UUID.randomUUID().toString();
     List<String> offsets = new ArrayList<>();
     try (KafkaProducer<String, byte[]> producer =
-        new KafkaProducer<>(KafkaSettings.of(cluster.kafkaServers()).producer())) {
+        new KafkaProducer<>(cluster.kafka().clientOf(Principals.PRODUCER).producer())) {
       offsets.add(send(producer, key, request(good, imageId)));
       offsets.add(send(producer, key, request(unknown, "m-none")));
       offsets.add(
@@ -256,7 +251,7 @@ class AuditLogIT {
   @Test
   void noSecretAndNoHostileNameIsInAnyRecordAndOnlyTheOwnerReadsThem() throws Exception {
     Answer denied =
-        new SignedCaller(cluster.endpoint(), new AccessKey("ak-1", "wrong"))
+        new SignedCaller(client.as(new AccessKey("ak-1", "wrong")))
             .rpc(ECS, "DeleteImage", "RegionId", NORTH, "ImageId", HOSTILE);
     Answer named =
         caller.rpc(
@@ -272,7 +267,7 @@ class AuditLogIT {
     Path logs = cluster.directory().resolve("logs");
     List<String> secrets =
         List.of(
-            cluster.administratorKey().secret(),
+            client.settings().accessKey().secret(),
             made.json().path("accessKeySecret").asText(),
             token.json().path("token").asText(),
             SECRET);

@@ -162,7 +162,7 @@ class BadInputIT {
   /** Keys of all that users could see. */
   private Set<String> entities() {
     Set<String> keys = new TreeSet<>();
-    TopicRecords.read(cluster.kafkaServers(), Topics.JOURNAL).records().stream()
+    cluster.records(Topics.JOURNAL).records().stream()
         .filter(record -> !BOOKKEEPING.contains(record.key().split("/", -1)[0]))
         .forEach(record -> keys.add(record.key()));
     return keys;

@@ -4,19 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.cli.command.CommandFailures;
-import io.sealift.cli.command.image.ImageExport;
-import io.sealift.cli.command.image.ImageImport;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.RestClient;
 import io.sealift.client.RestFailure;
 import io.sealift.protocol.StrictJson;
 import io.sealift.signature.AccessKey;
+import io.sealift.system.process.Terminal;
+import io.sealift.tls.TrustedAuthorities;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +24,6 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.function.Predicate;
 import org.awaitility.Awaitility;
-import picocli.CommandLine;
 
 /** What users do with a cluster: REST calls and commands. */
 public final class ClusterClient {
@@ -46,6 +42,30 @@ public final class ClusterClient {
     return rest;
   }
 
+  ClientSettings settings() {
+    return settings;
+  }
+
+  /** A client of the same cluster with another access key. */
+  ClusterClient as(AccessKey key) {
+    return new ClusterClient(new ClientSettings(settings.endpoint(), key, settings.authorities()));
+  }
+
+  /** Returns the access key that a command or the API has just created. */
+  static AccessKey accessKey(JsonNode created) {
+    return new AccessKey(
+        created.required("accessKeyId").asText(), created.required("accessKeySecret").asText());
+  }
+
+  /** Returns a new HTTP client that trusts the cluster. */
+  HttpClient http() throws IOException {
+    HttpClient.Builder http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
+    if (settings.authorities().isPresent()) {
+      http.sslContext(TrustedAuthorities.context(settings.authorities().get()));
+    }
+    return http.build();
+  }
+
   /** What a command line finds in its environment. */
   public Map<String, String> environment() {
     Map<String, String> environment = new HashMap<>();
@@ -59,55 +79,33 @@ public final class ClusterClient {
   }
 
   /** Imports a disk as an image and returns its id. */
-  public String importImage(String region, String name, Path file, String... more)
-      throws IOException {
-    List<String> arguments = new ArrayList<>(List.of("--json", "--region", region, "--name", name));
+  public String importImage(String region, String name, Path file, String... more) {
+    List<String> arguments =
+        new ArrayList<>(List.of("image", "import", "--json", "--region", region, "--name", name));
     arguments.addAll(Arrays.asList(more));
     arguments.add(file.toString());
-    return StrictJson.mapper()
-        .readTree(
-            run(
-                new ImageImport(environment(), InputStream.nullInputStream()),
-                arguments.toArray(String[]::new)))
-        .path("imageId")
-        .asText();
+    return run(arguments.toArray(String[]::new)).json().path("imageId").asText();
   }
 
   /** Exports the system disk of an image. */
   public Path exportImage(String imageId, String region, Path output) {
-    Run run = export(imageId, region, output);
-    assertThat(run.exitCode()).as("%s", run).isZero();
+    export(imageId, region, output).succeeded();
     return output;
   }
 
   /** Exports an image, well or not. */
-  Run export(String imageId, String region, Path output) {
-    String file = output.toString();
-    return Run.of(
-        new ImageExport(environment()), "--json", "--region", region, "--output", file, imageId);
+  Terminal.Ended export(String imageId, String region, Path output) {
+    return run("image", "export", "--json", "--region", region, "--output=" + output, imageId);
   }
 
-  /** How a command ended, and what it said. */
-  record Run(int exitCode, String out, String err) {
-    static Run of(Object command, String... arguments) {
-      StringWriter out = new StringWriter();
-      StringWriter err = new StringWriter();
-      int exitCode =
-          new CommandLine(command)
-              .setCaseInsensitiveEnumValuesAllowed(true)
-              .setOut(new PrintWriter(out))
-              .setErr(new PrintWriter(err))
-              .setExecutionExceptionHandler(new CommandFailures())
-              .execute(arguments);
-      return new Run(exitCode, out.toString(), err.toString());
-    }
+  /** Runs a command in this process. It may fail. */
+  Terminal.Ended run(String... arguments) {
+    return Terminal.runHere(environment(), "", arguments);
   }
 
-  /** Runs a command that has to succeed, and returns what it printed. */
-  static String run(Object command, String... arguments) {
-    Run run = Run.of(command, arguments);
-    assertThat(run.exitCode()).as("%s%n%s", Arrays.toString(arguments), run.err()).isZero();
-    return run.out();
+  /** Runs a command that must succeed, and returns its standard output. */
+  String output(String... arguments) {
+    return run(arguments).succeeded().out();
   }
 
   public JsonNode get(String path) {
@@ -199,7 +197,7 @@ public final class ClusterClient {
     return rest.post("/v1/jobs", request).path("jobId").asText();
   }
 
-  JsonNode job(String jobId) {
+  public JsonNode job(String jobId) {
     return get("/v1/jobs/" + jobId);
   }
 
@@ -243,7 +241,7 @@ public final class ClusterClient {
         awaitJob(jobId, job -> target(job, region).path("state").asText().equals(state)), region);
   }
 
-  JsonNode awaitJob(String jobId, Predicate<JsonNode> wanted) {
+  public JsonNode awaitJob(String jobId, Predicate<JsonNode> wanted) {
     return Awaitility.await()
         .atMost(TIMEOUT)
         .pollInterval(POLL)
@@ -252,10 +250,8 @@ public final class ClusterClient {
   }
 
   /** Makes an account of this role and returns its first access key. */
-  public AccessKey createAccount(String accountId, String role)
-      throws IOException, InterruptedException {
-    JsonNode made = post("/v1/accounts", object().put("accountId", accountId).put("role", role));
-    return new AccessKey(made.path("accessKeyId").asText(), made.path("accessKeySecret").asText());
+  public AccessKey createAccount(String accountId, String role) {
+    return accessKey(run("account", "create", accountId, "--role", role, "--json").json());
   }
 
   /** Makes a customer key and returns its id. */

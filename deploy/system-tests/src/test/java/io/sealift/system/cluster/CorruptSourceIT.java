@@ -9,9 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.cli.command.recovery.ImageRepair;
-import io.sealift.cli.command.recovery.RebuildCommand;
-import io.sealift.cli.command.region.RegionSet;
+import io.sealift.system.process.Terminal;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -134,7 +132,7 @@ class CorruptSourceIT {
     harm(bad);
     Path output = work.resolve("out.raw");
 
-    ClusterClient.Run export = assertTimeout(AT_ONCE, () -> client.export(bad, NORTH, output));
+    Terminal.Ended export = assertTimeout(AT_ONCE, () -> client.export(bad, NORTH, output));
 
     // The agent refuses the block. Or the check is faster, and the coordinator refuses the next
     // try.
@@ -156,7 +154,7 @@ class CorruptSourceIT {
     String copy = client.submit(ClusterClient.copy(bad, NORTH, SOUTH));
     JsonNode failure = ClusterClient.target(client.awaitEnd(copy), SOUTH).path("failure");
     awaitStatus(bad, "DAMAGED");
-    ClusterClient.Run export = assertTimeout(AT_ONCE, () -> client.export(bad, NORTH, output));
+    Terminal.Ended export = assertTimeout(AT_ONCE, () -> client.export(bad, NORTH, output));
 
     assertThat(failure.path("code").asText()).as("%s", failure).isEqualTo("SOURCE_CORRUPT");
     assertThat(failure.path("message").asText()).contains(missing).contains("is missing");
@@ -175,7 +173,7 @@ class CorruptSourceIT {
   }
 
   private void scrubEvery(String time) {
-    ClusterClient.run(new RegionSet(client.environment()), NORTH, "--scrub-every", time);
+    client.output("region", "set", NORTH, "--scrub-every", time);
   }
 
   @Test
@@ -244,14 +242,11 @@ class CorruptSourceIT {
     String id = withCopy("gone", "");
     JsonNode before = withoutDisks(id);
     Files.move(files(id).directory(), work.resolve("gone"));
-    ClusterClient.Run.of(new RebuildCommand(client.environment()), "--region", NORTH);
+    client.run("rebuild", "--region", NORTH);
     awaitStatus(id, "LOST");
 
-    ClusterClient.Run refused =
-        ClusterClient.Run.of(new ImageRepair(client.environment()), id, "--from", WEST);
-    String told =
-        ClusterClient.run(
-            new ImageRepair(client.environment()), "gone", "--region", NORTH, "--from", SOUTH);
+    Terminal.Ended refused = client.run("image", "repair", id, "--from", WEST);
+    String told = client.output("image", "repair", "gone", "--region", NORTH, "--from", SOUTH);
 
     assertThat(refused.err()).contains("region west has no healthy copy");
     assertThat(told).contains("is repaired");

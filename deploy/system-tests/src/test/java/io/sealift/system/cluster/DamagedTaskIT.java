@@ -157,7 +157,8 @@ class DamagedTaskIT {
 
   /** How often the journal says that a task of the job was published. */
   private List<Integer> dispatches(String jobId) {
-    return TopicRecords.read(cluster.kafkaServers(), Topics.JOURNAL)
+    return cluster
+        .records(Topics.JOURNAL)
         .json(entity -> entity.path("jobId").asText().equals(jobId) && entity.has("dispatch"))
         .stream()
         .map(task -> task.path("dispatch").asInt())

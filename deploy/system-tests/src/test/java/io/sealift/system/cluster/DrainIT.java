@@ -77,7 +77,8 @@ class DrainIT {
   }
 
   private List<JsonNode> reports(String jobId, String type) {
-    return TopicRecords.read(cluster.kafkaServers(), Topics.reports(new RegionId(SOUTH)))
+    return cluster
+        .records(Topics.reports(new RegionId(SOUTH)))
         .json(
             report ->
                 report.path("type").asText().equals(type)
@@ -90,7 +91,8 @@ class DrainIT {
 
   /** The attempts of the job that the agent has named as running. */
   private Set<String> begun(String jobId) {
-    return TopicRecords.read(cluster.kafkaServers(), Topics.reports(new RegionId(SOUTH)))
+    return cluster
+        .records(Topics.reports(new RegionId(SOUTH)))
         .json(report -> report.path("agentId").asText().equals(SOUTH + "-" + LEAVING))
         .stream()
         .flatMap(report -> StreamSupport.stream(report.path("attempts").spliterator(), false))

@@ -8,31 +8,44 @@ import com.aliyuncs.exceptions.ClientException;
 import com.aliyuncs.http.HttpClientConfig;
 import com.aliyuncs.http.ProtocolType;
 import com.aliyuncs.profile.DefaultProfile;
-import io.sealift.client.ClientSettings;
+import io.sealift.tls.TrustedAuthorities;
+import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
 /** The official clients, pointed at a cluster. */
-record EcsClients(URI endpoint, String accessKeyId, String secret) {
-  static EcsClients of(TestCluster cluster) {
-    Map<String, String> environment = cluster.client().environment();
-    return new EcsClients(
-        cluster.endpoint(),
-        environment.getOrDefault(ClientSettings.ACCESS_KEY_ID, ""),
-        environment.getOrDefault(ClientSettings.ACCESS_KEY_SECRET, ""));
+record EcsClients(ClusterClient user) {
+
+  URI endpoint() {
+    return user.settings().endpoint();
+  }
+
+  String accessKeyId() {
+    return user.settings().accessKey().id();
+  }
+
+  String secret() {
+    return user.settings().accessKey().secret();
   }
 
   private String address() {
-    return endpoint.getHost() + ":" + endpoint.getPort();
+    return endpoint().getAuthority();
   }
 
   /** How the present clients are told of the cluster. */
-  Config config() {
-    return new Config()
-        .setAccessKeyId(accessKeyId)
-        .setAccessKeySecret(secret)
-        .setProtocol("http")
-        .setEndpoint(address());
+  Config config() throws IOException {
+    Config config =
+        new Config()
+            .setAccessKeyId(accessKeyId())
+            .setAccessKeySecret(secret())
+            .setProtocol(endpoint().getScheme())
+            .setEndpoint(address());
+    Optional<Path> authorities = user.settings().authorities();
+    return authorities.isEmpty() ? config : config.setCa(Files.readString(authorities.get()));
   }
 
   /** The present client: signs the headers. */
@@ -43,7 +56,7 @@ record EcsClients(URI endpoint, String accessKeyId, String secret) {
   /** The present client with Alibaba's address and the cluster as its proxy, as Packer's plugin. */
   com.aliyun.ecs20140526.Client ecsThroughProxy() throws Exception {
     return new com.aliyun.ecs20140526.Client(
-        config().setEndpoint("ecs.north.aliyuncs.com").setHttpProxy(endpoint.toString()));
+        config().setEndpoint("ecs.north.aliyuncs.com").setHttpProxy(endpoint().toString()));
   }
 
   /** The present client, told to sign the parameters. */
@@ -59,10 +72,14 @@ record EcsClients(URI endpoint, String accessKeyId, String secret) {
   }
 
   /** The client before it: signs the parameters. */
-  IAcsClient legacy(String region) throws ClientException {
-    DefaultProfile profile = DefaultProfile.getProfile(region, accessKeyId, secret);
+  IAcsClient legacy(String region) throws ClientException, IOException {
+    DefaultProfile profile = DefaultProfile.getProfile(region, accessKeyId(), secret());
     HttpClientConfig http = HttpClientConfig.getDefault();
-    http.setProtocolType(ProtocolType.HTTP);
+    http.setProtocolType(ProtocolType.valueOf(endpoint().getScheme().toUpperCase(Locale.ROOT)));
+    Optional<Path> authorities = user.settings().authorities();
+    if (authorities.isPresent()) {
+      http.setSslSocketFactory(TrustedAuthorities.context(authorities.get()).getSocketFactory());
+    }
     profile.setHttpClientConfig(http);
     DefaultProfile.addEndpoint(region, "Ecs", address());
     return new DefaultAcsClient(profile);

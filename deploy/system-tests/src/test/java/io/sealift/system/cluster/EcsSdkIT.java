@@ -23,6 +23,7 @@ import com.aliyun.kms20160120.models.CreateKeyRequest;
 import com.aliyuncs.IAcsClient;
 import com.aliyuncs.ecs.model.v20140526.DescribeImagesResponse;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.signature.AccessKey;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -55,7 +56,7 @@ class EcsSdkIT {
     this.disk = DISK.write(work.resolve("disk.raw"));
     this.cluster = TestCluster.startLimited(work.resolve("cluster"), 200 << 20, MOST_IMAGES);
     this.rest = cluster.client();
-    EcsClients clients = EcsClients.of(cluster);
+    EcsClients clients = new EcsClients(cluster.client());
     this.ecs = clients.ecs();
     this.ecsWithOldSignature = clients.ecsWithOldSignature();
     this.legacy = clients.legacy(NORTH);
@@ -72,7 +73,7 @@ class EcsSdkIT {
 
   @Test
   void aRequestWithSignedHeadersWorksThroughTheProxy() throws Exception {
-    Client proxied = EcsClients.of(cluster).ecsThroughProxy();
+    Client proxied = new EcsClients(cluster.client()).ecsThroughProxy();
 
     assertThat(proxied.describeRegions(new DescribeRegionsRequest()).body.regions.region)
         .extracting(region -> region.regionId)
@@ -381,9 +382,10 @@ class EcsSdkIT {
 
   @Test
   void aWrongSecretIsToldApart() throws Exception {
-    EcsClients clients = EcsClients.of(cluster);
+    EcsClients clients = new EcsClients(cluster.client());
     Client stranger =
-        new EcsClients(clients.endpoint(), clients.accessKeyId(), "not-the-secret").ecs();
+        new EcsClients(clients.user().as(new AccessKey(clients.accessKeyId(), "not-the-secret")))
+            .ecs();
 
     assertRefused(
         400, "SignatureDoesNotMatch", () -> stranger.describeRegions(new DescribeRegionsRequest()));
@@ -391,7 +393,7 @@ class EcsSdkIT {
         400,
         "InvalidAccessKeyId.NotFound",
         () ->
-            new EcsClients(clients.endpoint(), "nobody", "not-the-secret")
+            new EcsClients(clients.user().as(new AccessKey("nobody", "not-the-secret")))
                 .ecs()
                 .describeRegions(new DescribeRegionsRequest()));
   }

@@ -58,7 +58,7 @@ class FileSdkIT {
             Files.createDirectories(cluster.exchange(NORTH).resolve("administrator/disks"))
                 .resolve("web.raw"));
     this.rest = cluster.client();
-    this.clients = EcsClients.of(cluster);
+    this.clients = new EcsClients(cluster.client());
     this.ecs = clients.ecs();
     this.imported = ecs.importImage(importing("web", "web.raw")).getBody();
     this.user = new EcsUser(ecs, imported.getImageId());
@@ -154,7 +154,7 @@ class FileSdkIT {
 
   @Test
   void aDryRunOfAnImportOrAnExportSaysWhatWouldBeAndLeavesNothing() throws Exception {
-    GoSdkClient client = GoSdkClient.of(cluster, NORTH);
+    GoSdkClient client = GoSdkClient.of(cluster.client(), NORTH);
     String[] importing = {
       "DiskDeviceMapping.1.OSSBucket", "disks", "DiskDeviceMapping.1.OSSObject", "web.raw",
       "ImageName", "dry", "DryRun", "true"

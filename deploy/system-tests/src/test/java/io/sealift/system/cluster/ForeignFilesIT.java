@@ -14,8 +14,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -24,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Imports every file that the scripts in {@code foreign-files} create. Each gives the right bytes
  * for all its disks, or a refusal and no image.
  */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@OnSharedCluster
 class ForeignFilesIT {
   /**
    * The first row whose pattern matches a file's name counts. It lists the disks as files with
@@ -58,23 +56,16 @@ class ForeignFilesIT {
       """;
 
   private final Path work;
-  private final RelayedCluster cluster;
   private final Terminal terminal;
   private int names;
 
-  ForeignFilesIT(@TempDir Path work) throws Exception {
+  ForeignFilesIT(SharedCluster cluster, @TempDir Path work) throws Exception {
     for (String program :
         List.of("qemu-img", "python3", "sfdisk", "mkfs.ext4", "xz", "bzip2", "zstd")) {
       assumeTrue(InstalledProgram.find(program).isPresent(), program + " is not installed");
     }
     this.work = work;
-    this.cluster = new RelayedCluster(work.resolve("cluster"));
-    this.terminal = cluster.terminal(work);
-  }
-
-  @AfterAll
-  void stop() {
-    cluster.close();
+    this.terminal = new Terminal(work, cluster.client().environment());
   }
 
   List<Path> files() throws Exception {

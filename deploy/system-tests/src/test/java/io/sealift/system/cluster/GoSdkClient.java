@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.client.ClientSettings;
 import io.sealift.protocol.StrictJson;
+import io.sealift.signature.AccessKey;
 import io.sealift.tls.TrustedAuthorities;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -42,15 +42,14 @@ record GoSdkClient(URI proxy, SocketFactory sockets, String keyId, String secret
     }
   }
 
-  static GoSdkClient of(TestCluster cluster, String region) throws IOException {
-    EcsClients clients = EcsClients.of(cluster);
-    String authorities = cluster.client().environment().get(ClientSettings.AUTHORITIES);
+  static GoSdkClient of(ClusterClient user, String region) throws IOException {
+    ClientSettings settings = user.settings();
     SocketFactory sockets =
-        authorities == null
+        settings.authorities().isEmpty()
             ? SocketFactory.getDefault()
-            : TrustedAuthorities.context(Path.of(authorities)).getSocketFactory();
-    return new GoSdkClient(
-        clients.endpoint(), sockets, clients.accessKeyId(), clients.secret(), region);
+            : TrustedAuthorities.context(settings.authorities().get()).getSocketFactory();
+    AccessKey key = settings.accessKey();
+    return new GoSdkClient(settings.endpoint(), sockets, key.id(), key.secret(), region);
   }
 
   /** An answer that is none of a refusal. */

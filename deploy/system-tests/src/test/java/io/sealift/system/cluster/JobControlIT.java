@@ -103,7 +103,8 @@ class JobControlIT {
 
   private void assertNeverAvailable(String jobId) {
     assertThat(
-            TopicRecords.read(cluster.kafkaServers(), Topics.JOB_EVENTS)
+            cluster
+                .records(Topics.JOB_EVENTS)
                 .json(event -> event.path("subject").asText().equals(jobId)))
         .extracting(event -> event.path("type").asText())
         .contains("io.sealift.target.cancelled")
@@ -113,7 +114,8 @@ class JobControlIT {
   /** Which segments of a snapshot the journal names, and how often it named each. */
   private Map<String, Integer> sealed(String snapshotId) {
     Map<String, Integer> counts = new TreeMap<>();
-    TopicRecords.read(cluster.kafkaServers(), Topics.JOURNAL)
+    cluster
+        .records(Topics.JOURNAL)
         .keysWritten("segment/" + snapshotId + "/")
         .forEach(key -> counts.merge(key.substring(key.lastIndexOf('/') + 1), 1, Integer::sum));
     return counts;

@@ -184,9 +184,7 @@ class JobEngineIT {
             .atMost(Duration.ofSeconds(30))
             .untilAsserted(
                 () ->
-                    assertThat(
-                            TopicRecords.read(broker.bootstrapServers(), Topics.DEAD_LETTERS)
-                                .records())
+                    assertThat(TopicRecords.read(kafka, Topics.DEAD_LETTERS).records())
                         .extracting(letter -> TopicRecords.header(letter, "sealift-topic"))
                         .containsExactlyInAnyOrder(
                             Topics.COPY_REQUESTS, Topics.agents(REGION), Topics.reports(REGION)));
@@ -219,9 +217,8 @@ class JobEngineIT {
 
       Awaitility.await()
           .atMost(Duration.ofSeconds(30))
-          .until(
-              () -> !TopicRecords.read(kafka.bootstrapServers(), Topics.COMMANDS).json().isEmpty());
-      assertThat(TopicRecords.read(kafka.bootstrapServers(), Topics.COMMANDS).json()).hasSize(1);
+          .until(() -> !TopicRecords.read(kafka, Topics.COMMANDS).json().isEmpty());
+      assertThat(TopicRecords.read(kafka, Topics.COMMANDS).json()).hasSize(1);
     } finally {
       broker.close();
     }
@@ -282,9 +279,7 @@ class JobEngineIT {
   }
 
   private static int claims(KafkaSettings kafka) {
-    return TopicRecords.read(kafka.bootstrapServers(), Topics.JOURNAL)
-        .keysWritten(EngineClaim.KEY)
-        .size();
+    return TopicRecords.read(kafka, Topics.JOURNAL).keysWritten(EngineClaim.KEY).size();
   }
 
   @Test

@@ -9,12 +9,9 @@ import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.Topics;
-import io.sealift.site.backup.BackupCommand;
-import io.sealift.site.backup.RestoreCommand;
 import io.sealift.system.kafka.TopicChanges;
-import java.io.ByteArrayInputStream;
+import io.sealift.system.process.Terminal;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,28 +37,27 @@ class JournalBackupIT {
 
   @TempDir private Path work;
 
-  private ClusterClient.Run run(Object command, String... more) {
+  private Terminal.Ended run(String command, String... more) {
     List<String> usual =
         List.of(
+            command,
             work.resolve("backups").toString(),
             "--passphrase-file",
             "-",
             "--config",
             work.resolve("coordinator.properties").toString());
-    return ClusterClient.Run.of(
-        command, Stream.concat(usual.stream(), Stream.of(more)).toArray(String[]::new));
+    return Terminal.runHere(
+        Map.of(),
+        "a long passphrase",
+        Stream.concat(usual.stream(), Stream.of(more)).toArray(String[]::new));
   }
 
-  private static InputStream passphrase() {
-    return new ByteArrayInputStream("a long passphrase".getBytes(StandardCharsets.UTF_8));
+  private Terminal.Ended backUp() {
+    return run("backup");
   }
 
-  private ClusterClient.Run backUp() {
-    return run(new BackupCommand(Map.of(), passphrase()));
-  }
-
-  private ClusterClient.Run restore(String... more) {
-    return run(new RestoreCommand(Map.of(), passphrase()), more);
+  private Terminal.Ended restore(String... more) {
+    return run("restore", more);
   }
 
   /** Leaves an open transaction, like a process that dies. */
@@ -107,12 +103,12 @@ class JournalBackupIT {
       assertThat(backUp().err()).contains("the journal is empty or has lost records");
       interrupt(kafka, Topics.JOURNAL_TRANSACTIONAL_ID, false);
       String oldKey = Files.readString(files.administrator());
-      ClusterClient.Run restored = restore();
+      Terminal.Ended restored = restore();
       assertThat(restored.out())
           .as(restored.err())
           .contains("journal: restored", "confirm-restore");
       String newKey = Files.readString(files.administrator());
-      assertThat(TopicRecords.read(cluster.kafkaServers(), Topics.JOURNAL).records())
+      assertThat(cluster.records(Topics.JOURNAL).records())
           .noneMatch(record -> NEVER_DECIDED.equals(record.key()));
 
       // As on another machine, which has seen many owners since the backup.
@@ -122,10 +118,7 @@ class JournalBackupIT {
       Awaitility.await()
           .atMost(Duration.ofMinutes(1))
           .until(() -> lastClaim(cluster).contains("coordinator-"));
-      assertThat(
-              new SignedCaller(cluster.endpoint(), cluster.administratorKey())
-                  .rest("GET", "/v1/images", "")
-                  .status())
+      assertThat(new SignedCaller(cluster.client()).rest("GET", "/v1/images", "").status())
           .isEqualTo(401);
       cluster.stopCoordinator();
 
@@ -164,7 +157,7 @@ class JournalBackupIT {
   }
 
   private static String lastClaim(TestCluster cluster) {
-    return TopicRecords.read(cluster.kafkaServers(), Topics.JOURNAL).records().stream()
+    return cluster.records(Topics.JOURNAL).records().stream()
         .filter(record -> EngineClaim.KEY.equals(record.key()))
         .map(record -> new String(record.value(), StandardCharsets.UTF_8))
         .reduce("", (earlier, later) -> later);

@@ -74,7 +74,7 @@ class KafkaGoneIT {
       AccessKey key = coordinator.administratorKey();
       URI address = URI.create("http://127.0.0.1:%d/".formatted(coordinator.port()));
       ClusterClient client = new ClusterClient(new ClientSettings(address, key, Optional.empty()));
-      Client ecs = new EcsClients(address, key.id(), key.secret()).ecs();
+      Client ecs = new EcsClients(new ClusterClient(new ClientSettings(address, key))).ecs();
       awaitGroup(client, "before");
 
       kafka.close();

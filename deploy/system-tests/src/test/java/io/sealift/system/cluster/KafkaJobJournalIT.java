@@ -217,6 +217,7 @@ class KafkaJobJournalIT extends JobJournalContract {
   }
 
   private List<String> garbageWritten() {
-    return TopicRecords.read(kafka.bootstrapServers(), Topics.JOURNAL).keysWritten("garbage/");
+    return TopicRecords.read(KafkaSettings.of(kafka.bootstrapServers()), Topics.JOURNAL)
+        .keysWritten("garbage/");
   }
 }

@@ -8,18 +8,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.cli.command.copy.RequestSign;
-import io.sealift.kafka.KafkaSettings;
+import io.sealift.kafka.Principals;
 import io.sealift.kafka.Topics;
 import io.sealift.protocol.StrictJson;
 import io.sealift.system.installation.PageCommands;
-import io.sealift.system.process.KafkaTools;
-import java.io.ByteArrayInputStream;
+import io.sealift.system.process.Terminal;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -35,43 +32,35 @@ import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Copies that are asked for with Kafka's own console producer, as docs/kafka.md shows it. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@OnSharedCluster
 class KafkaRequestsIT {
   private static final TestDisk DISK = new TestDisk(19, 2, 2);
   private static final int AT_ONCE = 20;
 
   private final Path work;
-  private final TestCluster cluster;
+  private final SharedCluster cluster;
   private final ClusterClient client;
   private final String imageId;
 
-  KafkaRequestsIT(@TempDir Path work) throws Exception {
+  KafkaRequestsIT(SharedCluster cluster, @TempDir Path work) throws Exception {
     this.work = work;
-    this.cluster = TestCluster.start(work.resolve("cluster"));
+    this.cluster = cluster;
     this.client = cluster.client();
     this.imageId = client.importImage(NORTH, "web", DISK.write(work.resolve("disk.raw")));
-  }
-
-  @AfterAll
-  void stop() {
-    cluster.close();
   }
 
   /** An image can only be copied to a region once at a time, and all tests copy the same one. */
   @AfterEach
   void awaitCopies() {
-    for (JsonNode event : events()) {
-      if (event.path("type").asText().equals("io.sealift.job.accepted")) {
-        JsonNode unused = client.awaitEnd(event.path("subject").asText());
-      }
-    }
+    client
+        .get("/v1/jobs")
+        .required("jobs")
+        .forEach(job -> client.awaitEnd(job.path("jobId").asText()));
   }
 
   private ObjectNode request(String token) {
@@ -85,27 +74,32 @@ class KafkaRequestsIT {
   }
 
   /** What {@code sealift request sign --with-key} prints for this request. */
-  private String signed(ObjectNode request) throws IOException {
-    byte[] json = StrictJson.mapper().writerWithDefaultPrettyPrinter().writeValueAsBytes(request);
-    return ClusterClient.run(
-        new RequestSign(
-            client.environment(), new ByteArrayInputStream(json), InstantSource.system()),
-        "--with-key");
+  private String signed(ObjectNode request) {
+    return Terminal.runHere(
+            client.environment(), request.toPrettyString(), "request", "sign", "--with-key")
+        .succeeded()
+        .out();
   }
 
   /** Pipes the lines into the console producer, a process of its own. */
   private void produce(String... lines) throws IOException {
     Files.writeString(work.resolve("lines"), String.join("", lines));
-    Files.writeString(work.resolve("kafka.properties"), "");
     String sign = "sealift request sign --with-key request.json";
-    KafkaTools.install(work, Map.of())
+    cluster
+        .kafka()
+        .tools(work, Map.of())
         .run(
             PageCommands.find(
-                "kafka.md", sign, sign, "cat lines", "HOST:PORT", cluster.kafkaServers()));
+                "kafka.md",
+                sign,
+                sign,
+                "cat lines",
+                "HOST:PORT",
+                cluster.kafka().bootstrapServers()));
   }
 
   private List<JsonNode> events() {
-    return TopicRecords.read(cluster.kafkaServers(), Topics.JOB_EVENTS).json();
+    return cluster.records(Topics.JOB_EVENTS).json();
   }
 
   private JsonNode awaitEvent(String type, String token) {
@@ -122,7 +116,7 @@ class KafkaRequestsIT {
   }
 
   private List<ConsumerRecord<String, byte[]>> deadLetters() {
-    return TopicRecords.read(cluster.kafkaServers(), Topics.DEAD_LETTERS).records();
+    return cluster.records(Topics.DEAD_LETTERS).records();
   }
 
   private long jobsOf(String token) {
@@ -138,15 +132,15 @@ class KafkaRequestsIT {
 
   @Test
   void aSignedRequestBecomesAJobWhoseChangesAreTold() throws Exception {
-    produce(signed(request("nightly-1")));
+    produce(signed(request("signed-1")));
 
-    JsonNode accepted = awaitEvent("io.sealift.job.accepted", "nightly-1");
+    JsonNode accepted = awaitEvent("io.sealift.job.accepted", "signed-1");
     assertThat(accepted.path("specversion").asText()).isEqualTo("1.0");
     assertThat(accepted.path("id").asText()).isNotEmpty();
     assertThat(accepted.path("source").asText()).isEqualTo("/sealift/coordinator");
     String jobId = accepted.path("subject").asText();
     client.awaitSucceeded(jobId);
-    awaitEvent("io.sealift.job.succeeded", "nightly-1");
+    awaitEvent("io.sealift.job.succeeded", "signed-1");
     assertThat(events().stream().filter(e -> e.path("subject").asText().equals(jobId)))
         .extracting(e -> e.path("type").asText())
         .containsExactly(
@@ -262,7 +256,7 @@ class KafkaRequestsIT {
 
   @Test
   void aRecordThatUnpacksToVeryMuchIsNotTaken() throws Exception {
-    Map<String, Object> properties = KafkaSettings.of(cluster.kafkaServers()).producer();
+    Map<String, Object> properties = cluster.kafka().clientOf(Principals.PRODUCER).producer();
     properties.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, "zstd");
     properties.put(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, 128 << 20);
     properties.put(ProducerConfig.BUFFER_MEMORY_CONFIG, 256L << 20);

@@ -5,8 +5,6 @@ import static io.sealift.system.cluster.TestCluster.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.cli.command.recovery.AcceptKeyRingCommand;
-import io.sealift.cli.context.StatusCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,8 +50,7 @@ class KeyRingIT {
 
     restore(backup);
     awaitStatus(second, "KEY_MISSING");
-    assertThat(ClusterClient.run(new StatusCommand(client.environment())))
-        .contains("the key ring of region north is outdated");
+    assertThat(client.run("status").out()).contains("the key ring of region north is outdated");
     assertThatThrownBy(() -> change(key, "rotate")).hasMessageContaining("is outdated");
     assertExported(first);
 
@@ -89,7 +86,7 @@ class KeyRingIT {
         .hasMessageStartingWith("there is no key ring in")
         .hasMessageEndingWith("sealift region accept-key-ring north");
     awaitStatus(image, "KEY_MISSING");
-    assertThat(ClusterClient.run(new StatusCommand(client.environment())))
+    assertThat(client.run("status").out())
         .contains("region north cannot use its key ring: there is no key ring in");
 
     assertThat(accept("--yes")).contains("gave up its key ring; 2 images and 2 snapshots are lost");
@@ -105,9 +102,9 @@ class KeyRingIT {
   }
 
   private String accept(String... options) {
-    return ClusterClient.run(
-        new AcceptKeyRingCommand(client.environment()),
-        Stream.concat(Stream.of(NORTH), Stream.of(options)).toArray(String[]::new));
+    return client.output(
+        Stream.concat(Stream.of("region", "accept-key-ring", NORTH), Stream.of(options))
+            .toArray(String[]::new));
   }
 
   private void restore(byte[] content) throws IOException {

@@ -35,38 +35,31 @@ import com.aliyun.kms20160120.models.TagResourceRequest;
 import com.aliyun.kms20160120.models.UpdateAliasRequest;
 import com.aliyun.kms20160120.models.UpdateKeyDescriptionRequest;
 import com.aliyun.kms20160120.models.UpdateRotationPolicyRequest;
-import io.sealift.cli.command.key.KeyAction;
+import io.sealift.system.process.Terminal;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Keys of two regions through the official client. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@OnSharedCluster
 class KmsSdkIT {
   private static final String SECRET =
       Base64.getEncoder().encodeToString("a secret of ours".getBytes(StandardCharsets.UTF_8));
   private static final Map<String, String> CONTEXT = Map.of("for", "backups", "by", "us");
 
-  private final TestCluster cluster;
+  private final SharedCluster cluster;
   private final Client west;
   private final Client north;
 
-  KmsSdkIT(@TempDir Path work) throws Exception {
-    this.cluster = TestCluster.start(work.resolve("cluster"));
-    this.west = EcsClients.of(cluster).kms(WEST);
-    this.north = EcsClients.of(cluster).kms(NORTH);
-  }
-
-  @AfterAll
-  void stop() {
-    cluster.close();
+  KmsSdkIT(SharedCluster cluster) throws Exception {
+    this.cluster = cluster;
+    this.west = new EcsClients(cluster.client()).kms(WEST);
+    this.north = new EcsClients(cluster.client()).kms(NORTH);
   }
 
   private static CreateKeyResponseBodyKeyMetadata create(Client kms) throws Exception {
@@ -280,8 +273,7 @@ class KmsSdkIT {
     Path exported = client.exportImage(image, WEST, work.resolve("after.raw"));
     assertThat(Files.mismatch(disk, exported)).isEqualTo(-1);
 
-    ClusterClient.Run disabling =
-        ClusterClient.Run.of(new KeyAction(client.environment(), "disable"), key);
+    Terminal.Ended disabling = client.run("key", "disable", key);
     assertThat(disabling.out())
         .contains("0 running copies were stopped, 1 image cannot be used until the key is enabled");
     assertThat(client.export(image, WEST, work.resolve("closed.raw")).exitCode()).isNotZero();

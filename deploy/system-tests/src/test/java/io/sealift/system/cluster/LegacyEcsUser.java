@@ -19,6 +19,7 @@ import com.aliyuncs.ecs.model.v20140526.ImportImageRequest.DiskDeviceMapping;
 import com.aliyuncs.ecs.model.v20140526.ModifyImageSharePermissionRequest;
 import com.aliyuncs.ecs.model.v20140526.TagResourcesRequest;
 import com.aliyuncs.exceptions.ClientException;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -30,7 +31,7 @@ import org.awaitility.Awaitility;
 record LegacyEcsUser(Map<String, IAcsClient> clients) {
   private static final String EVERY_STATUS = "Creating,Waiting,Available,UnAvailable,CreateFailed";
 
-  static LegacyEcsUser of(EcsClients clients) throws ClientException {
+  static LegacyEcsUser of(EcsClients clients) throws ClientException, IOException {
     // The client asks nobody where a region is that it was told the address of.
     Map<String, IAcsClient> byRegion = new HashMap<>();
     for (String region :

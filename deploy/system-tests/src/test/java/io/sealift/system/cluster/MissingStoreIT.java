@@ -5,7 +5,6 @@ import static io.sealift.system.cluster.TestCluster.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.cli.command.recovery.AcceptStoreCommand;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.awaitility.Awaitility;
@@ -41,7 +40,7 @@ class MissingStoreIT {
       Files.move(store, away);
       refused(cluster, "if its disk is lost: sealift region accept-store north");
       awaitStatus(client, image, "UNREACHABLE");
-      String told = ClusterClient.run(new AcceptStoreCommand(client.environment()), NORTH);
+      String told = client.output("region", "accept-store", NORTH);
       assertThat(told)
           .contains("image %s (web:1) of account administrator is lost".formatted(image))
           .contains("region north now uses another store; 1 image and 1 snapshot are lost");

@@ -31,7 +31,7 @@ class PackerIT {
     SecuredKafka kafka = new SecuredKafka(work.resolve("secured"), "north,south,west");
     try (TestCluster cluster = TestCluster.startOn(kafka, work.resolve("cluster"))) {
       ClusterClient rest = cluster.client();
-      GoSdkClient client = GoSdkClient.of(cluster, NORTH);
+      GoSdkClient client = GoSdkClient.of(cluster.client(), NORTH);
       String source = rest.importImage(NORTH, "source", disk);
       rest.createAccount("partner", "VIEWER");
       cluster.stopAgent(SOUTH, 1); // So the copies to this region wait.

@@ -114,7 +114,8 @@ class RebuildIT {
         .atMost(ClusterClient.TIMEOUT)
         .until(
             () ->
-                TopicRecords.read(cluster.kafkaServers(), Topics.reports(new RegionId(NORTH)))
+                cluster
+                        .records(Topics.reports(new RegionId(NORTH)))
                         .json(
                             message ->
                                 message.path("type").asText().equals("store-inventory")

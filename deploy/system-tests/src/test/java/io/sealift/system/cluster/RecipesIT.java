@@ -28,14 +28,12 @@ import java.util.regex.Pattern;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the recipes for CI, URLs, Kafka and alerts. The cluster uses TLS and access rules. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@OnSharedCluster
 class RecipesIT {
   private static final Path FROM_CI = Path.of("../../docs/from-ci.md");
   private static final Path START_A_VM = Path.of("../../docs/start-a-vm.md");
@@ -47,14 +45,14 @@ class RecipesIT {
   private static final String POWER_OFF = "ba0406b80020efebfe";
 
   private final SecuredKafka kafka;
-  private final TestCluster cluster;
+  private final SharedCluster cluster;
   private final Terminal owner;
   private final Map<String, String> pushKey;
   private final Map<String, String> pullKey;
 
-  RecipesIT(@TempDir Path work) throws Exception {
-    kafka = new SecuredKafka(work.resolve("secured"), "north,south,west");
-    cluster = TestCluster.startOn(kafka, work.resolve("cluster"));
+  RecipesIT(SharedCluster cluster, @TempDir Path work) throws Exception {
+    kafka = cluster.kafka();
+    this.cluster = cluster;
     Workplace administrator = new Workplace(work, cluster.client().environment());
     administrator.run(
         List.of(
@@ -83,11 +81,6 @@ class RecipesIT {
 
   private static void assumeInstalled(String program) {
     assumeTrue(InstalledProgram.find(program).isPresent(), program + " is not installed");
-  }
-
-  @AfterAll
-  void stop() {
-    cluster.close();
   }
 
   private static JsonNode yaml(String section) throws IOException {
@@ -244,7 +237,7 @@ class RecipesIT {
     Workplace operator = new Workplace(directory, Map.of());
     Files.copy(kafka.authorities().orElseThrow(), directory.resolve("ca.pem"));
 
-    for (URI role : List.of(cluster.endpoint(), cluster.management("north", 1))) {
+    for (URI role : List.of(cluster.client().settings().endpoint(), cluster.management("north"))) {
       assertThat(operator.run(PageCommands.find(ALERTS, "curl ", "HOST:PORT", role.getAuthority())))
           .contains("ready");
     }

@@ -5,7 +5,6 @@ import static io.sealift.system.cluster.TestCluster.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.cli.command.account.AccountCreate;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,8 +19,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -33,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * HTTPS, as an installed one does. The calls of {@code GetTemplate} and the key options are written
  * by hand.
  */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@OnSharedCluster
 class RecordedCallsIT {
   private static final Path RECORDED = Path.of("src/test/resources/recorded-calls");
   private static final Pattern ID = Pattern.compile("(IMAGE|SNAPSHOT|DISK|KEY|STACK|TASK)_[0-9]+");
@@ -51,27 +48,19 @@ class RecordedCallsIT {
     }
   }
 
-  private final TestCluster cluster;
   private final ClusterClient rest;
   private final GoSdkClient client;
   private final Path disk;
   private int images;
 
-  RecordedCallsIT(@TempDir Path work) throws Exception {
-    this.cluster =
-        TestCluster.startOn(
-            new SecuredKafka(work.resolve("secured"), "north,south,west"), work.resolve("cluster"));
+  RecordedCallsIT(SharedCluster cluster, @TempDir Path work) throws Exception {
     this.rest = cluster.client();
-    this.client = GoSdkClient.of(cluster, NORTH);
+    this.client = GoSdkClient.of(cluster.client(), NORTH);
     this.disk = new TestDisk(29, 1, 2).write(work.resolve("disk.raw"));
-    Path bucket = cluster.exchange(SOUTH).resolve("administrator/images");
+    Path bucket =
+        cluster.directory().resolve("regions/south/exchange/" + cluster.account() + "/images");
     Files.copy(disk, Files.createDirectories(bucket).resolve("web.raw"));
-    ClusterClient.run(new AccountCreate(rest.environment()), "--json", "other");
-  }
-
-  @AfterAll
-  void stop() {
-    cluster.close();
+    rest.createAccount("other", "OPERATOR");
   }
 
   static List<Path> recordings() throws IOException {

@@ -8,78 +8,49 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpServer;
-import io.sealift.client.ClientSettings;
-import io.sealift.protocol.StrictJson;
 import io.sealift.signature.Hashes;
-import io.sealift.site.Sealift;
-import io.sealift.system.cluster.ClusterClient.Run;
 import io.sealift.system.process.Terminal;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A CI job runs its commands twice, at once, or after an interruption. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@OnSharedCluster
 class RepeatedCommandsIT {
 
   private final Path work;
-  private final TestCluster cluster;
+  private final SharedCluster cluster;
   private final ClusterClient client;
 
-  RepeatedCommandsIT(@TempDir Path work) throws Exception {
+  RepeatedCommandsIT(SharedCluster cluster, @TempDir Path work) throws Exception {
     this.work = work;
-    this.cluster = TestCluster.startWithOlderVersions(work.resolve("cluster"));
+    this.cluster = cluster;
     this.client = cluster.client();
   }
 
-  @AfterAll
-  void stop() {
-    cluster.close();
-  }
-
-  private Run run(String line, Object... values) {
+  private Terminal.Ended run(String line, Object... values) {
     Iterator<Object> next = List.of(values).iterator();
     String[] words =
         Stream.of(line.split(" ", -1))
             .map(word -> word.equals("%s") ? next.next().toString() : word)
             .toArray(String[]::new);
-    StringWriter out = new StringWriter();
-    StringWriter err = new StringWriter();
-    int exitCode =
-        Sealift.program(client.environment(), InputStream.nullInputStream())
-            .setOut(new PrintWriter(out))
-            .setErr(new PrintWriter(err))
-            .execute(words);
-    return new Run(exitCode, out.toString(), err.toString());
+    return client.run(words);
   }
 
   private JsonNode json(String line, Object... values) {
-    Run run = run(line + " --json", values);
-    assertThat(run.exitCode()).as("%s", run).isZero();
-    try {
-      return StrictJson.mapper().readTree(run.out());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return run(line + " --json", values).json();
   }
 
   private Path disk(String name, long seed) throws IOException {
@@ -100,7 +71,7 @@ class RepeatedCommandsIT {
     json("image rollback same:2");
     json("image rollback same:2");
 
-    Run again = run("image import %s -r north --wait", second);
+    Terminal.Ended again = run("image import %s -r north --wait", second);
     JsonNode elsewhere = json("image import %s -r south", second);
 
     assertThat(again.exitCode()).isZero();
@@ -183,7 +154,7 @@ class RepeatedCommandsIT {
     assertThat(json("image show ruled -r west").path("keyName").asText()).isEqualTo("prod");
 
     json("key disable prod");
-    Run stuck = run("image import %s -r north --wait", disk("ruled", 8));
+    Terminal.Ended stuck = run("image import %s -r north --wait", disk("ruled", 8));
     assertThat(stuck.exitCode()).isEqualTo(1);
     assertThat(stuck.err()).contains("ruled:3 needs you: west: key prod is disabled; enable it");
   }
@@ -241,23 +212,16 @@ class RepeatedCommandsIT {
   }
 
   private Terminal with(JsonNode key) {
-    return new Terminal(
-        work,
-        Map.of(
-            ClientSettings.ENDPOINT,
-            cluster.endpoint().toString(),
-            ClientSettings.ACCESS_KEY_ID,
-            key.path("accessKeyId").asText(),
-            ClientSettings.ACCESS_KEY_SECRET,
-            key.path("accessKeySecret").asText()));
+    return new Terminal(work, client.as(ClusterClient.accessKey(key)).environment());
   }
 
   @Test
   void theWeeklyRoutineNeedsOnlyAPushKeyAndAPullKey() throws Exception {
-    String create = "account key-create administrator --image weekly --allow %s --region %s";
+    String create =
+        "account key-create " + cluster.account() + " --image weekly --allow %s --region %s";
     Terminal ci = with(json(create + " --expires 90d", "push", "north"));
     String old = json(create + " --description pve1", "pull", "south").path("accessKeyId").asText();
-    Terminal host = with(json("account key-rotate administrator %s", old));
+    Terminal host = with(json("account key-rotate %s %s", cluster.account(), old));
     ci.here("image", "import", disk("weekly", 30).toString());
     json("image replicate weekly --to south");
     Path second = disk("weekly", 31);
@@ -282,7 +246,7 @@ class RepeatedCommandsIT {
 
   @Test
   void aPushKeySeesNoJobOfADeletedImageOutsideItsScope() throws Exception {
-    String create = "account key-create administrator --allow push --image %s";
+    String create = "account key-create " + cluster.account() + " --allow push --image %s";
     String job = json("image import %s --region north", disk("hidden", 32)).path("jobId").asText();
     json("image delete hidden --all-versions");
 

@@ -99,8 +99,7 @@ class RestartIT {
 
   /** Each time that the journal named a segment's file. */
   private List<String> sealed(String snapshotId) {
-    return TopicRecords.read(cluster.kafkaServers(), Topics.JOURNAL)
-        .keysWritten("segment/" + snapshotId + "/");
+    return cluster.records(Topics.JOURNAL).keysWritten("segment/" + snapshotId + "/");
   }
 
   @Test
@@ -140,7 +139,7 @@ class RestartIT {
   }
 
   private int accountWrites() {
-    return TopicRecords.read(cluster.kafkaServers(), Topics.JOURNAL).keysWritten("account/").size();
+    return cluster.records(Topics.JOURNAL).keysWritten("account/").size();
   }
 
   private void replaceCoordinator() throws IOException, InterruptedException, TimeoutException {

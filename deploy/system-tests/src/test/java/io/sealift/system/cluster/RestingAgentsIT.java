@@ -49,7 +49,7 @@ class RestingAgentsIT {
   }
 
   private static int records(TestCluster cluster, String topic) {
-    return TopicRecords.read(cluster.kafkaServers(), topic).keysWritten("").size();
+    return cluster.records(topic).keysWritten("").size();
   }
 
   /**

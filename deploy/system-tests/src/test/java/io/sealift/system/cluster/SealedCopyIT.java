@@ -198,7 +198,8 @@ class SealedCopyIT {
   /** Every snapshot with a data key, by its id, as the journal has it. */
   private Map<String, JsonNode> prepared() {
     Map<String, JsonNode> snapshots = new LinkedHashMap<>();
-    TopicRecords.read(cluster.kafkaServers(), Topics.JOURNAL)
+    cluster
+        .records(Topics.JOURNAL)
         .json(
             entity ->
                 entity.path("type").asText().equals("snapshot") && entity.hasNonNull("prepared"))

@@ -1,21 +1,16 @@
 package io.sealift.system.cluster;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.Principals;
-import io.sealift.site.Sealift;
 import io.sealift.site.standalone.CertificateSecurity;
 import io.sealift.site.standalone.EmbeddedKafka;
 import io.sealift.system.process.KafkaTools;
+import io.sealift.system.process.Terminal;
 import io.sealift.system.process.Workplace;
 import io.sealift.tls.CertificateFiles;
 import io.sealift.tls.Pem;
 import io.sealift.tls.TlsCertificate;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -81,15 +76,7 @@ final class SecuredKafka implements TestKafka {
   }
 
   private static String run(List<String> arguments) {
-    StringWriter out = new StringWriter();
-    StringWriter err = new StringWriter();
-    int exitCode =
-        Sealift.program(Map.of(), InputStream.nullInputStream())
-            .setOut(new PrintWriter(out))
-            .setErr(new PrintWriter(err))
-            .execute(arguments.toArray(String[]::new));
-    assertThat(exitCode).as("%s: %s", arguments, err).isZero();
-    return out.toString();
+    return Terminal.runHere(Map.of(), "", arguments.toArray(String[]::new)).succeeded().out();
   }
 
   /** Returns a place with Kafka's tools, and with the settings files that the docs name. */

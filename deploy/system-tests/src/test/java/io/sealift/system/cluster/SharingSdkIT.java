@@ -14,10 +14,7 @@ import com.aliyun.ecs20140526.models.DescribeRegionsRequest;
 import com.aliyun.ecs20140526.models.JoinResourceGroupRequest;
 import com.aliyun.ecs20140526.models.ModifyImageSharePermissionRequest;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.cli.command.account.AccessKeyRotate;
-import io.sealift.cli.command.account.AccountCreate;
 import io.sealift.client.report.ExitCode;
-import io.sealift.protocol.StrictJson;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -27,42 +24,29 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Accounts, what they share, their resource groups, and the tools that people use. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@OnSharedCluster
 class SharingSdkIT {
   private static final TestDisk DISK = new TestDisk(13, 1, 2);
 
-  private final TestCluster cluster;
+  private final SharedCluster cluster;
   private final ClusterClient rest;
   private final EcsClients clients;
   private final EcsUser owner;
 
-  SharingSdkIT(@TempDir Path work) throws Exception {
-    this.cluster = TestCluster.start(work.resolve("cluster"));
+  SharingSdkIT(SharedCluster cluster, @TempDir Path work) throws Exception {
+    this.cluster = cluster;
     this.rest = cluster.client();
     String image = rest.importImage(NORTH, "ours", DISK.write(work.resolve("disk.raw")));
-    this.clients = EcsClients.of(cluster);
+    this.clients = new EcsClients(cluster.client());
     this.owner = new EcsUser(clients.ecs(), image);
   }
 
-  @AfterAll
-  void stop() {
-    cluster.close();
-  }
-
-  private EcsClients account(String name) throws Exception {
-    JsonNode made =
-        StrictJson.mapper()
-            .readTree(ClusterClient.run(new AccountCreate(rest.environment()), "--json", name));
-    return new EcsClients(
-        cluster.endpoint(),
-        made.path("accessKeyId").asText(),
-        made.path("accessKeySecret").asText());
+  private EcsClients account(String name) {
+    return new EcsClients(rest.as(rest.createAccount(name, "OPERATOR")));
   }
 
   private ModifyImageSharePermissionRequest change(String image) {
@@ -138,7 +122,7 @@ class SharingSdkIT {
             owner
                 .ecs()
                 .modifyImageSharePermission(
-                    change(owner.imageId()).setAddAccount(List.of("administrator"))));
+                    change(owner.imageId()).setAddAccount(List.of(cluster.account()))));
     CopyImageRequest sealing = owner.copyTo(NORTH, "service_sealed").setEncrypted(true);
     String sealed = owner.copy(sealing);
     owner.awaitAvailable(NORTH, sealed);
@@ -194,26 +178,16 @@ class SharingSdkIT {
   @Test
   void aRotatedKeyIsShownOnceAndTheOneBeforeItSignsNothing() throws Exception {
     EcsClients before = account("movers");
-    AccessKeyRotate rotation = new AccessKeyRotate(rest.environment());
-
     JsonNode made =
-        StrictJson.mapper()
-            .readTree(ClusterClient.run(rotation, "--json", "movers", before.accessKeyId()));
-
-    EcsClients after =
-        new EcsClients(
-            cluster.endpoint(),
-            made.path("accessKeyId").asText(),
-            made.path("accessKeySecret").asText());
+        rest.run("account", "key-rotate", "--json", "movers", before.accessKeyId()).json();
+    EcsClients after = new EcsClients(rest.as(ClusterClient.accessKey(made)));
     assertThat(after.ecs().describeRegions(new DescribeRegionsRequest()).getStatusCode())
         .isEqualTo(200);
     assertRefused(
         403,
         "Forbidden.AccessKeyDisabled",
         () -> before.ecs().describeRegions(new DescribeRegionsRequest()));
-    assertThat(
-            ClusterClient.Run.of(new AccessKeyRotate(rest.environment()), "movers", "ak-nobody")
-                .exitCode())
+    assertThat(rest.run("account", "key-rotate", "movers", "ak-nobody").exitCode())
         .isEqualTo(ExitCode.NOT_FOUND.value());
     assertThat(rest.get("/v1/accounts").toString())
         .doesNotContain(after.secret(), before.secret(), "accessKeySecret");
@@ -240,7 +214,7 @@ class SharingSdkIT {
 
   @Test
   void oneTokenAHundredTimesAtOnceIsOneCopy() throws Exception {
-    GoSdkClient client = GoSdkClient.of(cluster, NORTH);
+    GoSdkClient client = GoSdkClient.of(cluster.client(), NORTH);
     String[] copy = {
       "ImageId",
       owner.imageId(),

@@ -23,9 +23,16 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /** Calls of both interfaces, signed with one key, whose answers are shown whole. */
-record SignedCaller(URI endpoint, AccessKey key) {
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+final class SignedCaller {
+  private final URI endpoint;
+  private final AccessKey key;
+  private final HttpClient client;
+
+  SignedCaller(ClusterClient user) throws IOException {
+    this.endpoint = user.settings().endpoint();
+    this.key = user.settings().accessKey();
+    this.client = user.http();
+  }
 
   /** An answer with the id that it has in its head. */
   record Answer(int status, String requestId, JsonNode json) {}
@@ -88,7 +95,7 @@ record SignedCaller(URI endpoint, AccessKey key) {
           }
         });
     HttpResponse<String> response =
-        HTTP.send(http.build(), HttpResponse.BodyHandlers.ofString(UTF_8));
+        client.send(http.build(), HttpResponse.BodyHandlers.ofString(UTF_8));
     String requestId =
         response
             .headers()

@@ -75,15 +75,16 @@ class SlowCopiesIT {
   }
 
   private static int registrations(TestCluster cluster, RegionId region) {
-    return TopicRecords.read(cluster.kafkaServers(), Topics.agents(region)).keysWritten("").size();
+    return cluster.records(Topics.agents(region)).keysWritten("").size();
   }
 
   private static List<JsonNode> reports(TestCluster cluster, RegionId region) {
-    return TopicRecords.read(cluster.kafkaServers(), Topics.reports(region)).json();
+    return cluster.records(Topics.reports(region)).json();
   }
 
   private static int liveness(TestCluster cluster, RegionId region) {
-    return TopicRecords.read(cluster.kafkaServers(), Topics.reports(region))
+    return cluster
+        .records(Topics.reports(region))
         .json(report -> report.path("type").asText().equals("attempts-running"))
         .size();
   }

@@ -107,8 +107,12 @@ public final class TestCluster implements AutoCloseable {
   /** The same, in which copies and imports use older versions. */
   public static TestCluster startWithOlderVersions(Path directory)
       throws IOException, InterruptedException, TimeoutException {
-    return start(
-        new TestCluster(ownKafka(directory), directory, MAX_TARGETS, CatalogPolicy.DEFAULTS));
+    return startWithOlderVersions(ownKafka(directory), directory);
+  }
+
+  static TestCluster startWithOlderVersions(TestKafka kafka, Path directory)
+      throws IOException, InterruptedException, TimeoutException {
+    return start(new TestCluster(kafka, directory, MAX_TARGETS, CatalogPolicy.DEFAULTS));
   }
 
   /** The same, in which these regions have their stores in buckets. */
@@ -296,6 +300,10 @@ public final class TestCluster implements AutoCloseable {
 
   String kafkaServers() {
     return kafka.bootstrapServers();
+  }
+
+  TopicRecords records(String topic) {
+    return TopicRecords.read(kafka.clientOf(Principals.ADMIN), topic);
   }
 
   /** Where an agent serves its metrics and health. */

@@ -1,6 +1,7 @@
 package io.sealift.system.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.kafka.KafkaSettings;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,16 +22,10 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 record TopicRecords(List<ConsumerRecord<String, byte[]>> records) {
   private static final Duration POLL = Duration.ofMillis(200);
 
-  static TopicRecords read(String kafkaServers, String topic) {
+  static TopicRecords read(KafkaSettings kafka, String topic) {
     TopicPartition partition = new TopicPartition(topic, 0);
-    Map<String, Object> settings =
-        Map.of(
-            "bootstrap.servers",
-            kafkaServers,
-            "isolation.level",
-            "read_committed",
-            "fetch.max.wait.ms",
-            10);
+    Map<String, Object> settings = kafka.consumer();
+    settings.put("fetch.max.wait.ms", 10);
     List<ConsumerRecord<String, byte[]>> found = new ArrayList<>();
     try (KafkaConsumer<String, byte[]> consumer =
         new KafkaConsumer<>(settings, new StringDeserializer(), new ByteArrayDeserializer())) {

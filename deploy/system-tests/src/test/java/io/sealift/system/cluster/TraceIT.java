@@ -54,7 +54,7 @@ class TraceIT {
   TraceIT(@TempDir Path work) throws Exception {
     this.cluster = TestCluster.start(work.resolve("cluster"));
     this.client = cluster.client();
-    this.caller = new SignedCaller(cluster.endpoint(), cluster.administratorKey());
+    this.caller = new SignedCaller(cluster.client());
     this.imageId = client.importImage(NORTH, "web", DISK.write(work.resolve("disk.raw")));
     this.keyId = client.createKey(SOUTH);
   }
@@ -81,7 +81,7 @@ class TraceIT {
   }
 
   private List<ConsumerRecord<String, byte[]>> records(String topic) {
-    return TopicRecords.read(cluster.kafkaServers(), topic).records();
+    return cluster.records(topic).records();
   }
 
   private List<ConsumerRecord<String, byte[]>> tasks(String jobId) {
@@ -189,7 +189,8 @@ class TraceIT {
         .atMost(ClusterClient.TIMEOUT)
         .until(
             () ->
-                TopicRecords.read(cluster.kafkaServers(), Topics.JOB_EVENTS)
+                cluster
+                    .records(Topics.JOB_EVENTS)
                     .json(event -> event.at("/data/requestToken").asText().equals(token)),
             events -> !events.isEmpty())
         .get(0)

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.agent.testing.S3Server;
 import io.sealift.agent.testing.VaultServer;
-import io.sealift.cli.context.StatusCommand;
 import io.sealift.file.AtomicFile;
 import io.sealift.system.process.Terminal;
 import java.nio.file.Files;
@@ -141,8 +140,6 @@ class VaultRegionIT {
     return Awaitility.await()
         .atMost(ClusterClient.TIMEOUT)
         .pollInterval(Duration.ofMillis(500))
-        .until(
-            () -> ClusterClient.run(new StatusCommand(client.environment())),
-            status -> status.contains(words));
+        .until(() -> client.run("status").out(), status -> status.contains(words));
   }
 }

@@ -21,9 +21,6 @@ import com.aliyun.ecs20140526.models.TagResourcesRequest;
 import com.aliyun.ecs20140526.models.TagResourcesRequest.TagResourcesRequestTag;
 import com.aliyun.kms20160120.models.CreateKeyRequest;
 import com.aliyuncs.ecs.model.v20140526.DescribeImagesResponse.Image;
-import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.cli.command.account.AccountCreate;
-import io.sealift.protocol.StrictJson;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,7 +52,7 @@ class WholeLifeSdkIT {
     this.work = work;
     this.cluster = TestCluster.start(work.resolve("cluster"));
     this.rest = cluster.client();
-    this.clients = EcsClients.of(cluster);
+    this.clients = new EcsClients(cluster.client());
     this.ecs = clients.ecs();
     this.disk = DISK.write(Files.createDirectories(bucket(NORTH)).resolve("web.raw"));
     Files.createDirectories(bucket(SOUTH));
@@ -93,14 +90,9 @@ class WholeLifeSdkIT {
 
   private EcsClients account(String name, String... more) throws Exception {
     String[] words =
-        Stream.concat(Stream.of("--json", name), Stream.of(more)).toArray(String[]::new);
-    JsonNode made =
-        StrictJson.mapper()
-            .readTree(ClusterClient.run(new AccountCreate(rest.environment()), words));
-    return new EcsClients(
-        cluster.endpoint(),
-        made.path("accessKeyId").asText(),
-        made.path("accessKeySecret").asText());
+        Stream.concat(Stream.of("account", "create", "--json", name), Stream.of(more))
+            .toArray(String[]::new);
+    return new EcsClients(rest.as(ClusterClient.accessKey(rest.run(words).json())));
   }
 
   private String createKey() throws Exception {

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.client.ClientSettings;
 import io.sealift.client.RestFailure;
 import io.sealift.protocol.StrictJson;
 import io.sealift.signature.AccessKey;
@@ -28,23 +27,26 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What rests on a right ends within five seconds after the right was withdrawn. */
+@OnSharedCluster
 class WithdrawnRightsIT {
   private static final TestDisk DISK = new TestDisk(17, 1, 64);
   private static final Duration LIMIT = Duration.ofSeconds(5);
   private static final TestDisk SMALL = new TestDisk(18, 1, 4);
   private static final long SLOW = 64 << 10;
 
-  @TempDir Path work;
+  private final ClusterClient owner;
 
-  private static InputStream open(HttpRequest.Builder request, String authorization)
+  WithdrawnRightsIT(SharedCluster cluster) {
+    this.owner = cluster.client();
+  }
+
+  private static InputStream open(
+      HttpClient http, HttpRequest.Builder request, String authorization)
       throws IOException, InterruptedException {
     HttpResponse<InputStream> response =
-        HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .build()
-            .send(
-                request.header("Authorization", authorization).build(),
-                HttpResponse.BodyHandlers.ofInputStream());
+        http.send(
+            request.header("Authorization", authorization).build(),
+            HttpResponse.BodyHandlers.ofInputStream());
     assertThat(response.statusCode()).isEqualTo(200);
     return response.body();
   }
@@ -69,12 +71,14 @@ class WithdrawnRightsIT {
     }
 
     /** Asks for all blocks of the disk. They are more than the connection can buffer. */
-    InputStream start(TransferFrames frames) throws IOException, InterruptedException {
+    InputStream start(HttpClient http, TransferFrames frames)
+        throws IOException, InterruptedException {
       JsonNode ready = StrictJson.mapper().readTree(announce().body());
       // The disk ends with one more block, which is empty.
       String bitmap = "f".repeat(DISK.blocksPerSegment() / 4) + "00";
       String all = frames.seal(TransferFrames.WANT_BLOCKS, 0, bitmap);
       return open(
+          http,
           HttpRequest.newBuilder(URI.create("http://" + ready.path("endpoint").asText() + path()))
               .POST(HttpRequest.BodyPublishers.ofString(all, StandardCharsets.ISO_8859_1)),
           "Sealift-Transfer " + ready.path("transferId").asText());
@@ -94,50 +98,47 @@ class WithdrawnRightsIT {
   }
 
   @Test
-  void anAccessKeyTakesItsTransfersAndStreamsAlongAndAShareItsCopies() throws Exception {
-    try (TestCluster cluster = TestCluster.start(work.resolve("cluster"))) {
-      ClusterClient owner = cluster.client();
-      String shared = owner.importImage(NORTH, "web", SMALL.write(work.resolve("small.raw")));
-      AccessKey first = owner.createAccount("carol", "OPERATOR");
-      JsonNode more = owner.post("/v1/accounts/carol/keys");
-      AccessKey second =
-          new AccessKey(more.path("accessKeyId").asText(), more.path("accessKeySecret").asText());
-      ClusterClient carol = new ClusterClient(new ClientSettings(cluster.endpoint(), first));
-      ClusterClient again = new ClusterClient(new ClientSettings(cluster.endpoint(), second));
-      String own = carol.importImage(NORTH, "own", DISK.write(work.resolve("disk.raw")));
-      String share = "/v1/images/%s/share".formatted(shared);
-      owner.post(share, object().set("addAccounts", object().arrayNode().add("carol")));
-      String job =
-          carol.submit(
-              ClusterClient.withEncrypted(ClusterClient.copy(shared, NORTH), NORTH, "")
-                  .put("maxBytesPerSecond", SLOW));
-      String token = carol.post("/v1/tokens").path("token").asText();
-      URI events = cluster.endpoint().resolve("/v1/jobs/%s/events".formatted(job));
-      Download download = new Download(carol.post("/v1/images/%s/download".formatted(own)));
+  void anAccessKeyTakesItsTransfersAndStreamsAlongAndAShareItsCopies(@TempDir Path work)
+      throws Exception {
+    String shared = owner.importImage(NORTH, "web", SMALL.write(work.resolve("small.raw")));
+    AccessKey first = owner.createAccount("carol", "OPERATOR");
+    AccessKey second = ClusterClient.accessKey(owner.post("/v1/accounts/carol/keys"));
+    ClusterClient carol = owner.as(first);
+    ClusterClient again = owner.as(second);
+    String own = carol.importImage(NORTH, "own", DISK.write(work.resolve("disk.raw")));
+    String share = "/v1/images/%s/share".formatted(shared);
+    owner.post(share, object().set("addAccounts", object().arrayNode().add("carol")));
+    String job =
+        carol.submit(
+            ClusterClient.withEncrypted(ClusterClient.copy(shared, NORTH), NORTH, "")
+                .put("transfer", "full")
+                .put("maxBytesPerSecond", SLOW));
+    String token = carol.post("/v1/tokens").path("token").asText();
+    URI events = owner.settings().endpoint().resolve("/v1/jobs/%s/events".formatted(job));
+    Download download = new Download(carol.post("/v1/images/%s/download".formatted(own)));
 
-      try (TransferFrames frames = new TransferFrames();
-          InputStream stream = open(HttpRequest.newBuilder(events), "Bearer " + token);
-          InputStream blocks = download.start(frames)) {
-        ByteArrayOutputStream arrived = new ByteArrayOutputStream();
-        arrived.write(blocks.readNBytes(2 * TestDisk.BLOCK_BYTES));
-        owner.post("/v1/accounts/carol/keys/%s/disable".formatted(first.id()));
+    try (TransferFrames frames = new TransferFrames();
+        InputStream stream = open(owner.http(), HttpRequest.newBuilder(events), "Bearer " + token);
+        InputStream blocks = download.start(owner.http(), frames)) {
+      ByteArrayOutputStream arrived = new ByteArrayOutputStream();
+      arrived.write(blocks.readNBytes(2 * TestDisk.BLOCK_BYTES));
+      owner.post("/v1/accounts/carol/keys/%s/disable".formatted(first.id()));
 
-        assertThat(ended(stream).get(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
-        Awaitility.await().atMost(LIMIT).until(() -> download.announce().statusCode() == 401);
-        blocks.transferTo(arrived);
-        TransferFrames.Received received = frames.open(arrived.toByteArray());
-        assertThat(received.status()).as(received.reason()).isEqualTo(401);
-        assertThat(received.blocks()).isBetween(1, DISK.blocksPerSegment() - 1);
-      }
-      assertThat(again.job(job).path("state").asText()).isEqualTo("RUNNING");
-
-      owner.post(share, object().set("removeAccounts", object().arrayNode().add("carol")));
-
-      JsonNode target = again.awaitState(job, NORTH, "CREATE_FAILED");
-      assertThat(target.toString()).contains("RIGHT_WITHDRAWN");
-      assertThatThrownBy(() -> again.post("/v1/jobs/%s/retry".formatted(job)))
-          .isInstanceOf(RestFailure.class)
-          .hasMessageContaining("no longer shared with account carol");
+      assertThat(ended(stream).get(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+      Awaitility.await().atMost(LIMIT).until(() -> download.announce().statusCode() == 401);
+      blocks.transferTo(arrived);
+      TransferFrames.Received received = frames.open(arrived.toByteArray());
+      assertThat(received.status()).as(received.reason()).isEqualTo(401);
+      assertThat(received.blocks()).isBetween(1, DISK.blocksPerSegment() - 1);
     }
+    assertThat(again.job(job).path("state").asText()).isEqualTo("RUNNING");
+
+    owner.post(share, object().set("removeAccounts", object().arrayNode().add("carol")));
+
+    JsonNode target = again.awaitState(job, NORTH, "CREATE_FAILED");
+    assertThat(target.toString()).contains("RIGHT_WITHDRAWN");
+    assertThatThrownBy(() -> again.post("/v1/jobs/%s/retry".formatted(job)))
+        .isInstanceOf(RestFailure.class)
+        .hasMessageContaining("no longer shared with account carol");
   }
 }

@@ -113,12 +113,13 @@ class BootIT {
                   + disk
                   + guest.qemuOptions())) {
         guest.awaitBoot(qemu);
-        assertThat(cluster.orElseThrow().job(job).path("state").asText()).isEqualTo("RUNNING");
+        assertThat(cluster.orElseThrow().client().job(job).path("state").asText())
+            .isEqualTo("RUNNING");
 
         server.signal("STOP");
         guest.startCheck();
         terminal.here("job", "limit", job, "--max-rate", "none");
-        cluster.orElseThrow().awaitSuccess(job);
+        cluster.orElseThrow().client().awaitSucceeded(job);
         server.kill();
         assertThat(guest.hasChecked()).isFalse();
         try (SealiftProcess again = serve()) {

@@ -4,23 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
+import io.sealift.system.cluster.OnSharedCluster;
+import io.sealift.system.cluster.SharedCluster;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What scripts rely on: exit codes, one JSON object per command, one line per refusal. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@OnSharedCluster
 class CommandLineIT {
   private static final int FAILED = 1;
   private static final int USAGE = 2;
@@ -29,41 +27,44 @@ class CommandLineIT {
   private static final int CANCELLED = 5;
   private static final String NOBODY = "m-00000000000000000000";
 
-  private Path work = Path.of("");
-  private RunningCluster cluster;
-  private Terminal terminal;
-  private Path disk = Path.of("");
-  private String imageId;
+  private final Path work;
+  private final SharedCluster cluster;
+  private final Terminal terminal;
+  private final Path disk;
+  private final String imageId;
 
-  @BeforeAll
-  void start(@TempDir Path directory) {
-    work = directory;
+  CommandLineIT(SharedCluster cluster, @TempDir Path work) {
+    this.cluster = cluster;
+    this.work = work;
     disk = DiskImages.write(work.resolve("disk.raw"), 24, 3);
-    cluster = new RunningCluster(work.resolve("cluster"), work, "a,b");
-    terminal = cluster.terminal();
+    terminal = new Terminal(work, cluster.client().environment());
     JsonNode imported =
-        terminal.json("image", "import", "--region", "a", "--name", "shapes", disk.toString());
+        terminal.json("image", "import", "--region", "north", "--name", "shapes", disk.toString());
     imageId = imported.path("imageId").asText();
     assertThat(imageId).startsWith("m-");
-  }
-
-  @AfterAll
-  void stop() {
-    cluster.close();
   }
 
   @Test
   void aCopyIsOneJsonObjectWithItsTargets() {
     JsonNode copy =
         terminal.json(
-            "image", "copy", imageId, "--region", "a", "--to", "b", "--name", "one", "--wait");
+            "image",
+            "copy",
+            imageId,
+            "--region",
+            "north",
+            "--to",
+            "south",
+            "--name",
+            "one",
+            "--wait");
 
     assertThat(copy.path("jobId").asText()).startsWith("j-");
     assertThat(copy.path("targets")).hasSize(1);
     JsonNode target = copy.path("targets").path(0);
-    assertThat(target.path("region").asText()).isEqualTo("b");
-    JsonNode images = terminal.json("image", "list", "--region", "b").path("images");
-    assertThat(RunningCluster.elements(images))
+    assertThat(target.path("region").asText()).isEqualTo("south");
+    JsonNode images = terminal.json("image", "list", "--region", "south").path("images");
+    assertThat(images)
         .anySatisfy(
             image -> {
               assertThat(image.path("imageId")).isEqualTo(target.path("imageId"));
@@ -76,15 +77,16 @@ class CommandLineIT {
   @Test
   void whatDoesNotExistEndsWithThree() {
     assertRefused(NOT_FOUND, "image", "show", NOBODY);
-    assertRefused(NOT_FOUND, "image", "copy", NOBODY, "--region", "a", "--to", "b");
+    assertRefused(NOT_FOUND, "image", "copy", NOBODY, "--region", "north", "--to", "south");
     assertRefused(
-        NOT_FOUND, "image", "import", "--region", "a", "--name", "none", work + "/none.raw");
+        NOT_FOUND, "image", "import", "--region", "north", "--name", "none", work + "/none.raw");
   }
 
   @Test
   void whatIsNotAllowedEndsWithFour() {
-    assertRefused(REFUSED, "image", "copy", imageId, "--region", "a", "--to", "a=service");
-    assertRefused(REFUSED, "image", "import", "--region", "a", "--name", "acs:x", disk.toString());
+    assertRefused(REFUSED, "image", "copy", imageId, "--region", "north", "--to", "north=service");
+    assertRefused(
+        REFUSED, "image", "import", "--region", "north", "--name", "acs:x", disk.toString());
   }
 
   @Test
@@ -115,11 +117,11 @@ class CommandLineIT {
 
   @Test
   void aCancelledCopyEndsWithFiveForThoseWhoWait() {
-    // Region b has the data of the other image, so that its copy would end at once.
+    // The south has the data of the other image, so that its copy would end at once.
     Path other = DiskImages.write(work.resolve("other.raw"), 24, 4);
     String slow =
         terminal
-            .json("image", "import", "--region", "a", "--name", "slow", other.toString())
+            .json("image", "import", "--region", "north", "--name", "slow", other.toString())
             .path("imageId")
             .asText();
     try (SealiftProcess copy =
@@ -128,9 +130,9 @@ class CommandLineIT {
             "copy",
             slow,
             "--region",
-            "a",
+            "north",
             "--to",
-            "b",
+            "south",
             "--name",
             "never",
             "--max-rate",
@@ -139,7 +141,7 @@ class CommandLineIT {
       String jobId = copy.awaitLine("job: ").substring("job: ".length());
       terminal.json("job", "cancel", jobId);
       assertThat(copy.awaitExit()).as(copy.err()).isEqualTo(CANCELLED);
-      assertThat(cluster.job(jobId).path("state").asText()).isEqualTo("CANCELLED");
+      assertThat(cluster.client().job(jobId).path("state").asText()).isEqualTo("CANCELLED");
     }
   }
 
@@ -164,11 +166,11 @@ class CommandLineIT {
   @Test
   void aQcow2FileComesBackAsAnEqualOne() throws Exception {
     Path qcow2 = work.resolve("disk.qcow2");
-    qemuImg("convert", "-O", "qcow2", disk.toString(), qcow2.toString());
+    Shell.run("qemu-img", "convert", "-O", "qcow2", disk.toString(), qcow2.toString());
     Path named = Files.copy(qcow2, work.resolve("disk.img"));
-    assertRefused(REFUSED, "image", "import", "--region", "a", named.toString());
-    terminal.json("image", "import", "--region", "a", "--name", "web", qcow2.toString());
-    terminal.json("image", "copy", "web", "--to", "b=alias/acs/ecs", "--wait");
+    assertRefused(REFUSED, "image", "import", "--region", "north", named.toString());
+    terminal.json("image", "import", "--region", "north", "--name", "web", qcow2.toString());
+    terminal.json("image", "copy", "web", "--to", "south=alias/acs/ecs", "--wait");
     Path exported = work.resolve("exported.qcow2");
 
     terminal.json(
@@ -176,15 +178,15 @@ class CommandLineIT {
         "export",
         "web",
         "--region",
-        "b",
+        "south",
         "--format",
         "qcow2",
         "--output",
         exported.toString());
 
-    qemuImg("compare", qcow2.toString(), exported.toString());
+    Shell.run("qemu-img", "compare", qcow2.toString(), exported.toString());
     Path fromSource = work.resolve("source.qcow2");
-    terminal.json("image", "export", "web", "--region", "a", "--output", fromSource.toString());
+    terminal.json("image", "export", "web", "--region", "north", "--output", fromSource.toString());
     assertThat(Files.mismatch(fromSource, exported)).isEqualTo(-1);
   }
 
@@ -193,16 +195,6 @@ class CommandLineIT {
     assertThat(ended.exitCode()).as(ended.err()).isEqualTo(exitCode);
     assertThat(ended.out()).isEmpty();
     assertThat(ended.err().lines()).hasSize(1).first().asString().startsWith("sealift: ");
-  }
-
-  private static void qemuImg(String... arguments) throws Exception {
-    List<String> line = new ArrayList<>(List.of("qemu-img"));
-    line.addAll(List.of(arguments));
-    Process process = new ProcessBuilder(line).redirectErrorStream(true).start();
-    String said =
-        new String(
-            process.getInputStream().readAllBytes(), java.nio.charset.StandardCharsets.UTF_8);
-    assertThat(process.waitFor()).as(said).isZero();
   }
 
   @Test

@@ -49,8 +49,7 @@ class FullDiskIT {
 
       // There is room when the copy starts, and none soon after.
       String jobId = copy(terminal, imageId, "midway");
-      running.awaitJob(
-          jobId, "some bytes in b", job -> target(job, "b").path("bytesDone").asLong() > 0);
+      running.client().awaitJob(jobId, job -> target(job, "b").path("bytesDone").asLong() > 0);
       Path filler = store.resolve("filler");
       Files.write(filler, new byte[(STORE_MEBIBYTES - 12) << 20 >> 1]);
       assertFailedInB(running, jobId);
@@ -124,7 +123,7 @@ class FullDiskIT {
       Awaitility.await("a copy is taken")
           .atMost(Duration.ofMinutes(1))
           .until(() -> terminal.run(copy).exitCode() == 0);
-      running.awaitSuccess(terminal.here(copy).path("jobId").asText());
+      running.client().awaitSucceeded(terminal.here(copy).path("jobId").asText());
 
       fill(filler);
       running.kill();
@@ -185,8 +184,7 @@ class FullDiskIT {
   }
 
   private static void assertFailedInB(RunningCluster running, String jobId) {
-    JsonNode job =
-        running.awaitJob(jobId, "the end", now -> !now.path("state").asText().equals("RUNNING"));
+    JsonNode job = running.client().awaitEnd(jobId);
     assertThat(job.path("state").asText()).as(job.toString()).isEqualTo("PARTIALLY_SUCCEEDED");
     assertThat(target(job, "b").path("state").asText()).isEqualTo("CREATE_FAILED");
     assertThat(target(job, "b").path("failure").path("code").asText())

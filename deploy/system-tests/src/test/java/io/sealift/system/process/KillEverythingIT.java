@@ -115,7 +115,7 @@ class KillEverythingIT {
 
       List<Kill> kills = Stream.of(Moment.values()).map(moment -> killAt(jobId, moment)).toList();
 
-      JsonNode after = cluster.awaitSuccess(jobId);
+      JsonNode after = cluster.client().awaitSucceeded(jobId);
       assertThat(copy.awaitExit()).as(copy.err()).isZero();
       List<JsonNode> targets = RunningCluster.targets(after).toList();
       for (int target = 0; target < targets.size(); target++) {
@@ -134,15 +134,15 @@ class KillEverythingIT {
   private record Kill(Moment moment, List<Set<Path>> sent) {}
 
   private Kill killAt(String jobId, Moment moment) {
-    JsonNode before = cluster.awaitJob(jobId, moment.name(), moment::hasCome);
+    JsonNode before = cluster.client().awaitJob(jobId, moment::hasCome);
     cluster.kill();
     List<Set<Path>> sent = RunningCluster.targets(before).map(this::segmentFiles).toList();
     cluster.startAgain();
     long ready = System.nanoTime();
-    cluster.awaitJob(
-        jobId,
-        "progress after " + moment,
-        job -> goneOn(job, before) || !job.path("state").asText().equals("RUNNING"));
+    cluster
+        .client()
+        .awaitJob(
+            jobId, job -> goneOn(job, before) || !job.path("state").asText().equals("RUNNING"));
     assertThat(Duration.ofNanos(System.nanoTime() - ready))
         .as("time to go on after %s", moment)
         .isLessThan(Duration.ofSeconds(MAX_SECONDS_TO_GO_ON));

@@ -3,19 +3,17 @@ package io.sealift.system.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.system.cluster.ClusterClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 
 /**
@@ -23,7 +21,6 @@ import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
  * tells.
  */
 final class RunningCluster implements AutoCloseable {
-  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Pattern TROUBLE =
       Pattern.compile(" (WARN|ERROR) | engine (claimed|released)");
   private static final int MAX_LINE = 400;
@@ -104,23 +101,9 @@ final class RunningCluster implements AutoCloseable {
     return terminal().get(path);
   }
 
-  JsonNode job(String jobId) {
-    return get("/v1/jobs/" + jobId);
-  }
-
-  /** Waits until the job is like this, and gives it. */
-  JsonNode awaitJob(String jobId, String what, Predicate<JsonNode> condition) {
-    return Awaitility.await(what + " of job " + jobId)
-        .atMost(TIMEOUT)
-        .pollInterval(Duration.ofMillis(40))
-        .until(() -> job(jobId), condition);
-  }
-
-  /** Waits for the job's end, which must be a good one. */
-  JsonNode awaitSuccess(String jobId) {
-    JsonNode job = awaitJob(jobId, "the end", now -> !now.path("state").asText().equals("RUNNING"));
-    assertThat(job.path("state").asText()).as(job.toString()).isEqualTo("SUCCEEDED");
-    return job;
+  /** A client for the present run of the cluster. */
+  ClusterClient client() {
+    return terminal().client();
   }
 
   /** The targets of a job as the API tells them. */

@@ -116,8 +116,7 @@ class TaskPagesIT {
         commands("access.md", "Jobs of other accounts").stream()
             .map(line -> line.replace("JOB", job))
             .toList());
-    cluster.awaitJob(
-        job, "the cancellation", now -> now.path("state").asText().equals("CANCELLED"));
+    cluster.client().awaitJob(job, now -> now.path("state").asText().equals("CANCELLED"));
   }
 
   @Test
@@ -216,18 +215,18 @@ class TaskPagesIT {
     Workplace owner = user("hour.env", directory);
 
     advise(owner, "job pause JOB", job);
-    cluster.awaitJob(job, "the pause", now -> now.at("/targets/0/state").asText().equals("PAUSED"));
+    cluster.client().awaitJob(job, now -> now.at("/targets/0/state").asText().equals("PAUSED"));
     assertThat(advise(owner, "JOB --priority", job).path("priority").asInt()).isEqualTo(9);
     assertThat(advise(owner, "JOB --max-rate", job).path("maxBytesPerSecond").asInt())
         .isEqualTo(50 << 20);
     advise(owner, "job resume JOB", job);
-    cluster.awaitSuccess(job);
+    cluster.client().awaitSucceeded(job);
   }
 
   /** Runs a command of the page on alerts, and returns the job after it. */
   private JsonNode advise(Workplace owner, String part, String job) throws IOException {
     owner.run(PageCommands.find("operations/alerts.md", part, "JOB", job));
-    return cluster.job(job);
+    return cluster.client().job(job);
   }
 
   @Test
@@ -273,7 +272,9 @@ class TaskPagesIT {
                 + "\necho $job >job");
 
     assertThat(targets).matches("south \\w+ \\d+ %\nwest \\w+ \\d+ %\n");
-    cluster.awaitSuccess(Files.readString(administrator.directory().resolve("job")).strip());
+    cluster
+        .client()
+        .awaitSucceeded(Files.readString(administrator.directory().resolve("job")).strip());
     user.assertExportIsSame("web", "west", directory.resolve("own.raw"));
   }
 

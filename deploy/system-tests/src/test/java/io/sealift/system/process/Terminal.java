@@ -1,21 +1,20 @@
 package io.sealift.system.process;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.client.ClientSettings;
 import io.sealift.client.ClusterFinder;
-import io.sealift.client.RestClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.protocol.StrictJson;
 import io.sealift.site.Sealift;
+import io.sealift.system.cluster.ClusterClient;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +23,6 @@ import java.util.stream.Stream;
 
 /** Runs commands of the program to their end, as a user with {@code SEALIFT_DIR} set does. */
 public final class Terminal {
-  private static final Duration API_TIMEOUT = Duration.ofSeconds(30);
 
   private final Path outputs;
   private final Map<String, String> environment;
@@ -44,8 +42,13 @@ public final class Terminal {
   public record Ended(int exitCode, String out, String err) {
     /** Standard output as the one JSON object that it must be. */
     public JsonNode json() {
-      assertThat(exitCode).as(err).isZero();
-      return result();
+      return succeeded().result();
+    }
+
+    /** Fails the test unless the exit code is 0. */
+    public Ended succeeded() {
+      assertThat(exitCode).as("%s%s", out, err).isZero();
+      return this;
     }
 
     /** The same of a command that may have ended badly. */
@@ -59,7 +62,7 @@ public final class Terminal {
     }
   }
 
-  Ended run(String... arguments) {
+  public Ended run(String... arguments) {
     try (SealiftProcess process = start(arguments)) {
       int code = process.awaitExit();
       return new Ended(code, process.out(), process.err());
@@ -81,10 +84,15 @@ public final class Terminal {
 
   /** Runs in this process, well or not. */
   public Ended runHere(String... arguments) {
+    return runHere(environment, "", arguments);
+  }
+
+  /** The same with this environment and standard input. */
+  public static Ended runHere(Map<String, String> environment, String input, String... arguments) {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     int code =
-        Sealift.programFor(environment, InputStream.nullInputStream(), arguments)
+        Sealift.programFor(environment, new ByteArrayInputStream(input.getBytes(UTF_8)), arguments)
             .setOut(new PrintWriter(out))
             .setErr(new PrintWriter(err))
             .execute(arguments);
@@ -99,14 +107,15 @@ public final class Terminal {
     assertThat(exported.toFile().delete()).isTrue();
   }
 
-  /** Calls the API with this terminal's environment. */
   public JsonNode get(String path) {
+    return client().get(path);
+  }
+
+  /** A client of the cluster that this terminal's environment names now. */
+  ClusterClient client() {
     try {
-      ClientSettings settings =
-          new ClusterFinder(environment).find(Optional.empty(), Optional.empty()).settings();
-      return new RestClient(settings, API_TIMEOUT).get(path, Map.of());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+      return new ClusterClient(
+          new ClusterFinder(environment).find(Optional.empty(), Optional.empty()).settings());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted", e);

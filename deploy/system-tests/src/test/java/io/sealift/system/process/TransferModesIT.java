@@ -3,6 +3,8 @@ package io.sealift.system.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.system.cluster.OnSharedCluster;
+import io.sealift.system.cluster.SharedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,27 +16,31 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The values of {@code --transfer} with real agents. */
+@OnSharedCluster
 class TransferModesIT {
   private static final int BYTES = 8 << 20;
 
-  @TempDir Path work;
+  private final Path work;
+  private final Terminal terminal;
+
+  TransferModesIT(SharedCluster cluster, @TempDir Path work) {
+    this.work = work;
+    this.terminal = new Terminal(work, cluster.client().environment());
+  }
 
   @Test
   void importsCopiesAndExportsFollowTheOption() throws IOException {
-    try (RunningCluster cluster = new RunningCluster(work.resolve("cluster"), work, "a,b")) {
-      Terminal terminal = cluster.terminal();
-      assertThat(moved(terminal, "plain")).containsOnly(100L);
-      assertThat(moved(terminal, "compact")).allMatch(percent -> percent < 60).endsWith(0L);
-      assertThat(moved(terminal, "auto")).allMatch(percent -> percent <= 100);
+    assertThat(moved("plain")).containsOnly(100L);
+    assertThat(moved("compact")).allMatch(percent -> percent < 60).endsWith(0L);
+    assertThat(moved("auto")).allMatch(percent -> percent <= 100);
 
-      String full =
-          "image import -r a -n other --transfer full --base plain " + work.resolve("auto.raw");
-      assertThat(terminal.run(full.split(" ", -1)).err()).contains("uses no older version");
-    }
+    String full =
+        "image import -r north -n other --transfer full --base plain " + work.resolve("auto.raw");
+    assertThat(terminal.run(full.split(" ", -1)).err()).contains("uses no older version");
   }
 
   /** Returns the percent that cross: import, copy, export, and export onto shifted pages. */
-  private List<Long> moved(Terminal terminal, String mode) throws IOException {
+  private List<Long> moved(String mode) throws IOException {
     byte[] bytes = new byte[BYTES];
     SplittableRandom random = new SplittableRandom(mode.hashCode());
     for (int i = 0; i < bytes.length; i++) {
@@ -44,11 +50,11 @@ class TransferModesIT {
     Path output = work.resolve(mode + ".out");
     String option = "--transfer=" + mode;
     String[] export = {
-      "image", "export", mode, "--region=b", "--output=" + output, "--force", option
+      "image", "export", mode, "--region=south", "--output=" + output, "--force", option
     };
 
-    JsonNode imported = terminal.here("image", "import", "--region=a", disk.toString(), option);
-    JsonNode copied = terminal.here("image", "copy", mode, "--to=b", "--wait", option);
+    JsonNode imported = terminal.here("image", "import", "--region=north", disk.toString(), option);
+    JsonNode copied = terminal.here("image", "copy", mode, "--to=south", "--wait", option);
     JsonNode exported = terminal.here(export);
     DiskImages.assertSame(output, disk);
     Files.write(output, Arrays.copyOfRange(bytes, 8 * 4096, BYTES));
