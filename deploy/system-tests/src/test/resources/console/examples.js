@@ -130,7 +130,7 @@
     const older = (names) => everywhere(names).map((each) => (each.region === OSAKA ? { ...each, state: osaka } : each));
     const ruled = [...complete, ZURICH].sort().map((name) => ({ region: name, keyName: 'default', optional: name === ZURICH, ...(name === DUBLIN && under(keys[1])) }));
     return { name: web.name, owner: 'platform', latest: 11, versionCount: 6, shares: [{ account: 'partner' }, { account: 'qa', version: 11 }], rule: { allRegions: false, regions: ruled, keep: 2, graceSeconds: DAY, manual: false, held: false }, versions: [
-      version(12, 2 * HOUR, [...[web, ...running].map(held), ...everywhere(further), missing(ZURICH)], { state: 'CANDIDATE', label: web.label, needsUser: location.hash.includes('stuck'), waitsFor: running.map((each) => each.region) }),
+      version(12, 2 * HOUR, [...[web, ...running].map(held), ...everywhere(further), missing(ZURICH)], { state: 'CANDIDATE', label: web.label, waitsFor: running.map((each) => each.region) }),
       version(11, 7 * DAY, [...everywhere(complete), missing(ZURICH)], { latest: true, label: 'build 4630' }),
       version(10, 14 * DAY, everywhere(complete), { state: 'WITHDRAWN', label: 'build 4588', deleteAt: ago(-5 * HOUR) }),
       version(9, 21 * DAY, older([...complete, ZURICH]), { label: 'build 4502' }),
@@ -142,6 +142,21 @@
     .filter(({ name }) => name.includes(query.get('search') || '') && name === (query.get('name') || name))
     .map((family) => ({ ...family, versions: family.versions.slice(0, query.get('versions') || undefined) }));
 
+  const remedy = (purpose, command, ...values) => ({ purpose, command, arguments: values });
+  const problem = (code, name, age, message, more) => ({ code, subject: name, region: name, severity: 'NEEDS_PERSON', since: ago(age), message, ...more });
+  const problems = [
+    problem('NO_AGENT', ZURICH, 3 * HOUR, `Region ${ZURICH} has no running agent, so its copies wait. Start one, or see why in its log.`),
+    problem('KEY_RING_OUTDATED', OSAKA, 2 * DAY, `The key ring of region ${OSAKA} is outdated and lacks keys. Put the newest one back, and start the region's agents. If it is lost, use 'region accept-key-ring'.`,
+      { remedy: remedy("to restore it on the region's machine", 'restore', 'BACKUPS') }),
+    problem('IMAGES_LOST', DUBLIN, DAY, `In region ${DUBLIN}, account platform has 1 lost image: build-cache:1 (m-3k9s5w1b7r2y6g4j8p0z).`,
+      { subject: 'platform/' + DUBLIN, remedy: remedy('delete each, or repair it', 'image repair', 'build-cache:1', '--region', DUBLIN) }),
+    problem('RULE_STUCK', undefined, 20 * MINUTE, `The rule cannot bring web-frontend:12 to ${DUBLIN}: key customer's is disabled.`,
+      { subject: 'platform/web-frontend', image: web.name, remedy: remedy('give the rule another key, or enable this one', 'key enable', "customer's", '--region', DUBLIN) }),
+    problem('STORE_NEARLY_FULL', SINGAPORE, 5 * DAY, `The store of region ${SINGAPORE} is almost full: 1 % is free. Delete old images or add space.`, { severity: 'WARNING' }),
+    problem('BACKUP_MISSING', undefined, 9 * DAY, `There is no backup of the key ring of ${SINGAPORE}.`,
+      { subject: 'cluster', severity: 'WARNING', remedy: remedy("run on the region's machine", 'backup', 'BACKUPS', '--passphrase-file', 'FILE') }),
+  ];
+
   const isEmpty = window.name === '#empty';
   const list = (name, all) => (isEmpty ? { [name]: [], total: 0 } : { [name]: all, total: all.length });
   const checked = ({ region: name }, i) => ({ region: name, bytes: 12.4 * GIB, queuePlace: 0, route: [FRANKFURT, name], mode: 'VERBATIM', keyName: 'default', estimatedSeconds: 60 + 40 * i, ...(i === 0 && { estimatedTransferBytes: 0.8 * GIB, estimatedFullSeconds: 900 }), storeFreeBytes: regions.find((each) => each.region === name && each.agents > 0)?.storeFreeBytes, keyCheck: 'WORKS' });
@@ -149,6 +164,7 @@
     '/v1/sessions/current': () => ({ accountId: 'platform', role: 'ADMINISTRATOR' }),
     '/v1/resource-groups': () => ({ resourceGroups: [{ resourceGroupId: 'rg-1', name: 'production' }] }),
     '/v1/regions': () => ({ regions, maxTargets: 5 }),
+    '/v1/problems': () => list('problems', problems),
     '/v1/families': (query) => list('families', families(query)),
     '/v1/families/replicate': (query, { keep }) => ({ family: replicated(), copies: [{ version: 11, region: ZURICH }], deletions: keep === 1 ? [10, 9, 8] : [10, 8] }),
     '/v1/lookup': (query) => {

@@ -31,9 +31,7 @@ public enum Reason {
       Code.UNAUTHENTICATED,
       Reason.WRONG_KEY + "; or a proxy has changed the host, which arrived as \"%s\""),
   SUSPENDED_ACCESS_KEY(
-      Code.SUSPENDED,
-      "the cluster was restored; this access key waits until an administrator runs 'sealift"
-          + " confirm-restore'"),
+      Code.SUSPENDED, "the cluster was restored; this access key waits for its confirmation"),
   EXPIRED_ACCESS_KEY(
       Code.UNAUTHENTICATED, "the access key expired on %s; ask an administrator for a new one"),
   WRONG_SIGNATURE(Code.UNAUTHENTICATED, Reason.WRONG_KEY),
@@ -70,10 +68,7 @@ public enum Reason {
   IMAGE_BEING_EXPORTED(Code.CONFLICT, "image %s is being exported"),
   IMAGE_NOT_AVAILABLE(Code.CONFLICT, "image %s is not available but %s"),
   IMAGE_SHARED(Code.CONFLICT, "image %s is shared with other accounts; stop sharing it first"),
-  IMAGE_HELD(
-      Code.CONFLICT,
-      "linked disks hold image %s: %s; run 'sealift disk detach' for them first (without the file:"
-          + " --image %s --hold %s)"),
+  IMAGE_HELD(Code.CONFLICT, "linked disks hold image %s: %s; use 'disk detach' on them first"),
   IMAGE_TOO_LARGE(Code.FORBIDDEN, "the image has %s bytes, the limit is %s"),
   TOO_MANY_IMAGES(Code.FORBIDDEN, "the account has %s images in %s, which is its limit"),
   QUOTA_EXCEEDED(

@@ -1,7 +1,9 @@
 package io.sealift.api;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.protocol.ForeignText;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Why a request is refused. Each interface maps it to its own errors.
@@ -9,7 +11,8 @@ import java.util.List;
  * @param field the field that causes the refusal, as users write it: {@code targets[0].keyId}
  * @param details the values in the text of the reason, in order
  */
-public record Refusal(Reason reason, String field, List<String> details) {
+@JsonInclude(JsonInclude.Include.NON_ABSENT)
+public record Refusal(Reason reason, String field, List<String> details, Optional<Remedy> remedy) {
   public Refusal {
     details = details.stream().map(ForeignText::of).toList();
   }
@@ -50,20 +53,26 @@ public record Refusal(Reason reason, String field, List<String> details) {
   }
 
   public static Refusal of(Reason reason, String field, Object... details) {
-    return new Refusal(reason, field, List.of(details).stream().map(String::valueOf).toList());
+    return new Refusal(
+        reason, field, List.of(details).stream().map(String::valueOf).toList(), Optional.empty());
+  }
+
+  public Refusal with(Remedy command) {
+    return new Refusal(reason, field, details, Optional.of(command));
   }
 
   public Code code() {
     return reason.code();
   }
 
-  /** Returns the text without the field. */
+  /** Returns the text without the field and the remedy. */
   public String text() {
     return reason.text().formatted(details.toArray());
   }
 
-  /** Returns one line for people: the field and the text. */
+  /** Returns one line for people: the field, the text and the remedy. */
   public String message() {
-    return field.isEmpty() ? text() : field + ": " + text();
+    String line = field.isEmpty() ? text() : field + ": " + text();
+    return remedy.map(command -> command.after(line)).orElse(line);
   }
 }

@@ -46,6 +46,11 @@ public class RefusedException extends RuntimeException {
     return new RefusedException(Reason.UNAVAILABLE, field, text);
   }
 
+  /** Returns the same refusal with a {@link Remedy}. A text never contains a command itself. */
+  public final RefusedException remedy(String purpose, String command, Object... arguments) {
+    return new RefusedException(refusal.with(Remedy.of(purpose, command, arguments)));
+  }
+
   public final Refusal refusal() {
     return refusal;
   }

@@ -250,6 +250,12 @@ public final class MetricNames {
   public static final String RESTORE_PENDING = "sealift.restore.pending";
 
   @Metric(
+      kind = GAUGE,
+      tags = "code; severity",
+      meaning = "Problems of all accounts, as `sealift status` lists them.")
+  public static final String PROBLEMS = "sealift.problems";
+
+  @Metric(
       kind = TIMER,
       tags = "region",
       meaning = "Time that targets spent in the queue before they started.")

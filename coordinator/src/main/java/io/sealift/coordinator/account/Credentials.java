@@ -45,9 +45,12 @@ final class Credentials {
       if (!matches) {
         throw new RefusedException(Reason.WRONG_SIGNATURE, field);
       }
-      Reason reason =
-          status == Status.SUSPENDED ? Reason.SUSPENDED_ACCESS_KEY : Reason.DISABLED_ACCESS_KEY;
-      return identity.orElseThrow(() -> new RefusedException(reason, field));
+      return identity.orElseThrow(
+          () ->
+              status == Status.SUSPENDED
+                  ? new RefusedException(Reason.SUSPENDED_ACCESS_KEY, field)
+                      .remedy("an administrator must run", "confirm-restore")
+                  : new RefusedException(Reason.DISABLED_ACCESS_KEY, field));
     }
   }
 

@@ -30,6 +30,7 @@ public final class Permissions {
           "POST /v1/tokens",
           "POST /v1/sign-in-links",
           "GET /v1/regions",
+          "GET /v1/problems",
           "GET /v1/families",
           "GET /v1/lookup",
           "GET /v1/images",

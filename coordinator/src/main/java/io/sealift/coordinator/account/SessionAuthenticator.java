@@ -101,10 +101,8 @@ public final class SessionAuthenticator {
   }
 
   private static RefusedException badLink() {
-    return new RefusedException(
-        Reason.UNAUTHENTICATED,
-        "linkToken",
-        "is invalid, used or expired; run 'sealift console' again");
+    return new RefusedException(Reason.UNAUTHENTICATED, "linkToken", "is invalid, used or expired")
+        .remedy("for a new link", "console");
   }
 
   /** Creates the first token of a session for a caller whose link was redeemed. */

@@ -32,6 +32,7 @@ import io.sealift.coordinator.api.rest.KeyTrials;
 import io.sealift.coordinator.api.rest.KeysResource;
 import io.sealift.coordinator.api.rest.OpenApiResource;
 import io.sealift.coordinator.api.rest.OperationsResource;
+import io.sealift.coordinator.api.rest.ProblemsResource;
 import io.sealift.coordinator.api.rest.QuotasResource;
 import io.sealift.coordinator.api.rest.RebuildResource;
 import io.sealift.coordinator.api.rest.RegionChangesResource;
@@ -45,6 +46,7 @@ import io.sealift.coordinator.api.rest.SnapshotsResource;
 import io.sealift.coordinator.api.rest.TokensResource;
 import io.sealift.coordinator.api.rest.TransferOffers;
 import io.sealift.coordinator.api.rest.VmDisksResource;
+import io.sealift.coordinator.problem.ProblemList;
 import io.sealift.coordinator.view.CatalogReader;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.coordinator.view.FamilyReader;
@@ -99,6 +101,7 @@ public final class ApiServer implements AutoCloseable {
   private final ThreadPoolExecutor workers;
   private final HttpServer server;
   private final HttpServer metrics;
+  private final ProblemList problems;
   private final Map<String, List<String>> methods;
 
   /** Creates a server that does not listen yet. */
@@ -140,6 +143,8 @@ public final class ApiServer implements AutoCloseable {
     new SessionsResource(
             services.authenticator().sessions(), cookie, services.clock(), services.ids())
         .addTo(routes);
+    this.problems = services.newProblemList();
+    new ProblemsResource(problems).addTo(routes);
     this.methods = routes.methods();
     this.server =
         server(vertx, guard)
@@ -147,7 +152,7 @@ public final class ApiServer implements AutoCloseable {
                 byPath(rpc(pipeline, services, calls), new ConsoleServer(guard), routes.handler()));
     this.metrics =
         server(vertx, guard)
-            .requestHandler(MetricsRoute.addTo(newRoutes.get(), services).handler());
+            .requestHandler(MetricsRoute.addTo(newRoutes.get(), services, problems).handler());
   }
 
   private HttpServer server(Vertx vertx, ConnectionGuard<HttpConnection> guard) {
@@ -345,6 +350,7 @@ public final class ApiServer implements AutoCloseable {
    * @throws IOException if the address is in use or does not belong to this machine
    */
   public int start() throws IOException, InterruptedException {
+    problems.start();
     return listen(server, settings.bindHost(), settings.port());
   }
 
@@ -378,6 +384,7 @@ public final class ApiServer implements AutoCloseable {
     } catch (ExecutionException | TimeoutException e) {
       LOGGER.atWarn().addKeyValue("reason", e.toString()).log("api did not close in time");
     } finally {
+      problems.close();
       workers.shutdown();
     }
   }

@@ -7,6 +7,7 @@ import io.sealift.coordinator.api.rest.DryRun;
 import io.sealift.coordinator.audit.CoordinatorAudit;
 import io.sealift.coordinator.certificate.ClusterCertificates;
 import io.sealift.coordinator.engine.CommandSender;
+import io.sealift.coordinator.problem.ProblemList;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.region.RegionTopics;
@@ -14,6 +15,7 @@ import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.view.Archive;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.coordinator.view.OperationWatch;
+import io.sealift.coordinator.view.RegionReader;
 import io.sealift.copy.IdSource;
 import io.sealift.telemetry.Telemetry;
 import io.sealift.ticket.TicketSigner;
@@ -47,4 +49,9 @@ public record ApiServices(
     RegionTopics regionTopics,
     ClusterCertificates certificates,
     IdSource ids,
-    InstantSource clock) {}
+    InstantSource clock) {
+  ProblemList newProblemList() {
+    return new ProblemList(
+        view, new RegionReader(agents, progress), catalogPolicy, certificates, clock);
+  }
+}

@@ -3,6 +3,8 @@ package io.sealift.coordinator.api;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.gauge.ClusterGauges;
+import io.sealift.coordinator.gauge.ProblemGauges;
+import io.sealift.coordinator.problem.ProblemList;
 
 /**
  * {@code /metrics}. It needs no login and shows the jobs of all accounts, so it has its own port.
@@ -12,7 +14,8 @@ final class MetricsRoute {
 
   private MetricsRoute() {}
 
-  static Routes addTo(Routes routes, ApiServices services) {
+  static Routes addTo(Routes routes, ApiServices services, ProblemList problems) {
+    ProblemGauges problemGauges = new ProblemGauges(services.telemetry().registry());
     ClusterGauges gauges =
         new ClusterGauges(
             services.view(),
@@ -23,6 +26,7 @@ final class MetricsRoute {
         "/metrics",
         call -> {
           gauges.refresh(services.clock().instant());
+          problemGauges.refresh(problems.all());
           return Response.text(TYPE, services.telemetry().scrape());
         });
   }

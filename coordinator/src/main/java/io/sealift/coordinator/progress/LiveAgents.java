@@ -44,6 +44,11 @@ public final class LiveAgents extends AgentRegistry {
     return last != null && last.plus(ABSENCE).isBefore(now);
   }
 
+  /** Empty if this coordinator has heard no agent of the region since its start. */
+  public synchronized Optional<Instant> lastHeard(RegionId region) {
+    return Optional.ofNullable(lastHeard.get(region));
+  }
+
   /** Takes each region in the journal. A removed one has no agents. */
   public void follow(Region region, Instant now) {
     if (region.isRemoved()) {

@@ -211,7 +211,7 @@ public final class AccountRules {
         .account(id)
         .orElseThrow(
             () ->
-                RefusedException.notFound(
-                    "accountId", "there is no such account; to see all, run sealift account list"));
+                RefusedException.notFound("accountId", "there is no such account")
+                    .remedy("to see all", "account list"));
   }
 }

@@ -173,9 +173,10 @@ public final class CopyRules {
     }
     if (targets.size() > maxTargets) {
       throw RefusedException.invalid(
-          "targets",
-          "one copy takes up to %d regions (copy.max-targets), not %d; for more, set a rule with sealift image replicate"
-              .formatted(maxTargets, targets.size()));
+              "targets",
+              "one copy takes up to %d regions (copy.max-targets), not %d"
+                  .formatted(maxTargets, targets.size()))
+          .remedy("for more, set a rule", "image replicate", "NAME", "--to", "REGIONS");
     }
     Set<RegionId> seen = new HashSet<>();
     List<RegionId> regions = new ArrayList<>();

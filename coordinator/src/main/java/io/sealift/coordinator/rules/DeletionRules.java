@@ -54,9 +54,14 @@ public final class DeletionRules {
   public static void requireRuleStays(FamilyVersions family) {
     if (family.rule().isPresent() && family.newestFirst().limit(2).count() == 1) {
       throw RefusedException.conflict(
-          "imageId",
-          "the replication rule of %1$s would end with its only version; import another one first, or run: sealift image delete %1$s --all-versions"
-              .formatted(family.id().name()));
+              "imageId",
+              "the replication rule of %1$s would end with its only version"
+                  .formatted(family.id().name()))
+          .remedy(
+              "import another one first, or run",
+              "image delete",
+              family.id().name(),
+              "--all-versions");
     }
   }
 

@@ -58,12 +58,14 @@ public final class HoldRules {
       Hold first = holds.get(0);
       String more = holds.size() > 1 ? " and %d more".formatted(holds.size() - 1) : "";
       throw new RefusedException(
-          Reason.IMAGE_HELD,
-          FIELD,
-          image.imageId(),
-          first.host() + ":" + first.path() + more,
-          first.imageId(),
-          first.holdId());
+              Reason.IMAGE_HELD, FIELD, image.imageId(), first.host() + ":" + first.path() + more)
+          .remedy(
+              "without the file",
+              "disk detach",
+              "--image",
+              first.imageId(),
+              "--hold",
+              first.holdId());
     }
   }
 

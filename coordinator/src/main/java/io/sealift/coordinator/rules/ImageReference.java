@@ -258,10 +258,11 @@ public record ImageReference(
 
   private RefusedException unreleased(Reason reason, String where) {
     return new RefusedException(
-        reason,
-        FIELD,
-        "%s has no released version%s; its versions are: %s; to see their regions, run sealift image list"
-            .formatted(name(), where, numbers()));
+            reason,
+            FIELD,
+            "%s has no released version%s; its versions are: %s"
+                .formatted(name(), where, numbers()))
+        .remedy("to see their regions", "image list");
   }
 
   private String name() {

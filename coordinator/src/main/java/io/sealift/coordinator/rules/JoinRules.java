@@ -91,9 +91,7 @@ public final class JoinRules {
   }
 
   private static RefusedException refused(String problem, String region) {
-    return RefusedException.notPermitted(
-        "authorization",
-        "the join token %s; for a new one, run at the server: sealift region add %s"
-            .formatted(problem, region));
+    return RefusedException.notPermitted("authorization", "the join token " + problem)
+        .remedy("for a new one, run at the server", "region add", region);
   }
 }

@@ -70,8 +70,8 @@ public final class KeyRules {
     if (taken.isPresent()) {
       throw state.key(taken.get().keyId()).isPresent()
           ? new RefusedException(Reason.ALIAS_EXISTS, "name", words)
-          : RefusedException.conflict(
-              "name", words + " is still being created; see sealift operation list");
+          : RefusedException.conflict("name", words + " is still being created")
+              .remedy("see", "operation list");
     }
     return alias;
   }

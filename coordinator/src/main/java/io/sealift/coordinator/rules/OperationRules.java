@@ -40,9 +40,10 @@ public final class OperationRules {
             .findFirst();
     if (queued.isEmpty() && unfinished.size() >= MAX_VERIFICATIONS) {
       throw RefusedException.conflict(
-          "imageId",
-          "the account has %d unfinished verifications in %s, which is the limit; see sealift operation list"
-              .formatted(MAX_VERIFICATIONS, image.region()));
+              "imageId",
+              "the account has %d unfinished verifications in %s, which is the limit"
+                  .formatted(MAX_VERIFICATIONS, image.region()))
+          .remedy("see", "operation list");
     }
     return queued;
   }

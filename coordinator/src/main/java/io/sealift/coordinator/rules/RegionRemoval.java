@@ -113,11 +113,13 @@ public record RegionRemoval(
           "region", region + " is the last region; add another one first");
     }
     if (!hubOf.isEmpty()) {
-      throw RefusedException.conflict(
-          "region",
-          "%s is a hub; first run: sealift region set %s --via none"
-              .formatted(
-                  region, hubOf.stream().map(RegionId::value).collect(Collectors.joining(","))));
+      throw RefusedException.conflict("region", region + " is a hub")
+          .remedy(
+              "first run",
+              "region set",
+              hubOf.stream().map(RegionId::value).collect(Collectors.joining(",")),
+              "--via",
+              "none");
     }
     if (force) {
       return;

@@ -2,6 +2,7 @@ package io.sealift.coordinator.rules;
 
 import io.sealift.api.Reason;
 import io.sealift.api.RefusedException;
+import io.sealift.api.Remedy;
 import io.sealift.coordinator.command.CopyOption;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.FamilyVersions;
@@ -26,8 +27,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -68,7 +71,15 @@ public record RuleCopies(
    *
    * @param reason one line for users
    */
-  public record Blocked(String reason, boolean needsUser) implements Step {}
+  public record Blocked(String reason, boolean needsUser, Optional<Remedy> remedy) implements Step {
+    public Blocked(String reason, boolean needsUser) {
+      this(reason, needsUser, Optional.empty());
+    }
+
+    Blocked(String reason, Remedy remedy) {
+      this(reason, true, Optional.of(remedy));
+    }
+  }
 
   private ClusterState state() {
     return family.state();
@@ -76,9 +87,18 @@ public record RuleCopies(
 
   /** Whether a required region will not get the version unless a user acts. */
   public boolean needsUser(VersionId version) {
-    return rule.required(state().regions()).stream()
-        .anyMatch(
-            region -> step(version, region) instanceof Blocked blocked && blocked.needsUser());
+    return !stuckRegions(version).isEmpty();
+  }
+
+  /** Returns these regions, in order. */
+  public Map<RegionId, Blocked> stuckRegions(VersionId version) {
+    Map<RegionId, Blocked> stuck = new TreeMap<>();
+    for (RegionId region : rule.required(state().regions())) {
+      if (step(version, region) instanceof Blocked blocked && blocked.needsUser()) {
+        stuck.put(region, blocked);
+      }
+    }
+    return stuck;
   }
 
   public Step step(VersionId version, RegionId region) {
@@ -105,10 +125,8 @@ public record RuleCopies(
     }
     if (UnknownStore.isIn(state(), region)) {
       return new Blocked(
-          "the region's storage may have it already; an administrator must run: sealift rebuild"
-              + " --region "
-              + region,
-          true);
+          "the region's storage may have it already",
+          Remedy.of("an administrator must run", "rebuild", "--region", region));
     }
     return nextTry(Version.of(state(), version), region);
   }
@@ -120,9 +138,8 @@ public record RuleCopies(
             .map(TargetCopy::state);
     if (RuleRetry.isAwaited(state(), version.id(), region)) {
       return new Blocked(
-          "its copy was cancelled; to start it again: sealift job retry "
-              + last.orElseThrow().jobId(),
-          true);
+          "its copy was cancelled",
+          Remedy.of("to start it again", "job retry", last.orElseThrow().jobId()));
     }
     int tries = last.map(Version.Copy::tries).orElse(0);
     Step start = start(version.id(), region, tries);
@@ -164,7 +181,9 @@ public record RuleCopies(
     Step ofHub = step(version, hub);
     if (ofHub instanceof Blocked blocked) {
       return new Blocked(
-          "waits for hub %s: %s".formatted(hub, blocked.reason()), blocked.needsUser());
+          "waits for hub %s: %s".formatted(hub, blocked.reason()),
+          blocked.needsUser(),
+          blocked.remedy());
     }
     return ofHub instanceof Start && !rule.covers(hub)
         ? new Blocked("its hub %1$s does not have it; add %1$s to the rule".formatted(hub), true)
@@ -220,9 +239,16 @@ public record RuleCopies(
       boolean isKeyDisabled =
           e.refusal().reason() == Reason.KEY_NOT_ENABLED
               && e.refusal().details().contains(KeyState.DISABLED.words());
-      String remedy =
-          isKeyDisabled ? "; enable it with sealift key enable, or give the rule another key" : "";
-      return new Blocked(e.refusal().text() + remedy, true);
+      return isKeyDisabled
+          ? new Blocked(
+              e.refusal().text(),
+              Remedy.of(
+                  "give the rule another key, or enable this one",
+                  "key enable",
+                  e.refusal().details().get(0),
+                  "--region",
+                  region))
+          : new Blocked(e.refusal().text(), true, e.refusal().remedy());
     }
   }
 }

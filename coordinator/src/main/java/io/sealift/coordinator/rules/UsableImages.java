@@ -17,13 +17,12 @@ public final class UsableImages {
   public static void require(ClusterState state, Image image) {
     Unusable.of(state, image).ifPresent(cause -> refuse(image, cause));
     if (image.status() != Image.Status.AVAILABLE) {
-      throw new RefusedException(
-          Reason.IMAGE_NOT_AVAILABLE,
-          "imageId",
-          image.imageId(),
-          image.isBeingMade()
-              ? "%s: wait for it with sealift job watch %s".formatted(image.status(), image.jobId())
-              : image.status());
+      RefusedException refusal =
+          new RefusedException(
+              Reason.IMAGE_NOT_AVAILABLE, "imageId", image.imageId(), image.status());
+      throw image.isBeingMade()
+          ? refusal.remedy("to wait for it", "job watch", image.jobId())
+          : refusal;
     }
   }
 

@@ -49,6 +49,10 @@ public record RegionStore(
 
   /** Whether a region's images are unavailable because its agents cannot find the store. */
   public static boolean isMissing(ClusterState state, RegionId region) {
-    return state.find(RegionStore.class, KIND + region).filter(RegionStore::isMissing).isPresent();
+    return missing(state, region).isPresent();
+  }
+
+  public static Optional<Missing> missing(ClusterState state, RegionId region) {
+    return state.find(RegionStore.class, KIND + region).flatMap(store -> store.missing);
   }
 }

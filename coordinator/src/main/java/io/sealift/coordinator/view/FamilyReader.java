@@ -1,5 +1,6 @@
 package io.sealift.coordinator.view;
 
+import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.KeptVersions;
 import io.sealift.coordinator.rules.RuleCopies;
@@ -82,14 +83,7 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
         rule.map(
             found ->
                 new Ruled(
-                    new RuleCopies(
-                        family,
-                        found,
-                        policy,
-                        region -> catalog.agents().isAlive(region, now),
-                        (source, target) ->
-                            catalog.agents().links().whyClosed(source, target, now).isPresent(),
-                        now),
+                    copies(family, found, policy, catalog.agents(), now),
                     KeptVersions.of(family, found)));
     List<Version> all = family.newestFirst().toList();
     Optional<Version> latest = family.latest();
@@ -106,6 +100,22 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
             .sorted(Comparator.comparing(Version::number).reversed())
             .map(version -> json(family, ruled, version, latest.equals(Optional.of(version)), now))
             .toList());
+  }
+
+  /** Returns the next copies of a rule, given the agents that this coordinator has heard. */
+  public static RuleCopies copies(
+      FamilyVersions family,
+      ReplicationRule rule,
+      CatalogPolicy policy,
+      LiveAgents agents,
+      Instant now) {
+    return new RuleCopies(
+        family,
+        rule,
+        policy,
+        region -> agents.isAlive(region, now),
+        (source, target) -> agents.links().whyClosed(source, target, now).isPresent(),
+        now);
   }
 
   /** Returns the versions that the bare name gives in regions that are behind. */
@@ -241,7 +251,8 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
   private static Optional<String> waiting(RuleCopies copies, VersionId version, RegionId region) {
     RuleCopies.Step step = copies.step(version, region);
     if (step instanceof RuleCopies.Blocked blocked) {
-      return Optional.of(blocked.reason());
+      return Optional.of(
+          blocked.remedy().map(remedy -> remedy.after(blocked.reason())).orElse(blocked.reason()));
     }
     return step instanceof RuleCopies.Start
         ? Optional.of(

@@ -2,14 +2,12 @@
 import { html, useState } from './html.js';
 import { scopeText } from './accounts/scope.js';
 import { address } from './address.js';
-import { api } from './api.js';
 import { t } from './texts.js';
 import { pagesOf } from './pages.js';
 import { Icon } from './parts/basics.js';
 import { Popup } from './parts/menu.js';
-import { usePolled } from './parts/polled.js';
+import { needsPerson, useProblems } from './parts/problems.js';
 import { useWatched } from './parts/watched.js';
-import { troubleOf } from './regions/regions.js';
 
 const TROUBLE_PAUSE = 15000;
 
@@ -42,11 +40,10 @@ function Pages({ view, pages }) {
     </nav>`;
 }
 
-/** Shows on every page that a region has a problem. The overview explains it. */
+/** Shows on every page that a problem needs a person. The overview explains it. */
 function TroubleMark() {
-  const { value } = usePolled(() => api.get('/v1/regions'), 'regions', () => TROUBLE_PAUSE);
-  const names = (value?.regions || []).filter(troubleOf).map(({ region }) => region).sort();
-  return names.length > 0 && html`<span class="trouble" aria-hidden="true" data-count=${names.length} title=${`${t('overview.attention')}: ${names.join(', ')}`}></span>`;
+  const names = (useProblems(TROUBLE_PAUSE).value || []).filter(needsPerson).map(({ subject }) => subject);
+  return names.length > 0 && html`<span class="trouble" aria-hidden="true" data-count=${names.length} title=${`${t('overview.attention')}: ${[...new Set(names)].join(', ')}`}></span>`;
 }
 
 const Account = ({ session, onSignOut }) => html`<${Popup} label=${t('account.of', { account: session.accountId })}

@@ -132,7 +132,7 @@ final class TransferRoutesTest extends WithApi {
     assertThat(reply.status()).isEqualTo(409);
     assertThat(reply.message())
         .startsWith(
-            "imageId: image m-one is not available but CREATING: wait for it with sealift job watch"
+            "imageId: image m-one is not available but CREATING; to wait for it: sealift job watch"
                 + " j-");
   }
 

@@ -10,6 +10,7 @@ import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.TestRegions;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.view.ClusterView;
+import io.sealift.coordinator.view.RuleScan;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
@@ -97,14 +98,14 @@ class RuleGaugesTest {
 
   @Test
   void manyRulesAreCountedOverSeveralRefreshes() {
-    for (int i = 0; i < RuleGauges.AT_ONCE; i++) {
+    for (int i = 0; i < RuleScan.AT_ONCE; i++) {
       image(rule("web" + i, Optional.of(KEEP_TWO)).version(1), EAST, 60);
     }
 
     gauges.refresh(view, NOW);
-    assertThat(behindAndLag(WEST).get(0)).isLessThan(RuleGauges.AT_ONCE);
+    assertThat(behindAndLag(WEST).get(0)).isLessThan(RuleScan.AT_ONCE);
 
     gauges.refresh(view, NOW);
-    assertThat(behindAndLag(WEST).get(0)).isEqualTo(RuleGauges.AT_ONCE);
+    assertThat(behindAndLag(WEST).get(0)).isEqualTo(RuleScan.AT_ONCE);
   }
 }

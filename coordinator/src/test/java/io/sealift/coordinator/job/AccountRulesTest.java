@@ -115,11 +115,11 @@ class AccountRulesTest {
     refused(
         new AddAccessKey(BOLD.value(), new NewKey("ak-bold", "sealed")),
         Code.NOT_FOUND,
-        "accountId: there is no such account; to see all, run sealift account list");
+        "accountId: there is no such account; to see all: sealift account list");
     refused(
         new ChangeAccessKey(BOLD.value(), "ak-bold", KeyChange.DISABLE),
         Code.NOT_FOUND,
-        "accountId: there is no such account; to see all, run sealift account list");
+        "accountId: there is no such account; to see all: sealift account list");
     refused(new DeleteGroup("rg-none"), Code.NOT_FOUND, "resourceGroupId: there is no such group");
   }
 

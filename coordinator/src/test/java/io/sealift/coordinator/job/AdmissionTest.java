@@ -182,7 +182,7 @@ class AdmissionTest {
     assertThat(refused(copy("t", image, south, south, south, south, south, south)))
         .isEqualTo(
             "INVALID targets: one copy takes up to 5 regions (copy.max-targets), not 6; for more,"
-                + " set a rule with sealift image replicate");
+                + " set a rule: sealift image replicate NAME --to REGIONS");
     assertThat(refused(copy("t", image, to(WEST), south, south)))
         .isEqualTo("INVALID targets[2].region: south-1 is named twice");
     assertThat(refused(copy("t", image, to(new RegionId("east-1")))))

@@ -302,7 +302,8 @@ final class TestFamily {
             any -> !down.contains(any),
             (source, target) -> false,
             cluster.now);
-    return ((RuleCopies.Blocked) copies.step(WEB.version(number), region)).reason();
+    RuleCopies.Blocked blocked = (RuleCopies.Blocked) copies.step(WEB.version(number), region);
+    return blocked.remedy().map(remedy -> remedy.after(blocked.reason())).orElse(blocked.reason());
   }
 
   /**

@@ -227,8 +227,8 @@ public record JobsResource(
     if (view.read(state -> state.operation(id))
         .filter(operation -> operation.account().equals(call.account()))
         .isPresent()) {
-      throw RefusedException.notFound(
-          ID, id + " is an operation, not a job; see sealift operation list");
+      throw RefusedException.notFound(ID, id + " is an operation, not a job")
+          .remedy("see", "operation list");
     }
     AccountId owner =
         call.isAdministrator()

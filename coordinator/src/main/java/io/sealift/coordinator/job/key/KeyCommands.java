@@ -93,9 +93,10 @@ public record KeyCommands(ClusterState state, IdSource ids, Instant now) {
   private void requireSameDay(Instant deletion, int days) {
     if (Duration.between(deletion, now.plus(Duration.ofDays(days))).abs().toHours() >= 12) {
       throw RefusedException.conflict(
-          "days",
-          "the deletion is already scheduled for %s; to change that, run sealift key cancel-deletion first"
-              .formatted(deletion.truncatedTo(ChronoUnit.SECONDS)));
+              "days",
+              "the deletion is already scheduled for %s"
+                  .formatted(deletion.truncatedTo(ChronoUnit.SECONDS)))
+          .remedy("to change that, first run", "key cancel-deletion", "KEY");
     }
   }
 
@@ -151,9 +152,10 @@ public record KeyCommands(ClusterState state, IdSource ids, Instant now) {
     KeyRingRecord.Condition condition = KeyRingRecord.of(state, region).condition();
     if (condition != KeyRingRecord.Condition.IN_ORDER) {
       throw RefusedException.conflict(
-          "region",
-          "the key ring of region %s is %s: put the newest one back, or run sealift restore BACKUPS; if it is lost: sealift region accept-key-ring %s"
-              .formatted(region, condition.name().toLowerCase(Locale.ROOT), region));
+              "region",
+              "the key ring of region %s is %s: put the newest one back, or restore a backup"
+                  .formatted(region, condition.name().toLowerCase(Locale.ROOT)))
+          .remedy("if it is lost", "region accept-key-ring", region);
     }
   }
 

@@ -37,11 +37,7 @@ public record JobControl(
         chosen.stream().filter(target -> allows(target.state(), control.action())).toList();
     boolean already = chosen.stream().allMatch(target -> isDone(target.state(), control.action()));
     if (willing.isEmpty() && !already) {
-      throw RefusedException.conflict(
-          "jobId",
-          "job %s has no target to %s now%s"
-              .formatted(
-                  job.jobId(), control.action().name().toLowerCase(Locale.ROOT), advice(job)));
+      throw noTarget(job, control.action());
     }
     if (control.action() == Command.Action.RETRY) {
       requireRetriable(job, willing);
@@ -73,11 +69,19 @@ public record JobControl(
     return current;
   }
 
-  private String advice(CopyJob job) {
+  private RefusedException noTarget(CopyJob job, Command.Action action) {
+    String text =
+        "job %s has no target to %s now"
+            .formatted(job.jobId(), action.name().toLowerCase(Locale.ROOT));
     if (RuleRetry.isWanted(changes.state(), job)) {
-      return "; it was cancelled, so run sealift job retry " + job.jobId();
+      return RefusedException.conflict("jobId", text)
+          .remedy("it was cancelled, so run", "job retry", job.jobId());
     }
-    return job.state() == CopyJob.State.CANCELLED ? "; it was cancelled, so start a new one" : "";
+    return RefusedException.conflict(
+        "jobId",
+        job.state() == CopyJob.State.CANCELLED
+            ? text + "; it was cancelled, so start a new one"
+            : text);
   }
 
   private List<TargetCopy> chosen(CopyJob job, Optional<RegionId> region) {

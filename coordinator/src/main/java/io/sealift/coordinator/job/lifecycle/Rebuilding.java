@@ -44,9 +44,8 @@ public final class Rebuilding {
     Optional<Operation> other = state.work().rebuild(region);
     if (other.isPresent()) {
       throw RefusedException.conflict(
-          "region",
-          "another rebuild of region %s has not ended; wait, or run sealift operation cancel %s"
-              .formatted(region, other.get().operationId()));
+              "region", "another rebuild of region %s has not ended".formatted(region))
+          .remedy("wait, or run", "operation cancel", other.get().operationId());
     }
     return region;
   }

@@ -109,12 +109,11 @@ public record Releases(Changes changes, VersionLedger ledger, FamilyVersions fam
             family.lacking(version.id(), required()).stream()
                 .map(RegionId::value)
                 .collect(Collectors.joining(","));
-        throw RefusedException.conflict(
-            FIELD,
-            lacking.isEmpty()
-                ? "no region has a usable copy of " + version.id()
-                : "%1$s is not available in %2$s; wait, or run: sealift image copy %1$s --to %2$s"
-                    .formatted(version.id(), lacking));
+        throw lacking.isEmpty()
+            ? RefusedException.conflict(FIELD, "no region has a usable copy of " + version.id())
+            : RefusedException.conflict(
+                    FIELD, "%s is not available in %s".formatted(version.id(), lacking))
+                .remedy("wait, or run", "image copy", version.id(), "--to", lacking);
       }
     }
     ledger.move(version, Status.RELEASED);
@@ -135,8 +134,8 @@ public record Releases(Changes changes, VersionLedger ledger, FamilyVersions fam
 
   void requireConfirmed() {
     if (HeldFamily.isHeld(changes.state(), family.id())) {
-      throw RefusedException.conflict(
-          FIELD, "releases wait until an administrator runs: sealift confirm-restore");
+      throw RefusedException.conflict(FIELD, "releases wait for the confirmation of a restore")
+          .remedy("an administrator must run", "confirm-restore");
     }
   }
 
@@ -146,16 +145,10 @@ public record Releases(Changes changes, VersionLedger ledger, FamilyVersions fam
     }
     if (version.number() < latest()) {
       throw RefusedException.conflict(
-          FIELD,
-          "a rollback withdraws the latest version, and %s is not the latest%s"
-              .formatted(
-                  version.id(),
-                  family
-                      .latest()
-                      .map(
-                          latest ->
-                              "; to go back one version, run sealift image rollback " + latest.id())
-                      .orElse("")));
+              FIELD,
+              "a rollback withdraws the latest version, and %s is not the latest"
+                  .formatted(version.id()))
+          .remedy("to go back one version", "image rollback", family.latest().orElseThrow().id());
     }
     // A newer one is not released yet, for example after a restore. It must stay so.
     if (version.number() == latest()) {
@@ -201,9 +194,10 @@ public record Releases(Changes changes, VersionLedger ledger, FamilyVersions fam
           .forEach(version -> ledger.move(version, Status.SKIPPED));
     } else if (!force) {
       throw RefusedException.conflict(
-          FIELD,
-          "%1$s has no earlier version that is complete%2$s; to withdraw it anyway: sealift image withdraw %1$s --force"
-              .formatted(latest.id(), required().isEmpty() ? "" : " in all required regions"));
+              FIELD,
+              "%1$s has no earlier version that is complete%2$s"
+                  .formatted(latest.id(), required().isEmpty() ? "" : " in all required regions"))
+          .remedy("to withdraw it anyway", "image withdraw", latest.id(), "--force");
     }
   }
 }

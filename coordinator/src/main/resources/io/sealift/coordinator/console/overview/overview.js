@@ -1,4 +1,4 @@
-// What runs, what failed and why, and the regions.
+// The cluster's problems, the running and failed jobs, and the regions.
 import { html } from '../html.js';
 import { address } from '../address.js';
 import { api } from '../api.js';
@@ -12,22 +12,18 @@ import { Operations } from '../jobs/operations.js';
 import { Doing, leftText, rateText, reasonText, stateOf, titleOf, totalOf } from '../jobs/summary.js';
 import { Alert, Empty, failureText, Heading, Icon, Loading, When } from '../parts/basics.js';
 import { usePolled } from '../parts/polled.js';
+import { Problems, useProblems } from '../parts/problems.js';
 import { Table } from '../parts/table.js';
-import { CertificateWarnings } from '../regions/certificates.js';
-import { hasUnsavedKeys, isScarce, RegionTable, troubleOf } from '../regions/regions.js';
+import { RegionTable } from '../regions/regions.js';
 import { isUnlimited } from '../regions/stores.js';
-import { referenceOf, ruledFamilies, someOf, versionsAddress } from '../versions/facts.js';
+import { someOf } from '../versions/facts.js';
 import { Restore } from './restore.js';
 
 const BUSY_PAUSE = 2000;
 const PAUSE = 5000;
-// All names are read for their rules, so this is done less often.
-const RULES_PAUSE = 15000;
 const MOST = 5;
 // How many running jobs are searched for targets with a problem.
 const SEARCHED = 100;
-// How many of the newest versions of a name are searched for a problem.
-const VERSIONS = 3;
 const WEEK = 7 * 24 * 60 * 60 * 1000;
 
 async function load() {
@@ -46,19 +42,19 @@ async function load() {
 
 export function Overview({ mayChange, session }) {
   const found = usePolled(load, 'overview', ({ running }) => (running.total > 0 ? BUSY_PAUSE : PAUSE));
-  const ruled = usePolled(() => ruledFamilies(VERSIONS), 'rules', () => RULES_PAUSE);
+  const problems = useProblems(PAUSE);
   const { value } = found;
-  const failure = found.failure || ruled.failure;
+  const failure = found.failure || problems.failure;
   return html`<${Heading} title=${t('nav.overview')}>
       ${mayChange && value && (value.images > 0 ? html`<a class="button primary" href=${address('images')}>${t('overview.copy')}</a>` : html`<${ImportButton} />`)}<//>
     <${Uploads} />
-    ${session.role === 'ADMINISTRATOR' && html`<${Restore} /><${CertificateWarnings} />`}
+    ${session.role === 'ADMINISTRATOR' && html`<${Restore} />`}
     ${failure && html`<${Alert}>${failureText(failure)}<//>`}
     ${!value && !found.failure && html`<${Loading} />`}
-    ${value && html`<${Content} ...${value} ruled=${ruled.value || []} mayChange=${mayChange} accountId=${session.accountId} isAdministrator=${session.role === 'ADMINISTRATOR'} />`}`;
+    ${value && html`<${Content} ...${value} problems=${problems.value || []} mayChange=${mayChange} />`}`;
 }
 
-function Content({ running, failures, ruled, images, regions, mayChange, accountId, isAdministrator }) {
+function Content({ running, failures, problems, images, regions, mayChange }) {
   const [fullest] = regions.filter((region) => region.storeTotalBytes > 0 && !isUnlimited(region)).sort((one, other) => one.storeFreeBytes - other.storeFreeBytes);
   const sum = (field) => regions.reduce((total, region) => total + region[field], 0);
   return html`${images === 0 && html`<div class="section"><${Empty} title=${t('images.none')}>
@@ -68,12 +64,13 @@ function Content({ running, failures, ruled, images, regions, mayChange, account
       <div><dt>${t('regions.rate')}</dt><dd>${rate(sum('bytesPerSecond'))}</dd></div>
       <div><dt>${t('nav.images')}</dt><dd>${images}</dd></div>
       <div><dt>${t('overview.free')}${fullest && ` (${fullest.region})`}</dt><dd>${!fullest && regions.some(isUnlimited) ? t('links.unlimited') : bytes(fullest?.storeFreeBytes ?? 0)}</dd></div></dl>`}
-    <${Attention} running=${running.jobs} accountId=${accountId} failures=${failures} ruled=${ruled} regions=${regions} unsaved=${isAdministrator && images > 0 ? regions.filter(hasUnsavedKeys) : []} />
+    <${Problems} problems=${problems} />
+    <${Interrupted} running=${running.jobs} failures=${failures} />
     ${running.jobs.length > 0 && html`<section class="section running"><h2>${t('overview.running')}</h2>
       <${Table} caption=${t('overview.running')} columns=${RUNNING()} rows=${running.jobs.slice(0, MOST)} rowKey=${(job) => job.jobId} />
       ${running.total > MOST && html`<p class="hint"><a href=${address('jobs', '', { state: 'RUNNING' })}>${t('more', { n: running.total - MOST })}</a></p>`}</section>`}
     <${Operations} mayChange=${mayChange} />
-    <section class="section"><h2>${t('nav.regions')}</h2><${RegionTable} regions=${regions} isShort /></section>`;
+    <section class="section"><h2>${t('nav.regions')}</h2><${RegionTable} regions=${regions} problems=${problems} isShort /></section>`;
 }
 
 /** The first failed and the first waiting target of a job that still runs. */
@@ -83,36 +80,14 @@ const targetLines = (job) => ['failure', 'waitingReason'].flatMap((kind) => {
   return targets.length === 0 ? [] : [{ id: job.jobId + kind, to: address('jobs', job.jobId), name: titleOf(job), why: why() }];
 });
 
-/** Administrators also see the lost images of other accounts, but cannot open them. */
-function lostLine({ region, lostImages, brokenImages }, accountId) {
-  const lost = brokenImages.filter(({ status }) => status === 'LOST');
-  const names = lost.map(({ name, imageId, owner }) => (owner === accountId ? '' : owner + '/') + (name || imageId));
-  const to = lostImages === 1 && lost[0]?.owner === accountId ? address('images', lost[0].imageId) : address('copies', '', { region, order: 'status' });
-  return { id: region + ' lost', to, name: region, why: t('overview.lost', { n: lostImages, names: someOf(names) || '…' }) };
-}
-
-/** The newest version that a rule cannot copy without help. There may be no job that shows it. */
-const stuckLines = (family) => family.versions.filter(({ needsUser }) => needsUser).slice(0, 1).map((version) => ({
-  id: 'rule ' + family.name,
-  to: versionsAddress(family.name, { version: version.version }),
-  name: referenceOf(family, version),
-  why: t('overview.stuck', { regions: someOf(version.waitsFor) }),
-}));
-
-/** Problems that need a person. Each line leads to its cause. */
-function Attention({ running, accountId, failures, ruled, regions, unsaved }) {
-  const full = regions.filter((region) => region.storeTotalBytes > 0 && isScarce(region));
+/** The jobs that wait, or have failed in the last week. Each line leads to its job. */
+function Interrupted({ running, failures }) {
   const lines = [
-    ...regions.filter(troubleOf).map(({ region, ...state }) => ({ id: region, to: address('regions', '', { region }), name: region, why: troubleOf({ region, ...state }) })),
-    ...regions.filter(({ lostImages }) => lostImages > 0).map((region) => lostLine(region, accountId)),
-    ...full.map(({ region, storeFreeBytes }) => ({ id: region + ' store', to: address('copies', '', { region, order: 'oldest' }), name: region, why: t('overview.full', { bytes: bytes(storeFreeBytes) }) })),
-    ...(unsaved.length === 0 ? [] : [{ id: 'no backup', to: address('regions'), name: unsaved.map(({ region }) => region).join(', '), why: t('backup.needed') }]),
-    ...ruled.flatMap(stuckLines).slice(0, 2 * MOST),
     ...running.flatMap(targetLines).slice(0, 2 * MOST),
     ...failures.map((job) => ({ id: job.jobId, to: address('jobs', job.jobId), name: titleOf(job), why: failureOf(job), at: job.finishedAt })),
   ];
   if (lines.length === 0) return null;
-  return html`<section class="section attention"><h2>${t('overview.attention')}</h2>
+  return html`<section class="section interrupted"><h2>${t('overview.interrupted')}</h2>
     <ul class="plain lines">${lines.map(({ id, to, name, why, at }) => html`<li key=${id}><a href=${to}><${Icon} name="alert" /> <strong>${name}</strong> <span class="why">${why}</span> ${at && html`<${When} at=${at} />`}</a></li>`)}</ul></section>`;
 }
 

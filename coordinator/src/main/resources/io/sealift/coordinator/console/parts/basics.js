@@ -116,6 +116,13 @@ const isLocal = /^(localhost|127\.|\[::1])/.test(location.hostname);
 export const CommandBlock = ({ lines }) => html`<div class="commands"><pre tabindex="0"><code>${lines.map((line) => html`<span class="command">${words(line)}</span>`)}</code></pre>
   <${CopyButton} text=${lines.join('\n')} label=${t('commands.copy')} /></div>`;
 
+/** Quotes a word, if needed, so that a shell reads it as one word. */
+export const quoted = (word) => (/^[\w./:=,-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
+
+/** A command that the coordinator proposes. */
+export const Remedy = ({ purpose, command, arguments: values }) => html`<div class="remedy"><span class="purpose">${purpose}:</span>
+  <${CommandBlock} lines=${[['sealift', ...command.split(' '), ...values].map(quoted).join(' ')]} /></div>`;
+
 export const LoginHint = () => !isLocal && html`<p class="hint">${t('commands.login')} <code>sealift login ${location.origin}</code></p>`;
 
 export const Commands = ({ lines }) => html`<${CommandBlock} lines=${lines} /><${LoginHint} />`;

@@ -8,17 +8,15 @@ import { rateText } from '../jobs/summary.js';
 import { Alert, Bar, Empty, failureText, Heading, Loading, State, When } from '../parts/basics.js';
 import { RegionChoice } from '../parts/filters.js';
 import { usePolled } from '../parts/polled.js';
+import { Problems, useProblems } from '../parts/problems.js';
 import { Table } from '../parts/table.js';
 import { AddRegion } from './add.js';
-import { CertificateWarnings } from './certificates.js';
 import { Links } from './links.js';
 import { Scrubs } from './scrub.js';
 import { isUnlimited, Stores } from './stores.js';
 import { Usage } from './usage.js';
 
 const PAUSE = 3000;
-/** A store with less free space than this part counts as almost full. The alert uses the same limit. */
-const SCARCE = 0.1;
 
 async function load() {
   const [{ regions }, { agents }, { links }] = await Promise.all([api.get('/v1/regions'), api.get('/v1/agents'), api.get('/v1/links')]);
@@ -27,17 +25,18 @@ async function load() {
 
 export function Regions({ view, narrow, session }) {
   const found = usePolled(load, 'regions', () => PAUSE);
+  const problems = useProblems(PAUSE).value || [];
   const chosen = view.query.region || '';
   const isShown = ({ region }) => !chosen || region === chosen;
   const shown = found.value && found.value.regions.filter(isShown);
   const agents = found.value && found.value.agents.filter(isShown);
   return html`<${Heading} title=${t('nav.regions')}>${session.role === 'ADMINISTRATOR' && found.value && html`<${AddRegion} regions=${found.value.regions} onChanged=${found.again} />`}<//>
-    ${session.role === 'ADMINISTRATOR' && html`<${CertificateWarnings} />`}
     ${found.failure && html`<${Alert}>${failureText(found.failure)}<//>`}
     <div class="filters"><${RegionChoice} view=${view} narrow=${narrow} /></div>
     ${!found.value && !found.failure && html`<${Loading} />`}
     ${shown && shown.length === 0 && html`<${Empty} title=${t('regions.none', { region: chosen || t('region.all') })}><p>${t('regions.none.next')}</p><//>`}
-    ${shown && shown.length > 0 && html`<div class="section"><${RegionTable} regions=${shown} /></div>`}
+    ${shown && shown.length > 0 && html`<div class="section"><${RegionTable} regions=${shown} problems=${problems} /></div>`}
+    <${Problems} problems=${problems.filter(isShown)} />
     ${shown && html`<${Stores} regions=${shown} />`}
     ${shown && shown.length > 0 && html`<${Links} regions=${shown} all=${found.value.regions} links=${found.value.links} mayChange=${session.role === 'ADMINISTRATOR'} onChanged=${found.again} />`}
     ${shown && shown.length > 0 && html`<${Usage} regions=${shown.map(({ region }) => region)} mayChange=${session.role === 'ADMINISTRATOR'} />`}
@@ -46,30 +45,13 @@ export function Regions({ view, narrow, session }) {
     ${shown && shown.length > 0 && html`<${Scrubs} regions=${shown} mayChange=${session.role === 'ADMINISTRATOR'} onChanged=${found.again} />`}`;
 }
 
-export const hasUnsavedKeys = ({ keyRingBackup }) => Boolean(keyRingBackup) && keyRingBackup.unsavedKeys > 0;
+/** Regions, one line each. */
+export const RegionTable = ({ regions, problems, isShort }) => html`<${Table} caption=${t('nav.regions')} columns=${isShort ? REGIONS(problems) : [...REGIONS(problems), BACKUP()]} rows=${regions} rowKey=${({ region }) => region} />`;
 
-export const isScarce = ({ storeFreeBytes, storeTotalBytes }) => storeFreeBytes < storeTotalBytes * SCARCE;
-
-/** The problems of a region. May be empty. */
-export function troubleOf(region) {
-  if (region.storeMissing) return t('regions.nostore');
-  if (region.store?.problem) return t('stores.problem', region.store);
-  if (region.keyProtection?.problem) return t(region.keyProtection.kind === 'VAULT' ? 'stores.vault.problem' : 'stores.keys.problem', region.keyProtection);
-  if (region.keyRingProblem) return t('keyRing.problem', region);
-  if (region.keyRing !== 'IN_ORDER') return t('keyRing.' + region.keyRing, region);
-  if (region.agents === 0) return t('regions.noagent');
-  if (region.storeUnknown) return t('regions.unknown');
-  return region.damagedSnapshots > 0 ? t('regions.damaged', { n: region.damagedSnapshots }) : '';
-}
-
-/** Regions, one line each. With `isShort`, the page explains their problems elsewhere. */
-export const RegionTable = ({ regions, isShort }) => html`<${Table} caption=${t('nav.regions')} columns=${isShort ? REGIONS() : [...REGIONS(), BACKUP()]} rows=${regions} rowKey=${({ region }) => region}
-  below=${(region) => !isShort && troubleOf(region) && html`<${Alert}>${troubleOf(region)}<//>`} />`;
-
-const REGIONS = () => [
+const REGIONS = (problems) => [
   { id: 'name', label: t('region'), cell: ({ region }) => html`<a class="name" href=${address('regions', '', { region })}>${region}</a>` },
   { id: 'status', label: t('regions.agents'), cell: ({ agents }) => html`<${State} state=${agents > 0 ? 'ALIVE' : 'SILENT'} text=${t('regions.alive', { n: agents })} />` },
-  { id: 'store', label: t('regions.store'), isWide: true, cell: (region) => region.storeTotalBytes > 0 && html`<${Store} of=${region} />` },
+  { id: 'store', label: t('regions.store'), isWide: true, cell: (region) => region.storeTotalBytes > 0 && html`<${Store} of=${region} problems=${problems} />` },
   { id: 'running', label: t('regions.running'), align: 'end', isLabelled: true, cell: ({ running }) => running },
   { id: 'waiting', label: t('regions.waiting'), align: 'end', isLabelled: true, cell: ({ waiting }) => waiting },
   { id: 'rate', label: t('regions.rate'), align: 'end', cell: ({ bytesPerSecond }) => rateText(bytesPerSecond) },
@@ -82,10 +64,10 @@ function Backup({ lastAt, unsavedKeys }) {
   return html`<${When} at=${lastAt} /> ${unsavedKeys > 0 && html`<span class="bad">${t('backup.unsaved', { n: unsavedKeys })}</span>`}`;
 }
 
-function Store({ of: region }) {
+function Store({ of: region, problems }) {
   const { storeFreeBytes: free, storeTotalBytes: total } = region;
   if (isUnlimited(region)) return t('stores.unlimited');
-  const isFull = isScarce(region);
+  const isFull = problems.some(({ code, subject }) => code === 'STORE_NEARLY_FULL' && subject === region.region);
   return html`<span class="progress"><${Bar} max=${total} value=${total - free} tone=${isFull ? 'bad' : 'still'} label=${t('regions.store')} />
   <span class=${isFull ? 'number bad' : 'number'}>${t('regions.used', { used: bytes(total - free), total: bytes(total) })}</span></span>`;
 }

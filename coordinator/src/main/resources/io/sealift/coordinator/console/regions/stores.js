@@ -3,7 +3,6 @@ import { html } from '../html.js';
 import { t } from '../texts.js';
 import { Alert, State } from '../parts/basics.js';
 import { Table } from '../parts/table.js';
-import { someOf } from '../versions/facts.js';
 
 /** A bucket without a limit reports 1 PiB. */
 export const isUnlimited = ({ storeFreeBytes }) => storeFreeBytes === 2 ** 50;
@@ -15,14 +14,7 @@ export function Stores({ regions }) {
     <${Table} caption=${t('stores')} columns=${COLUMNS().filter(({ id }) => id !== 'location' || rows[0].store.location)} rows=${rows} rowKey=${({ region }) => 'store-' + region} below=${noteOf} /></section>`;
 }
 
-function noteOf({ region, store, keyProtection: { unprotectedImages, unprotectedSnapshots, examples } }) {
-  const names = someOf(examples.map(({ name, imageId }) => name || imageId)) || '–';
-  const notes = [
-    unprotectedSnapshots > 0 && t('stores.unprotected', { region, n: unprotectedImages, disks: unprotectedSnapshots, names }),
-    store.singleAgentReason && t('stores.single', { reason: store.singleAgentReason }),
-  ].filter(Boolean);
-  return notes.length > 0 && notes.map((note) => html`<${Alert} kind="warn">${note}<//>`);
-}
+const noteOf = ({ store }) => store.singleAgentReason && html`<${Alert} kind="warn">${t('stores.single', { reason: store.singleAgentReason })}<//>`;
 
 const health = (kind, isBad) => html`<${State} state=${isBad ? 'SILENT' : 'ALIVE'} text=${t(isBad ? 'stores.bad' : 'stores.ok', { kind: t('stores.' + kind) })} />`;
 

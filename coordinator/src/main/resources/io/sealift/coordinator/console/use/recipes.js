@@ -1,8 +1,7 @@
 // The commands that start a VM from an image. They follow docs/start-a-vm.md.
+import { quoted } from '../parts/basics.js';
 const GIB = 2 ** 30;
 const MOST_LETTERS = 40;
-
-const quoted = (word) => (/^[\w./:-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
 
 /** A name for files and for the objects of all platforms, such as "web-7". */
 const stemOf = ({ family, version }) => `${(family.slice(0, MOST_LETTERS).toLowerCase().match(/[a-z0-9]+/g) || ['image']).join('-')}-${version}`;

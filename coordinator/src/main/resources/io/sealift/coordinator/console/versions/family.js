@@ -4,13 +4,13 @@ import { mayImport } from '../accounts/scope.js';
 import { address } from '../address.js';
 import { api } from '../api.js';
 import { duration, sentText } from '../format.js';
-import { knows, t } from '../texts.js';
+import { t } from '../texts.js';
 import { Key } from '../images/facts.js';
 import { DropShare, FamilySharing } from '../images/sharing.js';
 import { ImportButton } from '../import/button.js';
 import { Uploads } from '../import/running.js';
 import { keyText } from '../keys/names.js';
-import { Alert, Empty, failureText, Heading, Icon, Loading } from '../parts/basics.js';
+import { Alert, Empty, failureText, Heading, Icon, Loading, Remedy } from '../parts/basics.js';
 import { Menu } from '../parts/menu.js';
 import { usePolled } from '../parts/polled.js';
 import { Table } from '../parts/table.js';
@@ -108,6 +108,6 @@ function Copies({ family, version }) {
     <span><${CopyState} copy=${copy} /></span>
     <span class="soft">${copy.imageId && html`<${Key} ...${copy} isLabelled />`}</span>
     <div>${copy.bytesTransferred !== undefined && sentText(copy.bytesTransferred, copy.bytesTotal)}
-      ${copy.reason && (knows('reason.' + copy.reason) ? t('reason.' + copy.reason) : copy.reason)}
+      ${copy.reason}${copy.remedy && html`<${Remedy} ...${copy.remedy} />`}
       ${copy.jobId && copy.bytesTotal === undefined && html`<a href=${address('jobs', copy.jobId)}>${t('job.show')}</a>`}</div></li>`)}</ul>`;
 }

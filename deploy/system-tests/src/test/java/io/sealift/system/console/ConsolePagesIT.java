@@ -201,9 +201,7 @@ class ConsolePagesIT {
   @Test
   void theOverviewLeadsToTheCauseOfAFailureWithOneClick() throws Exception {
     ConsoleUser user = at("#/overview");
-    Locator attention = user.page().locator(".attention a");
-    assertThat(attention.getByText("Almost full: 41.2 GiB free")).isVisible();
-    assertThat(attention.getByText("Lost images: 1 (build-cache)")).isVisible();
+    Locator attention = user.page().locator(".interrupted a");
     // These two jobs still run.
     assertThat(attention.getByText("eu-zurich: The key is disabled")).isVisible();
     assertThat(attention.getByText("ap-singapore: The key service")).isVisible();
@@ -215,13 +213,25 @@ class ConsolePagesIT {
 
   @Test
   void theOverviewLeadsToAVersionThatItsRuleCannotCopy() throws Exception {
-    ConsoleUser user = at("#/overview?stuck");
-    Locator line = user.page().locator(".attention a").getByText("The rule needs your help");
-    assertThat(line).containsText("eu-dublin");
+    ConsoleUser user = at("#/overview");
 
-    line.click();
+    user.page().locator(".problems a").getByText("The rule cannot bring web-frontend:12").click();
 
-    assertThat(user.page()).hasURL(Pattern.compile("#/versions/web-frontend\\?version=12"));
+    assertThat(user.page()).hasURL(Pattern.compile("#/versions/web-frontend$"));
+  }
+
+  @Test
+  void theOverviewListsTheProblemsAndOffersEachRemedyForAShell() throws Exception {
+    ConsoleUser user = at("#/overview");
+    user.page().context().grantPermissions(List.of("clipboard-read", "clipboard-write"));
+    assertThat(user.page().locator(".problems li")).hasCount(6);
+    assertThat(user.page().locator(".trouble")).hasAttribute("data-count", "4");
+    user.examine("problems");
+
+    user.page().locator("[data-code=RULE_STUCK] button").click();
+
+    assertThat(user.page().evaluate("navigator.clipboard.readText()"))
+        .isEqualTo("sealift key enable 'customer'\\''s' --region eu-dublin");
   }
 
   @Test

@@ -178,7 +178,7 @@ class OperatorsConsoleIT {
 
     cluster.stopAgent(SOUTH, 1);
     try {
-      assertThat(user.page().locator("main")).containsText("No agent answers", user.inTime());
+      assertThat(user.page().locator("main")).containsText("has no running agent", user.inTime());
       user.page().reload();
       assertThat(user.page().locator(".trouble")).hasAttribute("title", "Needs attention: south");
       user.examine("region-gone");

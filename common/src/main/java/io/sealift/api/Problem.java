@@ -1,0 +1,37 @@
+package io.sealift.api;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.copy.RegionId;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * Something that is wrong in the cluster now. Its code and its subject identify it while it lasts.
+ *
+ * @param code such as {@code RULE_STUCK}; later releases add codes
+ * @param subject the affected object, such as the region {@code south} or the rule {@code acme/web}
+ * @param message one line for people
+ * @param since when it began; if the cluster has no record of that, when this coordinator first saw
+ *     it
+ * @param region the affected region, if there is only one
+ * @param image the name of the affected images, if they belong to the caller's account
+ */
+@JsonInclude(JsonInclude.Include.NON_ABSENT)
+public record Problem(
+    String code,
+    String subject,
+    Severity severity,
+    String message,
+    Instant since,
+    Optional<Remedy> remedy,
+    Optional<RegionId> region,
+    Optional<String> image) {
+
+  /** How urgent a problem is. */
+  public enum Severity {
+    /** It does not end unless a person acts. */
+    NEEDS_PERSON,
+    /** It is only a risk, or it ends by itself. */
+    WARNING
+  }
+}

@@ -1,0 +1,100 @@
+package io.sealift.coordinator.problem;
+
+import io.sealift.api.Remedy;
+import io.sealift.coordinator.certificate.CertificateJson;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.HeldFamily;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.view.RegionJson;
+import io.sealift.copy.Counted;
+import io.sealift.copy.RegionId;
+import io.sealift.protocol.BackupCoverage;
+import io.sealift.tls.Expiry;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The problems of restores, backups and certificates. Only administrators see them. */
+final class ClusterChecks {
+  private static final String CLUSTER = "cluster";
+  private static final Remedy BACKUP =
+      Remedy.of("run on the region's machine", "backup", "BACKUPS", "--passphrase-file", "FILE");
+
+  private ClusterChecks() {}
+
+  static void restore(ClusterState state, List<Finding> found) {
+    Optional<Instant> unconfirmed = HeldFamily.waitingSince(state);
+    if (unconfirmed.isPresent()) {
+      String message = "Releases, and access keys and shares from a backup, wait for confirmation.";
+      found.add(
+          new Finding(ProblemCode.RESTORE_UNCONFIRMED, CLUSTER, message)
+              .since(unconfirmed.get())
+              .remedy(Remedy.of("to review and confirm them", "confirm-restore")));
+    }
+    List<String> held =
+        state.regions().stream()
+            .filter(region -> Restore.holds(state, region))
+            .map(RegionId::value)
+            .toList();
+    if (!held.isEmpty()) {
+      String message =
+          "Jobs wait until agents have checked the store of %s.".formatted(String.join(", ", held));
+      found.add(
+          new Finding(ProblemCode.RESTORE_COMPARING, CLUSTER, message)
+              .since(Restore.of(state).orElseThrow().at())
+              .warning());
+    }
+  }
+
+  /** The regions without any backup share one problem, because every new cluster has it. */
+  static void backups(List<RegionJson> regions, List<Finding> found) {
+    List<String> never = new ArrayList<>();
+    for (RegionJson region : regions) {
+      int unsaved = region.keyRingBackup().map(BackupCoverage::unsavedKeys).orElse(0);
+      if (unsaved > 0 && region.keyRingBackup().flatMap(BackupCoverage::lastAt).isEmpty()) {
+        never.add(region.region().value());
+      } else if (unsaved > 0) {
+        String message =
+            "Region %s has %s newer than the last backup of its key ring."
+                .formatted(region.region(), Counted.of(unsaved, "key"));
+        found.add(
+            new Finding(ProblemCode.BACKUP_OUTDATED, region.region(), message)
+                .in(region.region())
+                .warning()
+                .remedy(BACKUP));
+      }
+    }
+    if (!never.isEmpty()) {
+      String message =
+          "There is no backup of the key ring of %s.".formatted(String.join(", ", never));
+      found.add(new Finding(ProblemCode.BACKUP_MISSING, CLUSTER, message).warning().remedy(BACKUP));
+    }
+  }
+
+  static void certificates(List<CertificateJson> all, Instant now, List<Finding> found) {
+    all.stream().filter(CertificateJson::needsUser).forEach(one -> found.add(expiring(one, now)));
+  }
+
+  private static Finding expiring(CertificateJson certificate, Instant now) {
+    String message =
+        "The certificate of %s %s. %s"
+            .formatted(
+                certificate.holder(),
+                Expiry.words(certificate.expiresAt(), now),
+                certificate.renews()
+                    ? "It was not renewed: check that the process runs, and search the logs for"
+                        + " \"certificate\"."
+                    : "Replace its files; Sealift's processes need no restart.");
+    Finding finding =
+        new Finding(ProblemCode.CERTIFICATE_EXPIRING, certificate.holder(), message)
+            .since(certificate.expiresAt());
+    certificate.region().ifPresent(finding::in);
+    certificate
+        .region()
+        .filter(region -> certificate.renews() && certificate.expiresAt().isBefore(now))
+        .ifPresent(
+            region -> finding.remedy(Remedy.of("to join the machine again", "region add", region)));
+    return finding;
+  }
+}

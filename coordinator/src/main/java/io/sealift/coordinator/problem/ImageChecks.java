@@ -1,0 +1,151 @@
+package io.sealift.coordinator.problem;
+
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toList;
+
+import io.sealift.api.Remedy;
+import io.sealift.coordinator.progress.LiveAgents;
+import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.coordinator.rules.KeptVersions;
+import io.sealift.coordinator.rules.RuleCopies;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.FamilyId;
+import io.sealift.coordinator.state.FamilyVersions;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageIndex;
+import io.sealift.coordinator.state.Repair;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.view.FamilyReader;
+import io.sealift.coordinator.view.RegionJson;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.Counted;
+import io.sealift.copy.RegionId;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** The problems of an account's images and rules. Other accounts do not see them. */
+record ImageChecks(ClusterState state, LiveAgents agents, CatalogPolicy policy, Instant now) {
+  private static final int MOST_NAMED = 10;
+
+  void checkRegion(RegionJson shown, List<Finding> found) {
+    RegionId region = shown.region();
+    state.health().damaged(region).stream()
+        .flatMap(id -> state.snapshot(id).stream())
+        .collect(groupingBy(Snapshot::account, TreeMap::new, toList()))
+        .forEach((owner, disks) -> found.add(damaged(region, owner, disks)));
+    state.images().ownedBy(owner -> true, region, ImageIndex.Stage.LOST).stream()
+        .collect(groupingBy(Image::account, TreeMap::new, toList()))
+        .forEach((owner, images) -> found.add(lost(region, owner, images)));
+    if (shown.keyProtection().filter(keys -> keys.unprotectedSnapshots() > 0).isPresent()) {
+      for (Account account : state.all(Account.class, Account.KIND)) {
+        unprotected(region, account.accountId()).ifPresent(found::add);
+      }
+    }
+  }
+
+  private Finding damaged(RegionId region, AccountId owner, List<Snapshot> disks) {
+    List<Image> images = state.images().ownedBy(owner::equals, region, ImageIndex.Stage.DAMAGED);
+    String what = Counted.of(disks.size(), "damaged disk");
+    Finding finding = owned(ProblemCode.DISKS_DAMAGED, region, owner, what, images);
+    disks.forEach(disk -> disk.damage().ifPresent(damage -> finding.since(damage.since())));
+    if (!images.isEmpty()) {
+      finding.remedy(repair("to repair an image, or to see why that fails", images.get(0)));
+    }
+    boolean isBeingRepaired =
+        disks.stream().allMatch(disk -> Repair.running(state, disk).isPresent());
+    return isBeingRepaired ? finding.warning() : finding;
+  }
+
+  private static Finding lost(RegionId region, AccountId owner, List<Image> images) {
+    String what = Counted.of(images.size(), "lost image");
+    return owned(ProblemCode.IMAGES_LOST, region, owner, what, images)
+        .remedy(repair("delete each, or repair it", images.get(0)));
+  }
+
+  private static Remedy repair(String purpose, Image image) {
+    return Remedy.of(purpose, "image repair", image.version(), "--region", image.region());
+  }
+
+  private Optional<Finding> unprotected(RegionId region, AccountId owner) {
+    long disks = state.protection().unprotectedSnapshots(region, owner::equals);
+    if (disks == 0) {
+      return Optional.empty();
+    }
+    String what =
+        "%s (%s) that Vault does not protect yet"
+            .formatted(
+                Counted.of(
+                    state.protection().unprotectedImages(region, owner::equals), "older image"),
+                Counted.of(disks, "disk"));
+    List<Image> some = state.protection().someUnprotected(region, owner::equals, MOST_NAMED + 1);
+    return Optional.of(
+        owned(ProblemCode.IMAGES_UNPROTECTED, region, owner, what, some)
+            .warning()
+            .remedy(
+                Remedy.of(
+                    "copy each (with its own key, if it has one), then delete the original",
+                    "image copy",
+                    "IMAGE",
+                    "--to",
+                    region + "=service",
+                    "--name",
+                    "NEW_NAME")));
+  }
+
+  /** An access key with a scope does not see it, because the images may be outside the scope. */
+  private static Finding owned(
+      ProblemCode code, RegionId region, AccountId owner, String what, List<Image> images) {
+    String names =
+        images.stream()
+            .limit(MOST_NAMED)
+            .map(image -> "%s (%s)".formatted(image.version(), image.imageId()))
+            .collect(Collectors.joining(", ", ": ", images.size() > MOST_NAMED ? " and more" : ""));
+    String message =
+        "In region %s, account %s has %s%s."
+            .formatted(region, owner, what, images.isEmpty() ? "" : names);
+    return new Finding(code, owner + "/" + region, message)
+        .in(region)
+        .ownedBy(owner, Optional.empty())
+        .shownTo(caller -> caller.account().equals(owner) && caller.scope().isEmpty());
+  }
+
+  /** Names the newest version that a required region will not get unless a user acts. */
+  Optional<Finding> stuckRule(FamilyVersions family, KeptVersions kept) {
+    RuleCopies copies =
+        FamilyReader.copies(family, family.rule().orElseThrow(), policy, agents, now);
+    return kept.wanted().stream()
+        .sorted(Comparator.reverseOrder())
+        .filter(copies::needsUser)
+        .findFirst()
+        .map(version -> stuckRule(version, copies.stuckRegions(version)));
+  }
+
+  private static Finding stuckRule(VersionId version, Map<RegionId, RuleCopies.Blocked> stuck) {
+    FamilyId family = version.family();
+    Map.Entry<RegionId, RuleCopies.Blocked> first = stuck.entrySet().iterator().next();
+    String message =
+        "The rule cannot bring %s to %s%s: %s."
+            .formatted(
+                version,
+                first.getKey(),
+                stuck.size() > 1 ? " (and %d more)".formatted(stuck.size() - 1) : "",
+                first.getValue().reason());
+    Remedy seeAll = Remedy.of("to see all regions", "image list", family.name());
+    return new Finding(ProblemCode.RULE_STUCK, family, message)
+        .ownedBy(family.account(), Optional.of(family.name()))
+        .remedy(first.getValue().remedy().orElse(seeAll))
+        // A key that pushes waits for releases. A key that pulls sees only its own regions.
+        .shownTo(
+            caller ->
+                caller.account().equals(family.account())
+                    && caller.covers(family)
+                    && (caller.mayChange() || stuck.keySet().stream().allMatch(caller::covers)));
+  }
+}

@@ -1,0 +1,93 @@
+package io.sealift.coordinator.problem;
+
+import io.sealift.api.Problem;
+import io.sealift.coordinator.account.Identity;
+import io.sealift.coordinator.certificate.ClusterCertificates;
+import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.coordinator.view.ClusterView;
+import io.sealift.coordinator.view.RegionJson;
+import io.sealift.coordinator.view.RegionReader;
+import io.sealift.coordinator.view.RuleScan;
+import io.sealift.schedule.Schedule;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Runs all checks, and remembers since when each problem has lasted. Thread-safe; has a thread. */
+public final class ProblemList implements AutoCloseable {
+  /** The checks also run without requests, so that the start of a problem is known this exactly. */
+  private static final Duration INTERVAL = Duration.ofSeconds(10);
+
+  private final ClusterView view;
+  private final RegionReader regions;
+  private final CatalogPolicy policy;
+  private final ClusterCertificates certificates;
+  private final InstantSource clock;
+  private final RuleScan<Finding> rules = new RuleScan<>();
+  private final Map<String, Instant> firstSeen = new HashMap<>();
+  private final Schedule timer = new Schedule("problems");
+
+  public ProblemList(
+      ClusterView view,
+      RegionReader regions,
+      CatalogPolicy policy,
+      ClusterCertificates certificates,
+      InstantSource clock) {
+    this.view = view;
+    this.regions = regions;
+    this.policy = policy;
+    this.certificates = certificates;
+    this.clock = clock;
+  }
+
+  public void start() {
+    timer.repeat(INTERVAL, INTERVAL, this::check);
+  }
+
+  /** Returns the problems that the caller may see. Those that need a person are first. */
+  public synchronized List<Problem> seenBy(Identity caller) {
+    return check().stream()
+        .filter(finding -> finding.isShownTo(caller))
+        .map(finding -> finding.seenBy(caller))
+        .sorted(Comparator.comparing(Problem::severity))
+        .toList();
+  }
+
+  /** Returns the problems of all accounts, without the details for administrators. */
+  public synchronized List<Problem> all() {
+    return check().stream().map(finding -> finding.seenBy(Identity.NOBODY)).toList();
+  }
+
+  private synchronized List<Finding> check() {
+    Instant now = clock.instant();
+    List<Finding> found = new ArrayList<>();
+    view.visit(
+        state -> {
+          List<RegionJson> all = regions.regions(state, account -> true, true, now);
+          all.forEach(region -> new RegionChecks(state, region, found).run(regions.agents()));
+          ImageChecks images = new ImageChecks(state, regions.agents(), policy, now);
+          all.forEach(region -> images.checkRegion(region, found));
+          found.addAll(rules.next(state, images::stuckRule));
+          ClusterChecks.restore(state, found);
+          ClusterChecks.backups(all, found);
+        });
+    ClusterChecks.certificates(certificates.list(), now, found);
+    Map<String, Instant> before = Map.copyOf(firstSeen);
+    firstSeen.clear();
+    for (Finding finding : found) {
+      finding.since(before.getOrDefault(finding.identity(), now));
+      firstSeen.put(finding.identity(), finding.since());
+    }
+    return found;
+  }
+
+  @Override
+  public void close() {
+    timer.close();
+  }
+}

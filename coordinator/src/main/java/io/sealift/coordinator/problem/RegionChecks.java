@@ -1,0 +1,117 @@
+package io.sealift.coordinator.problem;
+
+import io.sealift.api.Remedy;
+import io.sealift.coordinator.progress.LiveAgents;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.KeyRingRecord;
+import io.sealift.coordinator.state.RegionStore;
+import io.sealift.coordinator.view.KeyProtectionJson;
+import io.sealift.coordinator.view.RegionJson;
+import io.sealift.coordinator.view.StoreJson;
+import io.sealift.protocol.KeyProtection;
+import io.sealift.protocol.StoreStatus;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The problems of a region's agents, store and keys. Every caller that may use it sees them. */
+record RegionChecks(ClusterState state, RegionJson region, List<Finding> found) {
+  /** The alert SealiftStoreNearlyFull has the same limit. */
+  private static final double NEARLY_FULL = 0.1;
+
+  private static final Remedy RESTORE =
+      Remedy.of("to restore it on the region's machine", "restore", "BACKUPS");
+
+  void run(LiveAgents agents) {
+    store();
+    keys();
+    if (region.agents() == 0) {
+      Finding finding =
+          add(
+              ProblemCode.NO_AGENT,
+              "Region %s has no running agent, so its copies wait. Start one, or see why in its"
+                  + " log.");
+      agents.lastHeard(region.region()).ifPresent(finding::since);
+    }
+  }
+
+  private void store() {
+    RegionStore.missing(state, region.region())
+        .ifPresent(
+            missing ->
+                add(
+                        ProblemCode.STORE_MISSING,
+                        "The store of region %s is missing, so its images cannot be used. Mount it,"
+                            + " and start the region's agents.")
+                    .since(missing.since())
+                    .remedy(Remedy.of("if it is lost", "region accept-store", region.region())));
+    Optional<String> outage = region.store().flatMap(StoreJson::problem);
+    if (outage.isPresent()) {
+      add(
+          ProblemCode.STORE_UNAVAILABLE,
+          "The store of region %s is unavailable: %s. Copies wait. Check its %s.",
+          outage.get(),
+          region.store().orElseThrow().kind() == StoreStatus.Kind.S3 ? "S3 server" : "disk");
+    }
+    if (region.storeUnknown()) {
+      add(
+              ProblemCode.STORE_UNKNOWN,
+              "The store of region %s has images that the catalogue does not know. If the journal"
+                  + " was lost, stop the coordinators and restore a backup with --replace-journal.")
+          .remedy(
+              Remedy.of(
+                  "without a backup, or if the region was added again",
+                  "rebuild",
+                  "--region",
+                  region.region()));
+    }
+    if (region.storeFreeBytes() < region.storeTotalBytes() * NEARLY_FULL) {
+      add(
+              ProblemCode.STORE_NEARLY_FULL,
+              "The store of region %s is almost full: %d %% is free. Delete old images or add"
+                  + " space.",
+              100 * region.storeFreeBytes() / region.storeTotalBytes())
+          .warning();
+    }
+  }
+
+  private void keys() {
+    Optional<String> outage = region.keyProtection().flatMap(KeyProtectionJson::problem);
+    if (outage.isPresent()) {
+      add(
+          ProblemCode.KEYS_UNAVAILABLE,
+          "The keys of region %s are unavailable: %s. Copies wait. Check %s.",
+          outage.get(),
+          region.keyProtection().orElseThrow().kind() == KeyProtection.Kind.VAULT
+              ? "that Vault is unsealed, and that the agents' token is valid"
+              : "the agent's keys.* settings");
+    }
+    KeyRingRecord.Condition ring = KeyRingRecord.of(state, region.region()).condition();
+    if (ring == KeyRingRecord.Condition.MISSING) {
+      Finding finding =
+          add(
+              ProblemCode.KEY_RING_MISSING,
+              "The key ring of region %s is missing or does not open, so its images cannot be used."
+                  + " Put it back, and start the region's agents.");
+      finding.remedy(RESTORE);
+      region.keyRingProblem().ifPresent(why -> finding.detail("An agent reports: " + why));
+    } else if (ring == KeyRingRecord.Condition.OUTDATED) {
+      add(
+              ProblemCode.KEY_RING_OUTDATED,
+              "The key ring of region %s is outdated and lacks keys. Put the newest one back, and"
+                  + " start the region's agents. If it is lost, use 'region accept-key-ring'.")
+          .remedy(RESTORE);
+    }
+  }
+
+  /** The first place in the message is for the region's name. */
+  private Finding add(ProblemCode code, String message, Object... details) {
+    Object[] all = Stream.concat(Stream.of(region.region()), Stream.of(details)).toArray();
+    Finding finding =
+        new Finding(code, region.region(), message.formatted(all))
+            .in(region.region())
+            .shownTo(caller -> caller.covers(region.region()));
+    found.add(finding);
+    return finding;
+  }
+}

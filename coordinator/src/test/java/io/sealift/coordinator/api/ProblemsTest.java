@@ -1,0 +1,254 @@
+package io.sealift.coordinator.api;
+
+import static io.sealift.coordinator.api.ApiFixture.ADMIN_KEY;
+import static io.sealift.coordinator.api.ApiFixture.ALICE_KEY;
+import static io.sealift.coordinator.api.ApiFixture.BOB_KEY;
+import static io.sealift.coordinator.api.TestCluster.ALICE;
+import static io.sealift.coordinator.api.TestCluster.EAST;
+import static io.sealift.coordinator.api.TestCluster.NOW;
+import static io.sealift.coordinator.api.TestCluster.WEST;
+import static java.util.Optional.empty;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.coordinator.TestAgents;
+import io.sealift.coordinator.problem.ProblemCode;
+import io.sealift.coordinator.state.AccessScope;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.Family;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.KeyRingBackup;
+import io.sealift.coordinator.state.KeyRingRecord;
+import io.sealift.coordinator.state.RegionStore;
+import io.sealift.coordinator.state.ReplicationRule;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.StoreKeys;
+import io.sealift.coordinator.state.UnknownStore;
+import io.sealift.copy.AgentId;
+import io.sealift.copy.ClusterId;
+import io.sealift.copy.KeyReference;
+import io.sealift.copy.KeyRingId;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.StoreId;
+import io.sealift.protocol.BackupCoverage;
+import io.sealift.signature.AccessKey;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The list of problems: its content, its times, and who sees what. */
+final class ProblemsTest {
+  private static final KeyRingId RING = new KeyRingId(KeyRingId.PREFIX + "1");
+
+  private ApiFixture api;
+
+  @BeforeEach
+  void start(@TempDir Path directory) throws Exception {
+    api = new ApiFixture(directory);
+    pass(0, EAST, WEST);
+  }
+
+  @AfterEach
+  void stop() {
+    api.close();
+  }
+
+  /** Lets time pass, and then hears an agent of each of these regions. */
+  private void pass(int seconds, RegionId... heard) {
+    api.now = api.now.plusSeconds(seconds);
+    for (RegionId region : heard) {
+      api.agents.heard(TestAgents.agent("a-" + region, region, 1, 1, api.now), api.now);
+    }
+  }
+
+  private Stream<JsonNode> problems(AccessKey caller) throws Exception {
+    ApiFixture.Reply reply = api.get(caller, "/v1/problems");
+    assertThat(reply.status()).as(reply.text()).isEqualTo(200);
+    return reply.json().path("problems").valueStream();
+  }
+
+  private List<String> listed(AccessKey caller) throws Exception {
+    return problems(caller)
+        .map(one -> one.path("code").asText() + " " + one.path("subject").asText())
+        .toList();
+  }
+
+  private JsonNode problem(AccessKey caller, ProblemCode code) throws Exception {
+    return problems(caller)
+        .filter(one -> one.path("code").asText().equals(code.name()))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private Instant since(ProblemCode code) throws Exception {
+    return Instant.parse(problem(ADMIN_KEY, code).path("since").asText());
+  }
+
+  private AccessKey scoped(AccessScope.Allow allow, RegionId region, String image) {
+    AccessKey key = new AccessKey("ak-scoped", "scoped-secret");
+    AccessScope scope = new AccessScope(allow, List.of(region), List.of(image));
+    String sealed = api.sealer.seal(key.id(), key.secret());
+    api.cluster.account(
+        ALICE,
+        Account.Role.OPERATOR,
+        new Account.StoredAccessKey(key.id(), sealed, true, Optional.of(scope), empty(), empty()));
+    return key;
+  }
+
+  /** Alice's rule for web cannot copy to the west, because that store is unknown. */
+  private void stuckRule() {
+    Image web = api.cluster.image("web", ALICE, Image.Status.AVAILABLE, KeyReference.DEFAULT);
+    ReplicationRule all =
+        new ReplicationRule(true, List.of(), List.of(), empty(), 0, false, empty());
+    api.cluster.put(new Family(web.version().family(), 1, Optional.of(all)));
+    api.cluster.put(new UnknownStore(WEST));
+  }
+
+  private void ring(RegionId region, Optional<KeyRingRecord.Problem> problem) {
+    api.cluster.put(new KeyRingRecord(region, Optional.of(RING), empty(), problem, StoreKeys.NONE));
+  }
+
+  private void backup(RegionId region, Optional<Instant> lastAt) {
+    ring(region, empty());
+    api.cluster.put(new KeyRingBackup(region, RING, new BackupCoverage(lastAt, 2)));
+  }
+
+  @Test
+  void aHealthyClusterHasNoProblem() throws Exception {
+    assertThat(listed(ADMIN_KEY)).isEmpty();
+  }
+
+  @Test
+  void aStuckRuleIsShownToItsOwnerAndToAdministrators() throws Exception {
+    stuckRule();
+
+    JsonNode own = problem(ALICE_KEY, ProblemCode.RULE_STUCK);
+
+    assertThat(own.path("subject").asText()).isEqualTo("alice/m-web");
+    assertThat(own.path("severity").asText()).isEqualTo("NEEDS_PERSON");
+    assertThat(own.path("message").asText()).startsWith("The rule cannot bring m-web:1 to west: ");
+    assertThat(own.at("/remedy/command").asText()).isEqualTo("rebuild");
+    assertThat(own.at("/remedy/arguments")).hasToString("[\"--region\",\"west\"]");
+    assertThat(own.path("image").asText()).isEqualTo("m-web");
+    assertThat(problem(ADMIN_KEY, ProblemCode.RULE_STUCK).has("image")).isFalse();
+    assertThat(listed(BOB_KEY)).containsExactly("STORE_UNKNOWN west");
+  }
+
+  @Test
+  void aKeyWithAScopeSeesOnlyItsRegionsAndNames() throws Exception {
+    stuckRule();
+    api.cluster.image("gone", ALICE, Image.Status.LOST, KeyReference.DEFAULT);
+
+    assertThat(listed(scoped(AccessScope.Allow.PULL, EAST, "m-web"))).isEmpty();
+    assertThat(listed(scoped(AccessScope.Allow.PUSH, EAST, "mail"))).isEmpty();
+    assertThat(listed(scoped(AccessScope.Allow.PUSH, EAST, "m-web")))
+        .containsExactly("RULE_STUCK alice/m-web");
+    assertThat(listed(scoped(AccessScope.Allow.PULL, WEST, "m-web")))
+        .containsExactly("STORE_UNKNOWN west", "RULE_STUCK alice/m-web");
+  }
+
+  @Test
+  void damagedAndLostImagesAreHiddenFromOtherAccounts() throws Exception {
+    api.cluster.image("gone", ALICE, Image.Status.LOST, KeyReference.DEFAULT);
+    api.cluster.put(
+        api.cluster.snapshot("s-bad", ALICE, KeyReference.DEFAULT, Snapshot.Status.DAMAGED));
+
+    assertThat(listed(ALICE_KEY))
+        .containsExactly("DISKS_DAMAGED alice/east", "IMAGES_LOST alice/east");
+    assertThat(listed(BOB_KEY)).isEmpty();
+    JsonNode lost = problem(ADMIN_KEY, ProblemCode.IMAGES_LOST);
+    assertThat(lost.path("message").asText()).contains("1 lost image: m-gone:1 (m-gone)");
+    assertThat(lost.at("/remedy/purpose").asText()).endsWith("as account alice");
+  }
+
+  @Test
+  void aProblemKeepsItsStartWhileItLastsAndGetsANewOneWhenItReturns() throws Exception {
+    UnknownStore unknown = new UnknownStore(WEST);
+    api.cluster.put(unknown);
+    assertThat(since(ProblemCode.STORE_UNKNOWN)).isEqualTo(NOW);
+    pass(60, EAST, WEST);
+    assertThat(since(ProblemCode.STORE_UNKNOWN)).isEqualTo(NOW);
+
+    api.view.apply(unknown.key(), null);
+    assertThat(listed(ADMIN_KEY)).isEmpty();
+    api.cluster.put(unknown);
+
+    assertThat(since(ProblemCode.STORE_UNKNOWN)).isEqualTo(NOW.plusSeconds(60));
+  }
+
+  @Test
+  void aRecordedStartCountsEvenIfNobodyHasLooked() throws Exception {
+    Instant earlier = NOW.minusSeconds(3600);
+    StoreId store = new StoreId(StoreId.PREFIX + "1");
+    ClusterId cluster = new ClusterId(ClusterId.PREFIX + "1");
+    api.cluster.put(new RegionStore(EAST, store, cluster, empty()).missing(empty(), earlier));
+
+    pass(300, EAST);
+
+    assertThat(since(ProblemCode.STORE_MISSING)).isEqualTo(earlier);
+    assertThat(since(ProblemCode.NO_AGENT)).isEqualTo(NOW);
+  }
+
+  @Test
+  void onlyAdministratorsReadWhyAKeyRingDoesNotOpen() throws Exception {
+    ring(
+        WEST,
+        Optional.of(
+            new KeyRingRecord.Problem(
+                KeyRingRecord.Condition.MISSING, new AgentId("a-west"), "/etc/ring is empty")));
+
+    assertThat(problem(ADMIN_KEY, ProblemCode.KEY_RING_MISSING).toString()).contains("/etc/ring");
+    assertThat(problem(BOB_KEY, ProblemCode.KEY_RING_MISSING).toString()).doesNotContain("/etc");
+  }
+
+  @Test
+  void backupsAndRestoresAreForAdministratorsAndWarningsComeLast() throws Exception {
+    backup(EAST, empty());
+    backup(WEST, Optional.of(NOW));
+    api.cluster.put(new Restore(NOW, List.of(EAST), false, 0));
+
+    assertThat(problems(ADMIN_KEY))
+        .extracting(one -> one.path("code").asText() + " " + one.path("severity").asText())
+        .containsExactly(
+            "RESTORE_UNCONFIRMED NEEDS_PERSON",
+            "RESTORE_COMPARING WARNING",
+            "BACKUP_OUTDATED WARNING",
+            "BACKUP_MISSING WARNING");
+    assertThat(listed(ALICE_KEY)).isEmpty();
+  }
+
+  @Test
+  void aSealedVaultAndAFullStoreAreProblemsOfTheirRegions() throws Exception {
+    api.agents.heard(TestAgents.withVault("a-east", EAST, Optional.of("sealed"), NOW), NOW);
+    api.agents.heard(
+        TestAgents.agent("a-west", WEST, 1, 1, new TestAgents.Store(9, 100), NOW), NOW);
+
+    assertThat(listed(BOB_KEY)).containsExactly("KEYS_UNAVAILABLE east", "STORE_NEARLY_FULL west");
+  }
+
+  @Test
+  void theGaugeCountsTheProblemsOfAllAccounts() throws Exception {
+    stuckRule();
+    URI metrics = URI.create("http://127.0.0.1:%d/metrics".formatted(api.metricsPort));
+
+    String scraped =
+        api.client
+            .send(HttpRequest.newBuilder(metrics).build(), HttpResponse.BodyHandlers.ofString())
+            .body();
+
+    assertThat(scraped)
+        .contains(
+            "sealift_problems{code=\"RULE_STUCK\",severity=\"NEEDS_PERSON\"} 1",
+            "sealift_problems{code=\"NO_AGENT\",severity=\"NEEDS_PERSON\"} 0");
+  }
+}
