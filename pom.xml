@@ -67,6 +67,7 @@
     <nullaway.version>0.14.3</nullaway.version>
     <picocli.version>4.7.7</picocli.version>
     <jna.version>5.18.1</jna.version>
+    <record-builder.version>52</record-builder.version>
     <scala.version>2.13.18</scala.version>
     <slf4j.version>2.0.20</slf4j.version>
     <testcontainers.version>2.0.5</testcontainers.version>
@@ -348,6 +349,12 @@
         <groupId>net.java.dev.jna</groupId>
         <artifactId>jna</artifactId>
         <version>${jna.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.soabase.record-builder</groupId>
+        <artifactId>record-builder-core</artifactId>
+        <version>${record-builder.version}</version>
+        <scope>provided</scope>
       </dependency>
       <dependency>
         <groupId>org.jspecify</groupId>
@@ -661,6 +668,14 @@
         <version>3.15.0</version>
         <configuration>
           <showWarnings>true</showWarnings>
+          <annotationProcessorPaths>
+            <!-- Generates the copy methods of records with @RecordBuilder. -->
+            <path>
+              <groupId>io.soabase.record-builder</groupId>
+              <artifactId>record-builder-processor</artifactId>
+              <version>${record-builder.version}</version>
+            </path>
+          </annotationProcessorPaths>
           <compilerArgs>
             <arg>-parameters</arg>
             <arg>-Xlint:all,-processing,-classfile,-path,-serial</arg>
@@ -722,6 +737,8 @@
           </ignoredUsedUndeclaredDependencies>
           <ignoredUnusedDeclaredDependencies>
             <dependency>org.junit.jupiter:junit-jupiter</dependency>
+            <!-- Only the compiler reads its annotation. -->
+            <dependency>io.soabase.record-builder:record-builder-core</dependency>
             <!-- Found by slf4j at run time. -->
             <dependency>ch.qos.logback:logback-classic</dependency>
             <dependency>io.netty:netty-transport-native-epoll</dependency>
@@ -801,7 +818,7 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
-              <annotationProcessorPaths>
+              <annotationProcessorPaths combine.children="append">
                 <path>
                   <groupId>com.google.errorprone</groupId>
                   <artifactId>error_prone_core</artifactId>
@@ -816,7 +833,7 @@
               <compilerArgs combine.children="append">
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
               </compilerArgs>
             </configuration>
           </plugin>
@@ -881,6 +898,7 @@
               <configLocation>${maven.multiModuleProjectDirectory}/build/checkstyle.xml</configLocation>
               <propertyExpansion>config_loc=${maven.multiModuleProjectDirectory}/build</propertyExpansion>
               <includeTestSourceDirectory>true</includeTestSourceDirectory>
+              <excludeGeneratedSources>true</excludeGeneratedSources>
               <includeResources>false</includeResources>
               <includeTestResources>false</includeTestResources>
               <violationSeverity>warning</violationSeverity>

@@ -1,6 +1,7 @@
 package io.sealift.audit;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Optional;
 
@@ -65,6 +66,7 @@ public record AuditEntry(
    * @param omitted the number of further ids that do not fit into the record
    */
   @JsonInclude(JsonInclude.Include.NON_EMPTY)
+  @RecordBuilder
   public record What(
       String action,
       Optional<String> purpose,
@@ -74,7 +76,8 @@ public record AuditEntry(
       Optional<String> taskId,
       List<String> resources,
       List<String> regions,
-      Optional<Integer> omitted) {
+      Optional<Integer> omitted)
+      implements AuditEntryWhatBuilder.With {
     public What {
       resources = List.copyOf(resources);
       regions = List.copyOf(regions);
@@ -82,32 +85,20 @@ public record AuditEntry(
 
     /** Only the action is known. */
     static What of(String action) {
-      return new What(
-          action,
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
-          List.of(),
-          List.of(),
-          Optional.empty());
+      return AuditEntryWhatBuilder.builder()
+          .action(action)
+          .resources(List.of())
+          .regions(List.of())
+          .build();
     }
 
     private What withAtMost(int ids, int omittedKeys) {
       List<String> someResources = first(ids, resources);
       List<String> someRegions = first(ids, regions);
       int left = resources.size() + regions.size() - someResources.size() - someRegions.size();
-      return new What(
-          action,
-          purpose,
-          requestId,
-          traceId,
-          jobId,
-          taskId,
-          someResources,
-          someRegions,
-          Optional.of(omitted.orElse(0) + omittedKeys + left));
+      return withResources(someResources)
+          .withRegions(someRegions)
+          .withOmitted(Optional.of(omitted.orElse(0) + omittedKeys + left));
     }
   }
 

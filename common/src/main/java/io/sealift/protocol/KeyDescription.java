@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.RegionId;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
  * @param revision counts the changes of the key, from 0. It tells whether the journal or the key
  *     ring is older. An automatic rotation does not count
  */
+@RecordBuilder
 public record KeyDescription(
     KeyId keyId,
     RegionId region,
@@ -27,7 +29,8 @@ public record KeyDescription(
     Instant createdAt,
     Optional<Instant> deletionAt,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<KeyRotation> rotation,
-    long revision) {
+    long revision)
+    implements KeyDescriptionBuilder.With {
   public static final int MAX_DESCRIPTION = 8_192;
 
   public KeyDescription {
@@ -41,40 +44,14 @@ public record KeyDescription(
 
   /** Returns the same key with the versions and the rotation interval of {@code other}. */
   public KeyDescription withRotationOf(KeyDescription other) {
-    return new KeyDescription(
-        keyId,
-        region,
-        owner,
-        state,
-        other.version,
-        description,
-        createdAt,
-        deletionAt,
-        other.rotation,
-        revision);
+    return withVersion(other.version).withRotation(other.rotation);
   }
 
   /** Returns the same key, with a deletion that is not before this time. */
   public KeyDescription notDeletedBefore(Instant time) {
     return deletionAt.filter(time::isAfter).isEmpty()
         ? this
-        : new KeyDescription(
-            keyId,
-            region,
-            owner,
-            state,
-            version,
-            description,
-            createdAt,
-            Optional.of(time),
-            rotation,
-            revision + 1);
-  }
-
-  /** Returns the same key without the text that its owner wrote. */
-  public KeyDescription withoutText() {
-    return new KeyDescription(
-        keyId, region, owner, state, version, "", createdAt, deletionAt, rotation, revision);
+        : withDeletionAt(Optional.of(time)).withRevision(revision + 1);
   }
 
   /**
@@ -84,17 +61,7 @@ public record KeyDescription(
   public KeyDescription reconciledWith(KeyDescription older) {
     return state != KeyState.ENABLED || older.state == KeyState.ENABLED
         ? this
-        : new KeyDescription(
-            keyId,
-            region,
-            owner,
-            KeyState.DISABLED,
-            version,
-            description,
-            createdAt,
-            Optional.empty(),
-            rotation,
-            revision + 1);
+        : withState(KeyState.DISABLED).withDeletionAt(Optional.empty()).withRevision(revision + 1);
   }
 
   /**

@@ -6,6 +6,7 @@ import io.sealift.copy.AccountId;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.SnapshotId;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Optional;
 
@@ -57,6 +58,7 @@ public sealed interface TaskMessage {
    * @param repairsBase whether the base has the same plain bytes as the source. If its segment is
    *     intact, the source is not asked
    */
+  @RecordBuilder
   record CopySegment(
       TaskHead head,
       CopyMode mode,
@@ -69,21 +71,10 @@ public sealed interface TaskMessage {
       Transfer transfer,
       @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SnapshotId> base,
       boolean repairsBase)
-      implements TaskMessage {
+      implements TaskMessage, TaskMessageCopySegmentBuilder.With {
     /** Returns the same task, for which all blocks are transferred. */
     public CopySegment withoutBase() {
-      return new CopySegment(
-          head,
-          mode,
-          snapshot,
-          prepared,
-          segment,
-          sourceDigest,
-          pullTicket,
-          grantTicket,
-          transfer,
-          Optional.empty(),
-          false);
+      return withBase(Optional.empty()).withRepairsBase(false);
     }
 
     // Omits the tickets, which must not be logged.

@@ -208,7 +208,7 @@ final class TestMessages {
             true,
             List.of(KEY),
             true),
-        new DirectiveMessage.KeyKnown(DESCRIBED.withoutText(), List.of(1), Optional.of(NOON)),
+        new DirectiveMessage.KeyKnown(DESCRIBED.withDescription(""), List.of(1), Optional.of(NOON)),
         new DirectiveMessage.CertificateRenewed(SOUTH, "-----BEGIN CERTIFICATE-----"),
         new DirectiveMessage.RegionRemoved(SOUTH),
         new DirectiveMessage.RegionDirective(SOUTH, Optional.of(65_536L), Optional.of(NORTH)),

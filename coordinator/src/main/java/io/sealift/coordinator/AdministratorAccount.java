@@ -61,11 +61,11 @@ final class AdministratorAccount implements EffectMessages.Administrator {
     Account account = existing.get();
     List<StoredAccessKey> keys = new ArrayList<>(account.accessKeys());
     keys.replaceAll(
-        stored -> needsSealing(stored) ? stored.resealed(sealed().sealedSecret()) : stored);
+        stored -> needsSealing(stored) ? stored.withSealedSecret(sealed().sealedSecret()) : stored);
     if (isNew && keys.stream().noneMatch(this::isOwn)) {
       keys.add(sealed());
     }
-    return keys.equals(account.accessKeys()) ? account : account.withKeys(keys);
+    return keys.equals(account.accessKeys()) ? account : account.withAccessKeys(keys);
   }
 
   private boolean isOwn(StoredAccessKey stored) {

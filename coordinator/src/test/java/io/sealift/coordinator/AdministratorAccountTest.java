@@ -52,7 +52,7 @@ class AdministratorAccountTest {
   @Test
   void aDisabledKeyStaysDisabledUnderANewSealingKey() throws Exception {
     Account first = account(SecretSealer.open(directory.resolve("old.key")), Optional.empty());
-    Account disabled = first.withKeys(List.of(first.accessKeys().get(0).enabled(false)));
+    Account disabled = first.withAccessKeys(List.of(first.accessKeys().get(0).withEnabled(false)));
 
     Account after = account(SecretSealer.open(directory.resolve("new.key")), Optional.of(disabled));
 
@@ -62,7 +62,7 @@ class AdministratorAccountTest {
   @Test
   void anOldFileDoesNotBringBackADeletedKey() throws Exception {
     SecretSealer sealer = SecretSealer.open(directory.resolve("secrets.key"));
-    Account without = account(sealer, Optional.empty()).withKeys(List.of());
+    Account without = account(sealer, Optional.empty()).withAccessKeys(List.of());
 
     assertThat(account(sealer, Optional.of(without))).isSameAs(without);
   }
@@ -70,7 +70,7 @@ class AdministratorAccountTest {
   @Test
   void theKeyOfANewFileIsAddedOnlyOnce() throws Exception {
     SecretSealer sealer = SecretSealer.open(directory.resolve("secrets.key"));
-    Account without = account(sealer, Optional.empty()).withKeys(List.of());
+    Account without = account(sealer, Optional.empty()).withAccessKeys(List.of());
     AdministratorAccount administrator =
         new AdministratorAccount(KEY, true, sealer, Clock.systemUTC());
 

@@ -318,7 +318,9 @@ final class CommandDecider {
     if (job.state() != CopyJob.State.RUNNING) {
       throw RefusedException.conflict("jobId", "job %s has ended".formatted(job.jobId()));
     }
-    changes.put(job.withLimits(FieldRules.priority(limit.priority(), job.priority()), rate));
+    changes.put(
+        job.withPriority(FieldRules.priority(limit.priority(), job.priority()))
+            .withMaxBytesPerSecond(rate));
     changes.direct(job.jobId());
     return job.jobId().value();
   }
@@ -340,7 +342,7 @@ final class CommandDecider {
   private String operate(AccountId account, RegionId region, Operation.Kind kind) {
     Operation operation =
         Operation.begun(new CopyJobId(CopyJobId.PREFIX + ids.next()), account, region, kind, now)
-            .causedBy(changes.cause());
+            .withTrace(changes.cause());
     lifecycle.operate(operation);
     return operation.operationId().value();
   }

@@ -64,7 +64,7 @@ record FileDecider(
                 FieldRules.region("region", wanted.request().region(), state().regions()),
                 ExportRules.check(state(), account, wanted.request()),
                 now)
-            .causedBy(changes.cause());
+            .withTrace(changes.cause());
     lifecycle.operate(operation);
     return operation.operationId().value();
   }

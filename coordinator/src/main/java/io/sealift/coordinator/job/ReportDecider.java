@@ -125,7 +125,7 @@ final class ReportDecider {
           snapshot.base().isPresent()
               ? snapshot.base()
               : olderVersions.best(target.get(), disk, snapshot);
-      changes.put(snapshot.prepared(report.snapshots().get(disk)).basedOn(base));
+      changes.put(snapshot.prepared(report.snapshots().get(disk)).withBase(base));
     }
     task(report).ifPresent(task -> changes.remove(task.key()));
     lifecycle.create(target.get());

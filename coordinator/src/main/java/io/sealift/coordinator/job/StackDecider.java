@@ -97,11 +97,11 @@ record StackDecider(Changes changes, Policy policy, JobFactory jobs, TargetLifec
                         : Optional.<Rollback>empty())
             .orElse(stack.rollback());
     changes.put(
-        stack.updated(
-            update.timeoutMinutes().or(stack::timeoutMinutes),
-            rollback,
-            update.template(),
-            changes.time()));
+        stack
+            .updated(changes.time())
+            .withTimeoutMinutes(update.timeoutMinutes().or(stack::timeoutMinutes))
+            .withRollback(rollback)
+            .withTemplate(update.template()));
     return stack.stackId();
   }
 

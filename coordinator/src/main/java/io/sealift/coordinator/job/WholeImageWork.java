@@ -59,7 +59,7 @@ record WholeImageWork(Changes changes, AgentRoster roster, TargetLifecycle lifec
     ImageId imageId = image.get().imageId();
     List<SnapshotId> snapshots = image.get().snapshots();
     changes.ensure(
-        operation.with(
+        operation.withKind(
             operation.kind() instanceof Operation.Export export
                 ? new Operation.Export(imageId, export.plan().withSnapshots(snapshots))
                 : new Operation.Verification(imageId, snapshots, Optional.of(now))));

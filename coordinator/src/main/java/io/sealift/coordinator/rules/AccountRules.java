@@ -78,7 +78,7 @@ public final class AccountRules {
             request.scope(),
             request.expiresAt(),
             request.description()));
-    return CatalogChange.of(request.key().id(), account.withKeys(keys));
+    return CatalogChange.of(request.key().id(), account.withAccessKeys(keys));
   }
 
   private static void requireValid(ClusterState state, Account account, AccessScope scope) {
@@ -137,13 +137,13 @@ public final class AccountRules {
       if (!named) {
         keys.add(key);
       } else if (request.change() != KeyChange.DELETE) {
-        keys.add(key.enabled(request.change() == KeyChange.ENABLE));
+        keys.add(key.withEnabled(request.change() == KeyChange.ENABLE));
       }
     }
     if (!found) {
       throw RefusedException.notFound("accessKeyId", "the account has no such key");
     }
-    Account changed = account.withKeys(keys);
+    Account changed = account.withAccessKeys(keys);
     boolean administered =
         canAdminister(changed)
             || state.all(Account.class, Account.KIND).stream()

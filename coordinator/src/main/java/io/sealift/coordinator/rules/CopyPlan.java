@@ -10,6 +10,7 @@ import io.sealift.copy.RequestToken;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.Transfer;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,6 +20,7 @@ import java.util.Optional;
  * @param sourceImage empty when a single snapshot is copied
  * @param bytes plain bytes of the source's blocks that hold data; each target transfers them
  */
+@RecordBuilder
 public record CopyPlan(
     RequestToken token,
     RegionId sourceRegion,
@@ -27,22 +29,11 @@ public record CopyPlan(
     List<Target> targets,
     int priority,
     Optional<Long> maxBytesPerSecond,
-    long bytes) {
+    long bytes)
+    implements CopyPlanBuilder.With {
   public CopyPlan {
     sourceSnapshots = List.copyOf(sourceSnapshots);
     targets = List.copyOf(targets);
-  }
-
-  public CopyPlan with(RequestToken other) {
-    return new CopyPlan(
-        other,
-        sourceRegion,
-        sourceImage,
-        sourceSnapshots,
-        targets,
-        priority,
-        maxBytesPerSecond,
-        bytes);
   }
 
   /**

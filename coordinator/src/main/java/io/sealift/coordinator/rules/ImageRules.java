@@ -52,29 +52,22 @@ public final class ImageRules {
                 own.requireFreeName("name", image.region(), name, Optional.of(image.imageId())));
     Image.Attributes old = image.attributes();
     Image.Attributes attributes =
-        new Image.Attributes(
-            change.name().orElse(old.name()),
-            change.description().or(old::description),
-            old.resourceGroup(),
-            old.tags());
+        old.withName(change.name().orElse(old.name()))
+            .withDescription(change.description().or(old::description));
+    Traits before = profile.traits();
     Traits traits =
-        new Traits(
-                change.family(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                change.bootMode(),
-                change.licenseType(),
-                change.nvmeSupport(),
-                change.imdsSupport(),
-                Optional.empty(),
-                Optional.empty())
-            .or(profile.traits());
+        before
+            .with()
+            .family(change.family().or(before::family))
+            .bootMode(change.bootMode().or(before::bootMode))
+            .licenseType(change.licenseType().or(before::licenseType))
+            .nvmeSupport(change.nvmeSupport().or(before::nvmeSupport))
+            .imdsSupport(change.imdsSupport().or(before::imdsSupport))
+            .build();
     return CatalogChange.of(
         image.imageId().value(),
-        image.withAttributes(attributes).as(version(state, image, change)),
-        new ImageProfile(
-            image.imageId(), status(state, image, profile, change), traits, profile.shares()));
+        image.withAttributes(attributes).withVersion(version(state, image, change)),
+        profile.withStatus(status(state, image, profile, change)).withTraits(traits));
   }
 
   /**

@@ -126,7 +126,7 @@ public final class KeyRules {
       ClusterState state, AccountId account, CatalogCommand.KeepIntervalText request) {
     KeyId keyId = owned(state, account, request.keyId()).keyId();
     return CatalogChange.of(
-        request.keyId(), KeyProfile.of(state, keyId).withIntervalText(request.text()));
+        request.keyId(), KeyProfile.of(state, keyId).withIntervalText(Optional.of(request.text())));
   }
 
   private static KeyDescription owned(ClusterState state, AccountId account, String keyId) {

@@ -73,7 +73,7 @@ public final class SnapshotRules {
     SnapshotProfile old = SnapshotProfile.of(state, snapshot.snapshotId());
     return CatalogChange.of(
         change.snapshotId(),
-        snapshot.named(change.name().orElse(snapshot.name())),
+        snapshot.withName(change.name().orElse(snapshot.name())),
         new SnapshotProfile(
             snapshot.snapshotId(),
             change.description().or(old::description),

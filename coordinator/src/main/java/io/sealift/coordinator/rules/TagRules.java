@@ -41,9 +41,7 @@ public final class TagRules {
       case IMAGE -> {
         Image image = image(own, request.region(), id);
         Image.Attributes old = image.attributes();
-        yield image.withAttributes(
-            new Image.Attributes(
-                old.name(), old.description(), old.resourceGroup(), tags(old.tags(), request)));
+        yield image.withAttributes(old.withTags(tags(old.tags(), request)));
       }
       case SNAPSHOT -> {
         SnapshotProfile profile = snapshot(own, request.region(), id);
@@ -54,11 +52,11 @@ public final class TagRules {
           throw AccountResources.noKey("keyId", id);
         }
         KeyProfile old = KeyProfile.of(own.state(), new KeyId(id));
-        yield old.tagged(tags(old.tags(), request));
+        yield old.withTags(tags(old.tags(), request));
       }
       case STACK -> {
         Stack stack = StackRules.stack(own.state(), own.account(), Optional.empty(), id);
-        yield stack.tagged(tags(stack.tags(), request));
+        yield stack.withTags(tags(stack.tags(), request));
       }
     };
   }
@@ -101,14 +99,11 @@ public final class TagRules {
       Image image = image(own, region, request.id());
       Image.Attributes old = image.attributes();
       requireAnother(old.resourceGroup(), group);
-      return CatalogChange.of(
-          request.id(),
-          image.withAttributes(
-              new Image.Attributes(old.name(), old.description(), group, old.tags())));
+      return CatalogChange.of(request.id(), image.withAttributes(old.withResourceGroup(group)));
     }
     SnapshotProfile profile = snapshot(own, region, request.id());
     requireAnother(profile.resourceGroup(), group);
-    return CatalogChange.of(request.id(), profile.withResourceGroup(request.groupId()));
+    return CatalogChange.of(request.id(), profile.withResourceGroup(group));
   }
 
   private static void requireAnother(Optional<String> old, Optional<String> group) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.RequestToken;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 
 /**
@@ -14,9 +15,10 @@ import java.time.Instant;
  *     refused.
  */
 @JsonTypeName("request")
+@RecordBuilder
 public record AcceptedRequest(
     AccountId account, RequestToken token, CopyJobId jobId, String fingerprint, Instant at)
-    implements Entity {
+    implements Entity, AcceptedRequestBuilder.With {
   public static final String KIND = "request/";
 
   @Override

@@ -3,6 +3,7 @@ package io.sealift.coordinator.state;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.Right;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -10,9 +11,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** An account with its role and its access keys. Images, keys and jobs belong to accounts. */
+@RecordBuilder
 public record Account(
     AccountId accountId, Role role, List<StoredAccessKey> accessKeys, Instant createdAt)
-    implements Entity {
+    implements Entity, AccountBuilder.With {
   public static final String KIND = "account/";
 
   /** The account that the first start of a cluster creates. */
@@ -35,10 +37,6 @@ public record Account(
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  public Account withKeys(List<StoredAccessKey> others) {
-    return new Account(accountId, role, others, createdAt);
-  }
-
   /** The permissions of an account. A viewer can only read. Only administrators manage accounts. */
   public enum Role {
     ADMINISTRATOR,
@@ -50,24 +48,18 @@ public record Account(
    * An access key. Its secret is encrypted under the coordinators' own key and stored in base64.
    */
   @JsonInclude(JsonInclude.Include.NON_ABSENT)
+  @RecordBuilder
   public record StoredAccessKey(
       String id,
       String sealedSecret,
       boolean enabled,
       Optional<AccessScope> scope,
       Optional<Instant> expiresAt,
-      Optional<String> description) {
+      Optional<String> description)
+      implements AccountStoredAccessKeyBuilder.With {
     /** A key with all rights of its account, which does not expire. */
     public StoredAccessKey(String id, String sealedSecret, boolean enabled) {
       this(id, sealedSecret, enabled, Optional.empty(), Optional.empty(), Optional.empty());
-    }
-
-    public StoredAccessKey enabled(boolean on) {
-      return new StoredAccessKey(id, sealedSecret, on, scope, expiresAt, description);
-    }
-
-    public StoredAccessKey resealed(String secret) {
-      return new StoredAccessKey(id, secret, enabled, scope, expiresAt, description);
     }
   }
 }

@@ -90,7 +90,7 @@ public record CatalogEntry(
         snapshot.createdAt(),
         state
             .find(SnapshotProfile.class, SnapshotProfile.KIND + place.snapshotId())
-            .map(profile -> profile.forSnapshot(id)),
+            .map(profile -> profile.withSnapshotId(id)),
         image);
   }
 

@@ -8,6 +8,7 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.RequestToken;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.TraceParent;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +25,7 @@ import java.util.Optional;
  * @param imageVersion the version at the start, which names the job after its images are deleted
  */
 @JsonTypeName("job")
+@RecordBuilder
 public record CopyJob(
     CopyJobId jobId,
     AccountId account,
@@ -40,7 +42,7 @@ public record CopyJob(
     Optional<Instant> finishedAt,
     Optional<TraceParent> trace,
     Optional<VersionId> imageVersion)
-    implements Entity {
+    implements Entity, CopyJobBuilder.With {
   public static final String KIND = "job/";
 
   public CopyJob {
@@ -51,57 +53,6 @@ public record CopyJob(
   @Override
   public String key() {
     return KIND + jobId;
-  }
-
-  /**
-   * Returns the job in another state. A retry sets an ended job back to running, without an end
-   * time.
-   */
-  public CopyJob with(State changed, Optional<Instant> ended) {
-    return with(changed, ended, priority, maxBytesPerSecond);
-  }
-
-  public CopyJob withLimits(int otherPriority, Optional<Long> otherMaxBytesPerSecond) {
-    return with(state, finishedAt, otherPriority, otherMaxBytesPerSecond);
-  }
-
-  /** Returns the job with other snapshots of the same plain bytes as its source. */
-  public CopyJob from(List<SnapshotId> sources) {
-    return new CopyJob(
-        jobId,
-        account,
-        kind,
-        state,
-        requestToken,
-        sourceRegion,
-        sourceImage,
-        sources,
-        targets,
-        priority,
-        maxBytesPerSecond,
-        createdAt,
-        finishedAt,
-        trace,
-        imageVersion);
-  }
-
-  private CopyJob with(State changed, Optional<Instant> ended, int rank, Optional<Long> rate) {
-    return new CopyJob(
-        jobId,
-        account,
-        kind,
-        changed,
-        requestToken,
-        sourceRegion,
-        sourceImage,
-        sourceSnapshots,
-        targets,
-        rank,
-        rate,
-        createdAt,
-        ended,
-        trace,
-        imageVersion);
   }
 
   /** What the job creates: a copy of an image, an imported image, or a copy of a snapshot. */

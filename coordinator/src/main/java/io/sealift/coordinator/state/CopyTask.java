@@ -11,6 +11,7 @@ import io.sealift.copy.SnapshotId;
 import io.sealift.copy.TaskId;
 import io.sealift.protocol.SnapshotCheck;
 import io.sealift.protocol.TaskHead;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -29,6 +30,7 @@ import java.util.Optional;
  * @param outage the outage that has blocked the task since the last attempt without one
  */
 @JsonTypeName("task")
+@RecordBuilder
 public record CopyTask(
     TaskId taskId,
     CopyJobId jobId,
@@ -40,7 +42,7 @@ public record CopyTask(
     Phase phase,
     Instant phaseSince,
     Optional<Outage> outage)
-    implements Entity {
+    implements Entity, CopyTaskBuilder.With {
   public static final String KIND = "task/";
 
   @Override
@@ -77,26 +79,21 @@ public record CopyTask(
 
   /** Returns the task without its outage, because its attempt makes progress. */
   public CopyTask moving() {
-    return in(phase, dispatch, phaseSince, Optional.empty());
+    return withOutage(Optional.empty());
   }
 
   public CopyTask redispatched(Instant time) {
-    return in(Phase.DISPATCHED, dispatch + 1, time, outage);
+    return with().phase(Phase.DISPATCHED).dispatch(dispatch + 1).phaseSince(time).build();
   }
 
   /** Returns the task, not to be published again before the given time. */
   public CopyTask parked(Instant notBefore) {
-    return in(Phase.PARKED, dispatch, notBefore, Optional.empty());
+    return with().phase(Phase.PARKED).phaseSince(notBefore).outage(Optional.empty()).build();
   }
 
   /** Returns the task, not to be published again before the given time because of an outage. */
   public CopyTask heldUp(Outage by, Instant notBefore) {
-    return in(Phase.PARKED, dispatch, notBefore, Optional.of(by));
-  }
-
-  private CopyTask in(Phase next, int dispatches, Instant since, Optional<Outage> by) {
-    return new CopyTask(
-        taskId, jobId, region, work, dispatches, failures, furthest, next, since, by);
+    return parked(notBefore).withOutage(Optional.of(by));
   }
 
   /**
@@ -106,18 +103,9 @@ public record CopyTask(
    * @param bytesDone how many plain bytes the attempt had finished
    */
   public CopyTask afterFailure(long bytesDone) {
-    boolean further = bytesDone > furthest.orElse(0L);
-    return new CopyTask(
-        taskId,
-        jobId,
-        region,
-        work,
-        dispatch,
-        further ? 1 : failures + 1,
-        further ? Optional.of(bytesDone) : furthest,
-        phase,
-        phaseSince,
-        outage);
+    return bytesDone > furthest.orElse(0L)
+        ? withFailures(1).withFurthest(Optional.of(bytesDone))
+        : withFailures(failures + 1);
   }
 
   /** Whether agents can take the task now. A parked task is published again later. */

@@ -9,6 +9,7 @@ import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.Right;
 import io.sealift.copy.SnapshotId;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,7 @@ import java.util.stream.Stream;
  *
  * @param jobId the job that created the image
  */
+@RecordBuilder
 public record Image(
     ImageId imageId,
     RegionId region,
@@ -34,7 +36,7 @@ public record Image(
     Instant createdAt,
     // Every record has a field "version" for its format.
     @JsonProperty("imageVersion") VersionId version)
-    implements Entity {
+    implements Entity, ImageBuilder.With {
   public static final String KIND = "image/";
 
   public Image {
@@ -71,19 +73,6 @@ public record Image(
     return "image %s (%s) of account %s".formatted(imageId, version, account);
   }
 
-  public Image with(Status changed) {
-    return with(attributes, changed, snapshots, source);
-  }
-
-  public Image withAttributes(Attributes changed) {
-    return with(changed, status, snapshots, source);
-  }
-
-  /** Returns the image with the new snapshots of a retry. */
-  public Image withSnapshots(Status changed, List<SnapshotId> others) {
-    return with(attributes, changed, others, source);
-  }
-
   /**
    * Returns the image as an account sees it. Only the owner sees tags, resource group and source,
    * and only the owner can search by them.
@@ -92,41 +81,8 @@ public record Image(
     if (viewer.equals(account)) {
       return this;
     }
-    Attributes shown =
-        new Attributes(attributes.name(), attributes.description(), Optional.empty(), Map.of());
-    return with(shown, status, snapshots, Optional.empty());
-  }
-
-  private Image with(
-      Attributes chosen, Status changed, List<SnapshotId> disks, Optional<Source> origin) {
-    return new Image(
-        imageId,
-        region,
-        account,
-        chosen,
-        changed,
-        keyReference,
-        disks,
-        jobId,
-        origin,
-        createdAt,
-        version);
-  }
-
-  /** Returns the image as another version, after a change of its name. */
-  public Image as(VersionId other) {
-    return new Image(
-        imageId,
-        region,
-        account,
-        attributes,
-        status,
-        keyReference,
-        snapshots,
-        jobId,
-        source,
-        createdAt,
-        other);
+    return withAttributes(attributes.withResourceGroup(Optional.empty()).withTags(Map.of()))
+        .withSource(Optional.empty());
   }
 
   /** Whether the image's job has not ended. */
@@ -148,11 +104,13 @@ public record Image(
   }
 
   /** Attributes that users choose. */
+  @RecordBuilder
   public record Attributes(
       String name,
       Optional<String> description,
       Optional<String> resourceGroup,
-      Map<String, String> tags) {
+      Map<String, String> tags)
+      implements ImageAttributesBuilder.With {
     public Attributes {
       tags = Map.copyOf(tags);
     }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.Right;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -17,9 +18,10 @@ import java.util.stream.Collectors;
  *
  * @param shares the shares of this single image; {@link ShareIndex} also knows those of its name
  */
+@RecordBuilder
 public record ImageProfile(
     ImageId imageId, @JsonProperty("standing") Status status, Traits traits, List<Share> shares)
-    implements Entity {
+    implements Entity, ImageProfileBuilder.With {
   public static final String KIND = "image-profile/";
 
   public ImageProfile {
@@ -52,10 +54,6 @@ public record ImageProfile(
     return shares.stream().anyMatch(share -> share.account().equals(account));
   }
 
-  public ImageProfile withShares(List<Share> others) {
-    return new ImageProfile(imageId, status, traits, others);
-  }
-
   /** Whether the owner still recommends the image. */
   public enum Status {
     CURRENT,
@@ -67,6 +65,7 @@ public record ImageProfile(
 
   /** Operating system and hardware features of the image, in the values of the ECS interface. */
   @JsonInclude(JsonInclude.Include.NON_ABSENT)
+  @RecordBuilder
   public record Traits(
       Optional<String> family,
       Optional<String> platform,
@@ -77,19 +76,9 @@ public record ImageProfile(
       Optional<String> nvmeSupport,
       Optional<String> imdsSupport,
       Optional<String> version,
-      Optional<String> secureBoot) {
-    public static final Traits NONE =
-        new Traits(
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty());
+      Optional<String> secureBoot)
+      implements ImageProfileTraitsBuilder.With {
+    public static final Traits NONE = ImageProfileTraitsBuilder.builder().build();
 
     public static final List<String> BOOT_MODES = List.of("BIOS", "UEFI");
     public static final List<String> ARCHITECTURES = List.of("i386", "x86_64", "arm64");
@@ -111,32 +100,12 @@ public record ImageProfile(
     /** The traits of an upload. */
     public static Traits ofImport(
         Optional<String> platform, Optional<String> architecture, Optional<String> bootMode) {
-      return new Traits(
-          Optional.empty(),
-          platform,
-          osTypeOf(platform),
-          architecture,
-          bootMode.or(() -> defaultBootMode(architecture)),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty());
-    }
-
-    /** Returns these traits, with missing values taken from {@code others}. */
-    public Traits or(Traits others) {
-      return new Traits(
-          family.or(others::family),
-          platform.or(others::platform),
-          osType.or(others::osType),
-          architecture.or(others::architecture),
-          bootMode.or(others::bootMode),
-          licenseType.or(others::licenseType),
-          nvmeSupport.or(others::nvmeSupport),
-          imdsSupport.or(others::imdsSupport),
-          version.or(others::version),
-          secureBoot.or(others::secureBoot));
+      return NONE.with()
+          .platform(platform)
+          .osType(osTypeOf(platform))
+          .architecture(architecture)
+          .bootMode(bootMode.or(() -> defaultBootMode(architecture)))
+          .build();
     }
 
     /**
@@ -144,17 +113,7 @@ public record ImageProfile(
      * NVMe support.
      */
     public Traits ofCopy() {
-      return new Traits(
-          Optional.empty(),
-          platform,
-          osType,
-          architecture,
-          bootMode,
-          licenseType,
-          Optional.empty(),
-          imdsSupport,
-          version,
-          secureBoot);
+      return withFamily(Optional.empty()).withNvmeSupport(Optional.empty());
     }
   }
 }

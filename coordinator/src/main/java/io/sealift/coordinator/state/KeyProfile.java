@@ -1,6 +1,7 @@
 package io.sealift.coordinator.state;
 
 import io.sealift.copy.KeyId;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Map;
 import java.util.Optional;
 
@@ -12,13 +13,14 @@ import java.util.Optional;
  * @param intervalText the rotation interval as a client wrote it, such as {@code 365d}. It is
  *     outdated if the key has another interval now
  */
+@RecordBuilder
 public record KeyProfile(
     KeyId keyId,
     Map<String, String> tags,
     boolean deletionProtected,
     Optional<String> protectionDescription,
     Optional<String> intervalText)
-    implements Entity {
+    implements Entity, KeyProfileBuilder.With {
   public static final String KIND = "key-profile/";
 
   public KeyProfile {
@@ -33,16 +35,8 @@ public record KeyProfile(
             () -> new KeyProfile(keyId, Map.of(), false, Optional.empty(), Optional.empty()));
   }
 
-  public KeyProfile tagged(Map<String, String> others) {
-    return new KeyProfile(keyId, others, deletionProtected, protectionDescription, intervalText);
-  }
-
   public KeyProfile withProtection(boolean isProtected, Optional<String> description) {
-    return new KeyProfile(keyId, tags, isProtected, description, intervalText);
-  }
-
-  public KeyProfile withIntervalText(String text) {
-    return new KeyProfile(keyId, tags, deletionProtected, protectionDescription, Optional.of(text));
+    return withDeletionProtected(isProtected).withProtectionDescription(description);
   }
 
   @Override

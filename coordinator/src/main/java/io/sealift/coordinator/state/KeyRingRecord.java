@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.KeyRingId;
 import io.sealift.copy.RegionId;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -16,13 +17,14 @@ import java.util.Optional;
  * @param storeKeys the keys that only the store names
  */
 @JsonTypeName("key-ring")
+@RecordBuilder
 public record KeyRingRecord(
     RegionId region,
     Optional<KeyRingId> ringId,
     Optional<Instant> givenUpAt,
     Optional<Problem> problem,
     StoreKeys storeKeys)
-    implements Entity {
+    implements Entity, KeyRingRecordBuilder.With {
   public static final String KIND = "key-ring/";
 
   /** The state of a region's key ring. */
@@ -60,9 +62,5 @@ public record KeyRingRecord(
     return problem
         .map(Problem::condition)
         .orElse(storeKeys.needed().isEmpty() ? Condition.IN_ORDER : Condition.OUTDATED);
-  }
-
-  public KeyRingRecord with(StoreKeys changed) {
-    return new KeyRingRecord(region, ringId, givenUpAt, problem, changed);
   }
 }

@@ -11,6 +11,7 @@ import io.sealift.copy.SnapshotId;
 import io.sealift.copy.TraceParent;
 import io.sealift.protocol.ExportPlan;
 import io.sealift.protocol.TaskMessage.KeyAction;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +27,7 @@ import java.util.stream.Stream;
  * @param trace the trace of the request that started the operation; empty if the engine has started
  *     it by itself
  */
+@RecordBuilder
 public record Operation(
     CopyJobId operationId,
     AccountId account,
@@ -37,7 +39,7 @@ public record Operation(
     Instant createdAt,
     Optional<Instant> endedAt,
     Optional<TraceParent> trace)
-    implements Entity {
+    implements Entity, OperationBuilder.With {
   public static final String KIND = "operation/";
 
   @Override
@@ -73,16 +75,6 @@ public record Operation(
     return kind instanceof Verification check ? Optional.of(check.imageId()) : Optional.empty();
   }
 
-  public Operation with(Kind further) {
-    return new Operation(
-        operationId, account, region, further, state, result, failure, createdAt, endedAt, trace);
-  }
-
-  public Operation causedBy(Optional<TraceParent> cause) {
-    return new Operation(
-        operationId, account, region, kind, state, result, failure, createdAt, endedAt, cause);
-  }
-
   public Operation succeeded(String words, Instant now) {
     return ended(State.SUCCEEDED, Optional.of(words), Optional.empty(), now);
   }
@@ -97,17 +89,7 @@ public record Operation(
 
   private Operation ended(
       State end, Optional<String> words, Optional<String> complaint, Instant now) {
-    return new Operation(
-        operationId,
-        account,
-        region,
-        kind,
-        end,
-        words,
-        complaint,
-        createdAt,
-        Optional.of(now),
-        trace);
+    return with().state(end).result(words).failure(complaint).endedAt(Optional.of(now)).build();
   }
 
   /** Progress of the operation. All states except {@code RUNNING} are final. */
@@ -155,23 +137,16 @@ public record Operation(
    * @param newer the snapshots that were finished while it runs. The agent's list may lack them
    * @param automatic whether it began because a key became usable that an earlier one needed
    */
+  @RecordBuilder
   public record Rebuild(
       Effect effect, RebuildTally tally, List<SnapshotId> newer, boolean automatic)
-      implements Kind {
+      implements Kind, OperationRebuildBuilder.With {
     public Rebuild {
       newer = List.copyOf(newer);
     }
 
-    public Rebuild withNewer(List<SnapshotId> more) {
-      return new Rebuild(
-          effect,
-          tally,
-          Stream.concat(newer.stream(), more.stream()).filter(tally::isNew).toList(),
-          automatic);
-    }
-
-    public Rebuild with(RebuildTally other) {
-      return new Rebuild(effect, other, newer, automatic);
+    public Rebuild plusNewer(List<SnapshotId> more) {
+      return withNewer(Stream.concat(newer.stream(), more.stream()).filter(tally::isNew).toList());
     }
   }
 

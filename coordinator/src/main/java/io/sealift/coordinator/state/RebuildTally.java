@@ -2,6 +2,7 @@ package io.sealift.coordinator.state;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.copy.SnapshotId;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
  * @param lines report for the administrator
  * @param unlisted number of lines left out because the report was full
  */
+@RecordBuilder
 public record RebuildTally(
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SnapshotId> after,
     int keys,
@@ -27,7 +29,8 @@ public record RebuildTally(
     Lost lost,
     int leftAlone,
     List<String> lines,
-    int unlisted) {
+    int unlisted)
+    implements RebuildTallyBuilder.With {
   public static final RebuildTally NONE =
       new RebuildTally(Optional.empty(), 0, 0, 0, new Lost(0, List.of()), 0, List.of(), 0);
 
@@ -45,30 +48,23 @@ public record RebuildTally(
 
   /** Marks all snapshots up to this one as counted. */
   public RebuildTally upTo(SnapshotId snapshot) {
-    return isNew(snapshot)
-        ? new RebuildTally(
-            Optional.of(snapshot), keys, added, known, lost, leftAlone, lines, unlisted)
-        : this;
+    return isNew(snapshot) ? withAfter(Optional.of(snapshot)) : this;
   }
 
-  public RebuildTally withKey() {
-    return new RebuildTally(after, keys + 1, added, known, lost, leftAlone, lines, unlisted);
+  public RebuildTally countKey() {
+    return withKeys(keys + 1);
   }
 
-  public RebuildTally withAdded() {
-    return new RebuildTally(after, keys, added + 1, known, lost, leftAlone, lines, unlisted);
+  public RebuildTally countAdded() {
+    return withAdded(added + 1);
   }
 
-  public RebuildTally withKnown() {
-    return new RebuildTally(after, keys, added, known + 1, lost, leftAlone, lines, unlisted);
+  public RebuildTally countKnown() {
+    return withKnown(known + 1);
   }
 
-  public RebuildTally withLost(Lost other) {
-    return new RebuildTally(after, keys, added, known, other, leftAlone, lines, unlisted);
-  }
-
-  public RebuildTally withLeftAlone(SnapshotId snapshot, String reason) {
-    return new RebuildTally(after, keys, added, known, lost, leftAlone + 1, lines, unlisted)
+  public RebuildTally countLeftAlone(SnapshotId snapshot, String reason) {
+    return withLeftAlone(leftAlone + 1)
         .withLine("snapshot %s was skipped: %s".formatted(snapshot, reason));
   }
 
@@ -78,9 +74,7 @@ public record RebuildTally(
 
   /** Adds a line about something that went well. Half of the report stays free for problems. */
   public RebuildTally withNote(String line) {
-    return lines.size() < MAX_LINES / 2
-        ? withLine(line)
-        : new RebuildTally(after, keys, added, known, lost, leftAlone, lines, unlisted + 1);
+    return lines.size() < MAX_LINES / 2 ? withLine(line) : withUnlisted(unlisted + 1);
   }
 
   /** Adds a line, unless the report already has it. */
@@ -89,11 +83,11 @@ public record RebuildTally(
       return this;
     }
     if (lines.size() >= MAX_LINES) {
-      return new RebuildTally(after, keys, added, known, lost, leftAlone, lines, unlisted + 1);
+      return withUnlisted(unlisted + 1);
     }
     List<String> more = new ArrayList<>(lines);
     more.add(line);
-    return new RebuildTally(after, keys, added, known, lost, leftAlone, more, unlisted);
+    return withLines(more);
   }
 
   /**

@@ -74,19 +74,15 @@ public record RegionKey(
    * @param revision must not be less than that of the key in any ring
    */
   public RegionKey destroyed(long revision, Instant now) {
-    KeyDescription key = description;
+    Instant deletedAt = description.deletionAt().filter(now::isAfter).orElse(now);
     return new RegionKey(
-        new KeyDescription(
-            key.keyId(),
-            key.region(),
-            key.owner(),
-            KeyState.PENDING_DELETION,
-            key.version(),
-            "",
-            key.createdAt(),
-            key.deletionAt().filter(now::isAfter).or(() -> Optional.of(now)),
-            key.rotation(),
-            revision),
+        description
+            .with()
+            .state(KeyState.PENDING_DELETION)
+            .description("")
+            .deletionAt(Optional.of(deletedAt))
+            .revision(revision)
+            .build(),
         List.of(),
         versions().toList());
   }
@@ -136,19 +132,9 @@ public record RegionKey(
       times.add(now);
       lost.add(version);
     }
-    KeyDescription key = description;
+    KeyRotation rotation = new KeyRotation(times, before.intervalSeconds(), before.nextAt());
     return new RegionKey(
-        new KeyDescription(
-            key.keyId(),
-            key.region(),
-            key.owner(),
-            key.state(),
-            times.size() + 1,
-            key.description(),
-            key.createdAt(),
-            key.deletionAt(),
-            Optional.of(new KeyRotation(times, before.intervalSeconds(), before.nextAt())),
-            key.revision()),
+        description.withVersion(times.size() + 1).withRotation(Optional.of(rotation)),
         missingVersions,
         lost);
   }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.sealift.copy.ClusterId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.StoreId;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -13,9 +14,10 @@ import java.util.Optional;
  * @param clusterId the same for all regions
  * @param missing set while the region's agents cannot find the store
  */
+@RecordBuilder
 public record RegionStore(
     RegionId region, StoreId storeId, ClusterId clusterId, Optional<Missing> missing)
-    implements Entity {
+    implements Entity, RegionStoreBuilder.With {
   public static final String KIND = "store/";
 
   /**
@@ -31,15 +33,11 @@ public record RegionStore(
   }
 
   public RegionStore missing(Optional<StoreId> found, Instant now) {
-    return new RegionStore(region, storeId, clusterId, Optional.of(new Missing(found, now)));
+    return withMissing(Optional.of(new Missing(found, now)));
   }
 
   public RegionStore present() {
-    return new RegionStore(region, storeId, clusterId, Optional.empty());
-  }
-
-  public RegionStore in(ClusterId cluster) {
-    return new RegionStore(region, storeId, cluster, missing);
+    return withMissing(Optional.empty());
   }
 
   @JsonIgnore

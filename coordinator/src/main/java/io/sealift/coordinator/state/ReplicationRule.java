@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.Transfer;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,7 @@ import java.util.Set;
  * @param transfer how imports and copies send blocks; empty if the cluster's settings decide
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
+@RecordBuilder
 public record ReplicationRule(
     boolean allRegions,
     List<Target> targets,
@@ -28,7 +30,8 @@ public record ReplicationRule(
     Optional<Integer> keep,
     long graceSeconds,
     boolean manual,
-    Optional<Transfer> transfer) {
+    Optional<Transfer> transfer)
+    implements ReplicationRuleBuilder.With {
 
   /** The values of a new rule that its request leaves out. */
   public static final ReplicationRule DEFAULTS =
@@ -75,13 +78,7 @@ public record ReplicationRule(
   public ReplicationRule without(RegionId region) {
     List<Target> others =
         targets.stream().filter(target -> !target.region().equals(region)).toList();
-    return new ReplicationRule(
-        allRegions,
-        others,
-        optional.stream().filter(each -> !each.equals(region)).toList(),
-        keep,
-        graceSeconds,
-        manual,
-        transfer);
+    return withTargets(others)
+        .withOptional(optional.stream().filter(each -> !each.equals(region)).toList());
   }
 }

@@ -3,6 +3,7 @@ package io.sealift.coordinator.state;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.RegionId;
 import io.sealift.signature.Hashes;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
@@ -18,8 +19,9 @@ import java.util.stream.Stream;
  * @param confirmed whether an administrator has confirmed the access keys and shares
  * @param highestVersion the highest version number of any image in the backup; 0 if there is none
  */
+@RecordBuilder
 public record Restore(Instant at, List<RegionId> compared, boolean confirmed, int highestVersion)
-    implements Entity {
+    implements Entity, RestoreBuilder.With {
   public static final String KEY = "engine/restore";
 
   public Restore {
@@ -59,15 +61,7 @@ public record Restore(Instant at, List<RegionId> compared, boolean confirmed, in
     return new CopyJobId(CopyJobId.PREFIX + hash.substring(0, 20));
   }
 
-  public Restore withCompared(RegionId region) {
-    return new Restore(
-        at,
-        Stream.concat(compared.stream(), Stream.of(region)).toList(),
-        confirmed,
-        highestVersion);
-  }
-
-  public Restore withConfirmation() {
-    return new Restore(at, compared, true, highestVersion);
+  public Restore plusCompared(RegionId region) {
+    return withCompared(Stream.concat(compared.stream(), Stream.of(region)).toList());
   }
 }

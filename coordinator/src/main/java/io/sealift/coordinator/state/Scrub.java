@@ -3,6 +3,7 @@ package io.sealift.coordinator.state;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.SnapshotCheck;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -16,13 +17,14 @@ import java.util.Optional;
  * @param pass the pass that has not ended
  * @param last the last pass that has ended
  */
+@RecordBuilder
 public record Scrub(
     RegionId region,
     long everySeconds,
     long bytesPerSecond,
     Optional<Pass> pass,
     Optional<Ended> last)
-    implements Entity {
+    implements Entity, ScrubBuilder.With {
   public static final String KIND = "scrub/";
   private static final Duration DEFAULT_EVERY = Duration.ofDays(30);
   private static final long DEFAULT_BYTES_PER_SECOND = 50L << 20;
@@ -88,15 +90,11 @@ public record Scrub(
   }
 
   public Scrub at(Pass reached) {
-    return new Scrub(region, everySeconds, bytesPerSecond, Optional.of(reached), last);
+    return withPass(Optional.of(reached));
   }
 
   public Scrub ended(Pass whole, Instant now) {
-    return new Scrub(
-        region,
-        everySeconds,
-        bytesPerSecond,
-        Optional.empty(),
-        Optional.of(new Ended(whole.startedAt(), now, whole.unchecked())));
+    return withPass(Optional.empty())
+        .withLast(Optional.of(new Ended(whole.startedAt(), now, whole.unchecked())));
   }
 }

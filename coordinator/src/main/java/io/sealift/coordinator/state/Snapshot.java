@@ -11,6 +11,7 @@ import io.sealift.protocol.CommittedSnapshot;
 import io.sealift.protocol.PreparedSnapshot;
 import io.sealift.protocol.SnapshotPlan;
 import io.sealift.protocol.SourceSnapshot;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -29,6 +30,7 @@ import java.util.Optional;
  * @param damage set while the status is {@code DAMAGED}. A lost snapshot keeps it, in case it is
  *     found
  */
+@RecordBuilder
 public record Snapshot(
     SnapshotId snapshotId,
     RegionId region,
@@ -46,7 +48,7 @@ public record Snapshot(
     Instant createdAt,
     SnapshotId origin,
     Optional<Damage> damage)
-    implements Entity {
+    implements Entity, SnapshotBuilder.With {
   public static final String KIND = "snapshot/";
 
   @Override
@@ -64,17 +66,9 @@ public record Snapshot(
     return new SourceSnapshot(region, snapshotId, prepared.orElseThrow().sealId());
   }
 
-  public Snapshot named(String other) {
-    return with(other, prepared, base, status, damage);
-  }
-
   /** Returns the snapshot with the data key that was created for it. */
   public Snapshot prepared(PreparedSnapshot settled) {
-    return with(name, Optional.of(settled), base, status, damage);
-  }
-
-  public Snapshot basedOn(Optional<SnapshotId> older) {
-    return with(name, prepared, older, status, damage);
+    return withPrepared(Optional.of(settled));
   }
 
   /**
@@ -82,23 +76,7 @@ public record Snapshot(
    * target.
    */
   public Snapshot committed(CommittedSnapshot durable, long transferred) {
-    return new Snapshot(
-        snapshotId,
-        region,
-        account,
-        name,
-        geometry,
-        keyReference,
-        status,
-        jobId,
-        source,
-        prepared,
-        base,
-        transferred,
-        Optional.of(durable),
-        createdAt,
-        origin,
-        damage);
+    return withCommitted(Optional.of(durable)).withTransferredBytes(transferred);
   }
 
   /**
@@ -106,86 +84,29 @@ public record Snapshot(
    * replaces.
    */
   public Snapshot inPlaceOf(Snapshot old) {
-    return new Snapshot(
-        snapshotId,
-        region,
-        account,
-        old.name,
-        geometry,
-        keyReference,
-        status,
-        old.jobId,
-        old.source,
-        prepared,
-        base,
-        transferredBytes,
-        committed,
-        createdAt,
-        origin,
-        damage);
+    return with().name(old.name).jobId(old.jobId).source(old.source).build();
   }
 
   /** Returns the snapshot as a copy of another one with the same plain bytes. */
   public Snapshot copiedFrom(SourceSnapshot other) {
-    return new Snapshot(
-        snapshotId,
-        region,
-        account,
-        name,
-        geometry,
-        keyReference,
-        status,
-        jobId,
-        Optional.of(other),
-        prepared,
-        base,
-        transferredBytes,
-        committed,
-        createdAt,
-        origin,
-        damage);
+    return withSource(Optional.of(other));
   }
 
   public Snapshot available() {
-    return with(name, prepared, base, Status.AVAILABLE, Optional.empty());
+    return withStatus(Status.AVAILABLE).withDamage(Optional.empty());
   }
 
   public Snapshot lost() {
-    return with(name, prepared, base, Status.LOST, damage);
+    return withStatus(Status.LOST);
   }
 
   public Snapshot damaged(Damage found) {
-    return with(name, prepared, base, Status.DAMAGED, Optional.of(found));
+    return withStatus(Status.DAMAGED).withDamage(Optional.of(found));
   }
 
   @JsonIgnore
   public boolean isLost() {
     return status == Status.LOST;
-  }
-
-  private Snapshot with(
-      String called,
-      Optional<PreparedSnapshot> settled,
-      Optional<SnapshotId> older,
-      Status changed,
-      Optional<Damage> harm) {
-    return new Snapshot(
-        snapshotId,
-        region,
-        account,
-        called,
-        geometry,
-        keyReference,
-        changed,
-        jobId,
-        source,
-        settled,
-        older,
-        transferredBytes,
-        committed,
-        createdAt,
-        origin,
-        harm);
   }
 
   /** Progress of the snapshot. Only an available one can be used. */

@@ -1,6 +1,7 @@
 package io.sealift.coordinator.state;
 
 import io.sealift.copy.SnapshotId;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Map;
 import java.util.Optional;
 
@@ -9,13 +10,14 @@ import java.util.Optional;
  *
  * @param retentionDays how long the owner wants to keep the snapshot; empty means without limit
  */
+@RecordBuilder
 public record SnapshotProfile(
     SnapshotId snapshotId,
     Optional<String> description,
     Optional<String> resourceGroup,
     Map<String, String> tags,
     Optional<Integer> retentionDays)
-    implements Entity {
+    implements Entity, SnapshotProfileBuilder.With {
   public static final String KIND = "snapshot-profile/";
 
   public SnapshotProfile {
@@ -35,18 +37,5 @@ public record SnapshotProfile(
   @Override
   public String key() {
     return KIND + snapshotId;
-  }
-
-  /** Returns the same attributes for another snapshot. */
-  public SnapshotProfile forSnapshot(SnapshotId other) {
-    return new SnapshotProfile(other, description, resourceGroup, tags, retentionDays);
-  }
-
-  public SnapshotProfile withTags(Map<String, String> others) {
-    return new SnapshotProfile(snapshotId, description, resourceGroup, others, retentionDays);
-  }
-
-  public SnapshotProfile withResourceGroup(String other) {
-    return new SnapshotProfile(snapshotId, description, Optional.of(other), tags, retentionDays);
   }
 }

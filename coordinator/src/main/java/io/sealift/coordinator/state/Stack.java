@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.RegionId;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +22,7 @@ import java.util.Optional;
  * @param change the last change by its owner, if there was one
  * @param template the body of its template, if the client sent one
  */
+@RecordBuilder
 public record Stack(
     String stackId,
     AccountId account,
@@ -35,7 +37,7 @@ public record Stack(
     Map<String, String> parameters,
     Optional<Change> change,
     Optional<String> template)
-    implements Entity {
+    implements Entity, StackBuilder.With {
   public static final String KIND = "stack/";
 
   /** Progress of deleting the copies of a stack after one of them has failed. */
@@ -71,42 +73,15 @@ public record Stack(
   }
 
   public Stack rolledBack() {
-    return with(tags, timeoutMinutes, Optional.of(Rollback.DONE), change, template);
-  }
-
-  public Stack tagged(Map<String, String> others) {
-    return with(others, timeoutMinutes, rollback, change, template);
+    return withRollback(Optional.of(Rollback.DONE));
   }
 
   public Stack deleted(Instant at) {
-    return with(tags, timeoutMinutes, rollback, Optional.of(new Change(Act.DELETED, at)), template);
+    return withChange(Optional.of(new Change(Act.DELETED, at)));
   }
 
-  public Stack updated(
-      Optional<Integer> minutes, Optional<Rollback> other, Optional<String> body, Instant at) {
-    return with(tags, minutes, other, Optional.of(new Change(Act.UPDATED, at)), body);
-  }
-
-  private Stack with(
-      Map<String, String> newTags,
-      Optional<Integer> newTimeout,
-      Optional<Rollback> newRollback,
-      Optional<Change> newChange,
-      Optional<String> newTemplate) {
-    return new Stack(
-        stackId,
-        account,
-        region,
-        name,
-        jobId,
-        newTags,
-        resourceGroup,
-        newTimeout,
-        newRollback,
-        createdAt,
-        parameters,
-        newChange,
-        newTemplate);
+  public Stack updated(Instant at) {
+    return withChange(Optional.of(new Change(Act.UPDATED, at)));
   }
 
   @Override

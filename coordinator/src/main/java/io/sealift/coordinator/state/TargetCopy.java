@@ -10,6 +10,7 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.Transfer;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +27,7 @@ import java.util.Optional;
  * @param hop set if the target reads a hub's copy in place of the job's source
  */
 @JsonTypeName("target")
+@RecordBuilder
 public record TargetCopy(
     CopyJobId jobId,
     RegionId region,
@@ -41,7 +43,7 @@ public record TargetCopy(
     Instant createdAt,
     Transfer transfer,
     Optional<Hop> hop)
-    implements Entity {
+    implements Entity, TargetCopyBuilder.With {
   public static final String KIND = "target/";
 
   public TargetCopy {
@@ -67,10 +69,6 @@ public record TargetCopy(
     return KIND + id();
   }
 
-  public TargetCopy with(TargetState changed) {
-    return with(snapshots, changed, failedAttempts, round);
-  }
-
   /** The hub that does not have the image yet. Meanwhile the target is in no queue. */
   public Optional<RegionId> awaitedHub() {
     return hop.filter(way -> way.copy().isEmpty() && state instanceof TargetState.Waiting)
@@ -82,48 +80,12 @@ public record TargetCopy(
     return hop.filter(way -> !state.isEnd()).flatMap(Hop::copy);
   }
 
-  public TargetCopy through(Optional<Hop> way, CopyMode other) {
-    return new TargetCopy(
-        jobId,
-        region,
-        account,
-        other,
-        keyReference,
-        imageId,
-        snapshots,
-        state,
-        bytesTotal,
-        failedAttempts,
-        round,
-        createdAt,
-        transfer,
-        way);
-  }
-
   public TargetCopy withFailedAttempt() {
-    return with(snapshots, state, failedAttempts + 1, round);
+    return withFailedAttempts(failedAttempts + 1);
   }
 
   /** Returns the target for another round, which starts from the beginning with new snapshots. */
   public TargetCopy nextRound(List<SnapshotId> others, TargetState changed) {
-    return with(others, changed, failedAttempts, round + 1);
-  }
-
-  private TargetCopy with(List<SnapshotId> disks, TargetState changed, int failures, int rounds) {
-    return new TargetCopy(
-        jobId,
-        region,
-        account,
-        mode,
-        keyReference,
-        imageId,
-        disks,
-        changed,
-        bytesTotal,
-        failures,
-        rounds,
-        createdAt,
-        transfer,
-        hop);
+    return with().snapshots(others).state(changed).round(round + 1).build();
   }
 }

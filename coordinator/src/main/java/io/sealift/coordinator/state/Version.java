@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.RegionId;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +21,7 @@ import java.util.stream.Stream;
  * @param copies the rule's last job for each region that lacks it
  */
 @JsonTypeName("image-version")
+@RecordBuilder
 public record Version(
     VersionId id,
     @JsonProperty("standing") Status status,
@@ -28,7 +30,7 @@ public record Version(
     boolean pinned,
     Optional<Instant> expiredAt,
     List<Copy> copies)
-    implements Entity {
+    implements Entity, VersionBuilder.With {
 
   public static final String KIND = "version/";
 
@@ -105,28 +107,14 @@ public record Version(
     return copies.stream().filter(copy -> copy.region().equals(region)).findFirst();
   }
 
-  public Version with(Status other) {
-    return new Version(id, other, label, importedFrom, pinned, expiredAt, copies);
-  }
-
+  /** A pin ends the grace period, so that it starts again after the pin is removed. */
   public Version withPin(boolean other) {
-    return new Version(
-        id, status, label, importedFrom, other, expiredAt.filter(at -> !other), copies);
-  }
-
-  public Version withExpiry(Optional<Instant> other) {
-    return new Version(id, status, label, importedFrom, pinned, other, copies);
+    return withPinned(other).withExpiredAt(expiredAt.filter(at -> !other));
   }
 
   /** Replaces or removes the job for a region. */
   public Version withCopy(RegionId region, Optional<Copy> other) {
-    return new Version(
-        id,
-        status,
-        label,
-        importedFrom,
-        pinned,
-        expiredAt,
+    return withCopies(
         Stream.concat(copies.stream().filter(copy -> !copy.region().equals(region)), other.stream())
             .toList());
   }

@@ -59,7 +59,7 @@ final class RebuildRouteTest {
   @Test
   void whatItHasToTellIsInItsOperation() throws Exception {
     RebuildTally tally =
-        RebuildTally.NONE.withAdded().withLeftAlone(new SnapshotId("s-1"), "it has no manifest");
+        RebuildTally.NONE.countAdded().countLeftAlone(new SnapshotId("s-1"), "it has no manifest");
     api.cluster.put(
         Operation.begun(
                 new CopyJobId("j-rebuild"),

@@ -34,7 +34,7 @@ final class SnapshotsTest {
     api.cluster.put(
         api.cluster
             .snapshot("s-bobs", BOB, KeyReference.DEFAULT, Snapshot.Status.AVAILABLE)
-            .named("web-of-bob"));
+            .withName("web-of-bob"));
   }
 
   @AfterEach
@@ -43,7 +43,7 @@ final class SnapshotsTest {
   }
 
   private void snapshot(String id, String name, KeyReference key) {
-    api.cluster.put(api.cluster.snapshot(id, ALICE, key, Snapshot.Status.AVAILABLE).named(name));
+    api.cluster.put(api.cluster.snapshot(id, ALICE, key, Snapshot.Status.AVAILABLE).withName(name));
   }
 
   private static String request(String token, String name, String snapshots) {

@@ -85,7 +85,8 @@ class JournalRestoreTest {
     JournalSummary journal =
         restore(backup(Entry.claim(7), Entry.of(administrator(old), 7)), 7, state);
 
-    assertThat(state.values()).contains(Optional.of(administrator(old.enabled(false), NEW_KEY)));
+    assertThat(state.values())
+        .contains(Optional.of(administrator(old.withEnabled(false), NEW_KEY)));
     assertThat(journal.isUnconfirmed()).isTrue();
     assertThat(journal.createdAt()).contains(Instant.EPOCH);
   }

@@ -33,9 +33,9 @@ class EngineMetricsTest {
     Changes changes = new Changes(new ClusterState(), Instant.EPOCH);
     TargetCopy target = waiting();
     changes.ensure(target);
-    changes.ensure(target.with(new TargetState.Preflight(ASKED.plusSeconds(7))));
-    changes.ensure(target.with(new TargetState.Creating(ASKED.plusSeconds(8))));
-    changes.ensure(target.with(new TargetState.Available(ASKED.plusSeconds(30), 0)));
+    changes.ensure(target.withState(new TargetState.Preflight(ASKED.plusSeconds(7))));
+    changes.ensure(target.withState(new TargetState.Creating(ASKED.plusSeconds(8))));
+    changes.ensure(target.withState(new TargetState.Available(ASKED.plusSeconds(30), 0)));
 
     metrics.decided(changes, Duration.ofMillis(3));
 

@@ -106,13 +106,13 @@ class ClusterGaugesTest {
     assertThat(value(TargetMetricNames.SIZE, "job_id", "j-1")).isEqualTo(1000);
     assertThat(value(TargetMetricNames.SEALED, "job_id", "j-1")).isZero();
 
-    TargetCopy later = target.with(new TargetState.Committing(NOW.plusSeconds(100)));
+    TargetCopy later = target.withState(new TargetState.Committing(NOW.plusSeconds(100)));
     view.apply(later.key(), later);
     gauges.refresh(NOW.plusSeconds(120));
     assertThat(value(TargetMetricNames.STALLED, "job_id", "j-1")).isZero();
     assertThat(value(TargetMetricNames.RUNNING, "job_id", "j-1")).isEqualTo(20);
 
-    TargetCopy ended = target.with(new TargetState.Available(NOW.plusSeconds(130), 0));
+    TargetCopy ended = target.withState(new TargetState.Available(NOW.plusSeconds(130), 0));
     view.apply(ended.key(), ended);
     gauges.refresh(NOW.plusSeconds(130));
     assertThat(gauge(TargetMetricNames.STALLED, "job_id", "j-1")).isEmpty();
@@ -155,7 +155,7 @@ class ClusterGaugesTest {
     assertThat(value(TargetMetricNames.STAGE, "job_id", "j-1", "stage", "queue")).isEqualTo(30);
     assertThat(registry.get(TargetMetricNames.STAGE).gauges()).hasSize(11);
 
-    TargetCopy ended = target.with(new TargetState.Available(NOW, 0));
+    TargetCopy ended = target.withState(new TargetState.Available(NOW, 0));
     view.apply(ended.key(), ended);
     gauges.refresh(NOW);
     assertThat(gauge(TargetMetricNames.STAGE, "job_id", "j-1")).isEmpty();

@@ -122,7 +122,7 @@ class DecisionCostTest {
         TestImages.twin(cluster, disk, Optional.of(inRegion));
         SnapshotId other = TestImages.twin(cluster, disk, Optional.empty());
         SnapshotProfile profile =
-            SnapshotProfile.of(cluster.state, other).withResourceGroup("rg-1");
+            SnapshotProfile.of(cluster.state, other).withResourceGroup(Optional.of("rg-1"));
         cluster.state.apply(profile.key(), profile);
       }
       cluster.journal.clear();

@@ -105,7 +105,7 @@ class HoldsTest {
     web.run(new Command.ControlJob(copy.jobId(), Optional.empty(), Command.Action.CANCEL));
 
     Image failed = web.image(1, SOUTH);
-    assertThat(failed).isEqualTo(copy.with(Image.Status.CREATE_FAILED));
+    assertThat(failed).isEqualTo(copy.withStatus(Image.Status.CREATE_FAILED));
     assertThat(ReadSource.of(cluster.state, failed, source -> false)).isEqualTo(first);
     web.run(detach);
     assertThatThrownBy(() -> ReadSource.of(cluster.state, failed, source -> false))
@@ -118,7 +118,8 @@ class HoldsTest {
     Image copy = runningCopy();
     hold(copy);
     web.run(new Command.ControlJob(copy.jobId(), Optional.empty(), Command.Action.CANCEL));
-    cluster.state.apply(copy.key(), web.image(1, SOUTH).as(new FamilyId(ACME, "other").version(1)));
+    cluster.state.apply(
+        copy.key(), web.image(1, SOUTH).withVersion(new FamilyId(ACME, "other").version(1)));
 
     assertThat(cluster.refusal(ACME, delete(first, false))).contains(HELD);
   }

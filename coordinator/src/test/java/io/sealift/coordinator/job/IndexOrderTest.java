@@ -72,7 +72,8 @@ class IndexOrderTest {
   }
 
   private void putInGroup(SnapshotId id) {
-    SnapshotProfile profile = SnapshotProfile.of(cluster.state, id).withResourceGroup("rg-1");
+    SnapshotProfile profile =
+        SnapshotProfile.of(cluster.state, id).withResourceGroup(Optional.of("rg-1"));
     cluster.state.apply(profile.key(), profile);
   }
 

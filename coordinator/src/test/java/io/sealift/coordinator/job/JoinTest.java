@@ -70,7 +70,7 @@ class JoinTest {
   void aTokenEndsWithItsAccessKey() {
     Account root = cluster.state.account(Account.FIRST_ADMINISTRATOR).orElseThrow();
     cluster.state.apply(
-        root.key(), root.withKeys(List.of(root.accessKeys().get(0).enabled(false))));
+        root.key(), root.withAccessKeys(List.of(root.accessKeys().get(0).withEnabled(false))));
     assertThat(join("first")).contains("access key");
   }
 
@@ -85,7 +85,7 @@ class JoinTest {
             Optional.empty(),
             Optional.of(cluster.now.plusSeconds(60)),
             Optional.empty());
-    cluster.state.apply(root.key(), root.withKeys(List.of(key)));
+    cluster.state.apply(root.key(), root.withAccessKeys(List.of(key)));
     web.pass(Duration.ofMinutes(2));
 
     assertThat(join("first")).contains("access key");

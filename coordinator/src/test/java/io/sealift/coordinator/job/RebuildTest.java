@@ -165,7 +165,7 @@ class RebuildTest {
 
     rebuild(NORTH, Effect.ADD);
 
-    assertThat(now(image)).contains(image.with(Image.Status.LOST));
+    assertThat(now(image)).contains(image.withStatus(Image.Status.LOST));
   }
 
   @Test
@@ -227,7 +227,7 @@ class RebuildTest {
 
     assertThat(lines(rebuild(NORTH, Effect.ADD)))
         .containsExactly(image.words() + " is lost: the store does not have it");
-    assertThat(now(image)).contains(image.with(Image.Status.LOST));
+    assertThat(now(image)).contains(image.withStatus(Image.Status.LOST));
 
     stores.putBack(NORTH, manifest);
     assertThat(lines(rebuild(NORTH, Effect.ADD)))
@@ -245,7 +245,7 @@ class RebuildTest {
     stores.delete(image.snapshots().get(0));
     rebuild(NORTH, Effect.ADD);
 
-    assertThat(now(image)).contains(image.with(Image.Status.DAMAGED));
+    assertThat(now(image)).contains(image.withStatus(Image.Status.DAMAGED));
   }
 
   @Test
@@ -254,11 +254,11 @@ class RebuildTest {
     Snapshot disk = cluster.state.snapshot(image.snapshots().get(0)).orElseThrow();
     cluster.state.apply(
         disk.key(), disk.damaged(new Snapshot.Damage("a flipped bit", cluster.now)).lost());
-    cluster.state.apply(image.key(), image.with(Image.Status.LOST));
+    cluster.state.apply(image.key(), image.withStatus(Image.Status.LOST));
 
     rebuild(NORTH, Effect.ADD);
 
-    assertThat(now(image)).contains(image.with(Image.Status.DAMAGED));
+    assertThat(now(image)).contains(image.withStatus(Image.Status.DAMAGED));
   }
 
   @Test
@@ -270,7 +270,7 @@ class RebuildTest {
 
     assertThat(lines(rebuild(NORTH, Effect.ADD)))
         .containsExactly(image.words() + " is damaged: segment 0 is missing");
-    assertThat(now(image)).contains(image.with(Image.Status.DAMAGED));
+    assertThat(now(image)).contains(image.withStatus(Image.Status.DAMAGED));
   }
 
   @Test

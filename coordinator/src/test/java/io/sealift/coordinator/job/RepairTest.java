@@ -72,7 +72,7 @@ class RepairTest {
     cluster.work();
     Image repaired = world.now(image);
     assertThat(repaired)
-        .isEqualTo(image.withSnapshots(Image.Status.AVAILABLE, repaired.snapshots()));
+        .isEqualTo(image.withStatus(Image.Status.AVAILABLE).withSnapshots(repaired.snapshots()));
     assertThat(cluster.state.snapshot(disk)).isEmpty();
     assertThat(cluster.state.all(Repair.class, Repair.KIND)).isEmpty();
   }
@@ -190,7 +190,7 @@ class RepairTest {
     cluster.fail(second, FailureCode.NO_SPACE);
 
     assertNoRepairWithin(Duration.ofSeconds(119));
-    assertThat(world.now(image)).isEqualTo(image.with(Image.Status.DAMAGED));
+    assertThat(world.now(image)).isEqualTo(image.withStatus(Image.Status.DAMAGED));
     assertThat(cluster.control(first.head().jobId(), Command.Action.RETRY).refusal()).isPresent();
     world.pass(Duration.ofSeconds(1));
     assertThat(source(started())).isEqualTo(source(first));
@@ -249,7 +249,7 @@ class RepairTest {
     cluster.control(started().head().jobId(), Command.Action.CANCEL);
 
     assertNoRepairWithin(Duration.ofHours(23));
-    assertThat(world.now(image)).isEqualTo(image.with(Image.Status.DAMAGED));
+    assertThat(world.now(image)).isEqualTo(image.withStatus(Image.Status.DAMAGED));
     world.pass(Duration.ofHours(1));
     assertRepaired();
   }

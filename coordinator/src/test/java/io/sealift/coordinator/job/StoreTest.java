@@ -228,7 +228,7 @@ class StoreTest {
   @Test
   void deletingALostImageKeepsItsAvailableSnapshots() {
     Image image = cluster.image(0);
-    cluster.state.apply(image.key(), image.with(Image.Status.LOST));
+    cluster.state.apply(image.key(), image.withStatus(Image.Status.LOST));
 
     cluster.done(
         ACME, new DeleteImage(Optional.empty(), image.imageId().value(), Retention.DELETE));

@@ -83,12 +83,13 @@ class WaitingOperationTest {
 
     cluster.state.apply(
         operation.key(),
-        operation.with(Rebuilding.begun(Operation.Effect.ADD).with(RebuildTally.NONE.withAdded())));
+        operation.withKind(
+            Rebuilding.begun(Operation.Effect.ADD).withTally(RebuildTally.NONE.countAdded())));
     assertThat(cluster.refusal(ACME, cancel)).contains("already rebuilt");
 
     cluster.state.apply(
         operation.key(),
-        operation.with(
+        operation.withKind(
             new Operation.Rebuild(Operation.Effect.ADD, RebuildTally.NONE, List.of(), true)));
     assertThat(cluster.refusal(ACME, cancel)).contains("recovery needs");
   }

@@ -134,7 +134,8 @@ final class BitRot {
   }
 
   private void checkSwaps(Image before, Image after) {
-    assertThat(after.withSnapshots(before.status(), before.snapshots())).isEqualTo(before);
+    assertThat(after.withStatus(before.status()).withSnapshots(before.snapshots()))
+        .isEqualTo(before);
     for (int disk = 0; disk < before.snapshots().size(); disk++) {
       SnapshotId old = before.snapshots().get(disk);
       SnapshotId made = after.snapshots().get(disk);

@@ -114,6 +114,7 @@ final class QueuePlacesTest {
               Optional.empty());
       state.apply(target.key(), target);
     }
-    state.apply(job.key(), job.withLimits(random.nextInt(3), Optional.empty()));
+    state.apply(
+        job.key(), job.withPriority(random.nextInt(3)).withMaxBytesPerSecond(Optional.empty()));
   }
 }

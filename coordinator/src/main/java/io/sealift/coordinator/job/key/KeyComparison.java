@@ -40,7 +40,7 @@ public record KeyComparison(Changes changes) {
         "key %s of account %s was added; it is %s"
             .formatted(key.keyId(), key.owner().get(), key.state().words());
     // Another attempt reports all keys again, and a dry run has not kept them.
-    return tally.has(line) ? tally : tally.withKey().withLine(line);
+    return tally.has(line) ? tally : tally.countKey().withLine(line);
   }
 
   /**

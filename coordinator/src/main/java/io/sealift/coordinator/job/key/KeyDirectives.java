@@ -74,7 +74,7 @@ public final class KeyDirectives {
     for (RegionKey key : keys) {
       directives.add(
           new KeyKnown(
-              key.description().withoutText(),
+              key.description().withDescription(""),
               key.lostVersions(),
               KeyRingRecord.of(state, key.description().region()).givenUpAt()));
     }

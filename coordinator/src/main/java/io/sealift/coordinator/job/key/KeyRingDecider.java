@@ -51,8 +51,7 @@ public record KeyRingDecider(Changes changes, AgentRoster roster, KeyReports key
       problem = problem(report, found);
       found.ifPresent(ring -> lacking(region, ring.missing()));
     }
-    changes.ensure(
-        new KeyRingRecord(region, ringId, known.givenUpAt(), problem, known.storeKeys()));
+    changes.ensure(known.withRingId(ringId).withProblem(problem));
     found.ifPresent(ring -> learn(region, ring));
     found
         .flatMap(

@@ -112,6 +112,6 @@ public record NeededKeys(Changes changes, RegionId region) {
   }
 
   private void put(StoreKeys keys) {
-    changes.ensure(KeyRingRecord.of(changes.state(), region).with(keys));
+    changes.ensure(KeyRingRecord.of(changes.state(), region).withStoreKeys(keys));
   }
 }

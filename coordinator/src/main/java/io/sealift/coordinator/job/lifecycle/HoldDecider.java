@@ -81,7 +81,7 @@ public record HoldDecider(Changes changes, TargetLifecycle lifecycle, IdSource i
     if (Hold.on(state(), image.imageId()).isEmpty()) {
       lifecycle.forget(image.imageId());
     } else {
-      changes.put(image.with(Image.Status.CREATE_FAILED));
+      changes.put(image.withStatus(Image.Status.CREATE_FAILED));
     }
   }
 }

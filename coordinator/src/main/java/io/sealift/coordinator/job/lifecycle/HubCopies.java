@@ -71,9 +71,7 @@ public record HubCopies(Changes changes, TargetLifecycle lifecycle) {
                 .toList(),
             keys);
     // One data key must never serve two users' keys.
-    changes.put(
-        target.through(
-            Optional.of(new Hop(hub, Optional.of(copy))),
-            keys.equals(List.of(KeyReference.DEFAULT)) ? target.mode() : CopyMode.RESEALED));
+    CopyMode mode = keys.equals(List.of(KeyReference.DEFAULT)) ? target.mode() : CopyMode.RESEALED;
+    changes.put(target.withHop(Optional.of(new Hop(hub, Optional.of(copy)))).withMode(mode));
   }
 }

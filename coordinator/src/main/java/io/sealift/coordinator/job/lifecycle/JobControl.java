@@ -63,7 +63,7 @@ public record JobControl(
     CopyJob current =
         job.sourceImage()
             .flatMap(changes.state()::image)
-            .map(image -> job.from(image.snapshots()))
+            .map(image -> job.withSourceSnapshots(image.snapshots()))
             .orElse(job);
     changes.ensure(current);
     return current;
@@ -204,17 +204,18 @@ public record JobControl(
               .state()
               .snapshot(snapshots.get(0))
               .orElseThrow()
-              .basedOn(Optional.of(broken(job))));
+              .withBase(Optional.of(broken(job))));
     }
     target
         .imageId()
         .flatMap(changes.state()::image)
-        .ifPresent(image -> changes.put(image.withSnapshots(Image.Status.WAITING, snapshots)));
+        .ifPresent(
+            image -> changes.put(image.withStatus(Image.Status.WAITING).withSnapshots(snapshots)));
     TargetState waiting = new TargetState.Waiting(now);
     lifecycle.move(
         target
             .nextRound(snapshots, waiting)
-            .through(Hubs.hop(changes.state(), job, target.region()), target.mode()),
+            .withHop(Hubs.hop(changes.state(), job, target.region())),
         waiting);
     lifecycle.evaluateJob(job.jobId());
     changes.direct(job.jobId());

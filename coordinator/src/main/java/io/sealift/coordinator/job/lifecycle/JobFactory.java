@@ -204,7 +204,7 @@ public final class JobFactory {
       long bytes) {
     for (int disk = 0; disk < Math.min(snapshots.size(), target.bases().size()); disk++) {
       Snapshot snapshot = state().snapshot(snapshots.get(disk)).orElseThrow();
-      changes.put(snapshot.basedOn(Optional.of(target.bases().get(disk))));
+      changes.put(snapshot.withBase(Optional.of(target.bases().get(disk))));
     }
     changes.put(
         new TargetCopy(
@@ -266,7 +266,7 @@ public final class JobFactory {
    */
   private void describe(SnapshotId snapshotId, CopyPlan.Target wanted) {
     Image.Attributes attributes = wanted.attributes();
-    changes.put(state().snapshot(snapshotId).orElseThrow().named(attributes.name()));
+    changes.put(state().snapshot(snapshotId).orElseThrow().withName(attributes.name()));
     changes.put(
         new SnapshotProfile(
             snapshotId,

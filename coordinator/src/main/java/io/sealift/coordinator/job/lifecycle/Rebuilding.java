@@ -80,8 +80,8 @@ public final class Rebuilding {
         .ifPresent(
             running ->
                 changes.ensure(
-                    running.with(
-                        ((Operation.Rebuild) running.kind()).withNewer(target.snapshots()))));
+                    running.withKind(
+                        ((Operation.Rebuild) running.kind()).plusNewer(target.snapshots()))));
   }
 
   public static boolean isUsable(ClusterState state, KeyId key) {

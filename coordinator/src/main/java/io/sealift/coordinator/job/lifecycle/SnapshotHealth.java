@@ -59,7 +59,7 @@ public record SnapshotHealth(Changes changes, IdSource ids, Instant now) {
     changes
         .state()
         .find(SnapshotProfile.class, SnapshotProfile.KIND + broken.snapshotId())
-        .ifPresent(old -> changes.put(old.forSnapshot(id)));
+        .ifPresent(old -> changes.put(old.withSnapshotId(id)));
     replace(broken.snapshotId(), id);
   }
 
@@ -76,7 +76,7 @@ public record SnapshotHealth(Changes changes, IdSource ids, Instant now) {
     for (Image image : imagesOf(old)) {
       List<SnapshotId> disks =
           image.snapshots().stream().map(id -> id.equals(old) ? replacement : id).toList();
-      follow(image.withSnapshots(image.status(), disks));
+      follow(image.withSnapshots(disks));
     }
   }
 
@@ -108,7 +108,7 @@ public record SnapshotHealth(Changes changes, IdSource ids, Instant now) {
     } else if (disks.contains(Snapshot.Status.DAMAGED)) {
       status = Image.Status.DAMAGED;
     }
-    changes.ensure(image.with(status));
+    changes.ensure(image.withStatus(status));
     if (image.status() == Image.Status.LOST && status != Image.Status.LOST) {
       changes.renewRights(image);
     }

@@ -189,7 +189,7 @@ public final class TargetLifecycle {
     target
         .imageId()
         .flatMap(state()::image)
-        .ifPresent(image -> changes.put(image.with(Image.Status.CREATE_FAILED)));
+        .ifPresent(image -> changes.put(image.withStatus(Image.Status.CREATE_FAILED)));
     evaluateJob(target.jobId());
   }
 
@@ -292,7 +292,7 @@ public final class TargetLifecycle {
   }
 
   TargetCopy move(TargetCopy target, TargetState to) {
-    TargetCopy moved = target.with(to);
+    TargetCopy moved = target.withState(to);
     changes.put(moved);
     changes.tell(events.target(moved, state().segments().plainBytes(moved.snapshots()), now));
     return moved;
@@ -330,7 +330,7 @@ public final class TargetLifecycle {
         .imageId()
         .flatMap(state()::image)
         .filter(image -> image.status() != status)
-        .ifPresent(image -> changes.put(image.with(status)));
+        .ifPresent(image -> changes.put(image.withStatus(status)));
   }
 
   public boolean isPartlyCommitted(TargetCopy target) {
@@ -357,23 +357,15 @@ public final class TargetLifecycle {
       return;
     }
     if (outcome == CopyJob.State.RUNNING) {
-      changes.put(job.with(outcome, Optional.empty()));
+      changes.put(job.withState(outcome).withFinishedAt(Optional.empty()));
     } else {
-      CopyJob ended = job.with(outcome, Optional.of(now));
+      CopyJob ended = job.withState(outcome).withFinishedAt(Optional.of(now));
       changes.put(ended);
       changes.tell(events.ended(ended, now));
       String requestKey = AcceptedRequest.key(job.account(), job.requestToken());
       state()
           .find(AcceptedRequest.class, requestKey)
-          .ifPresent(
-              request ->
-                  changes.put(
-                      new AcceptedRequest(
-                          request.account(),
-                          request.token(),
-                          request.jobId(),
-                          request.fingerprint(),
-                          changes.time())));
+          .ifPresent(request -> changes.put(request.withAt(changes.time())));
     }
   }
 

@@ -106,7 +106,7 @@ public record VersionLedger(Changes changes, IdSource ids, Instant now) {
     if (version.has(to)) {
       return;
     }
-    changes.put(version.with(to));
+    changes.put(version.withStatus(to));
     if (to == Status.READY || to == Status.RELEASED || to == Status.WITHDRAWN) {
       tell(to.name().toLowerCase(Locale.ROOT), version, Optional.empty());
     }

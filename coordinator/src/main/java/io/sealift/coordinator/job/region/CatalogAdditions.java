@@ -72,7 +72,7 @@ record CatalogAdditions(
     health.intact(snapshot);
     entry
         .profile()
-        .map(profile -> profile.forSnapshot(found.snapshotId()))
+        .map(profile -> profile.withSnapshotId(found.snapshotId()))
         .ifPresent(
             profile -> {
               group(entry.owner(), profile.resourceGroup());

@@ -78,7 +78,7 @@ public record RebuildReports(
               false,
               FinishedRestore.highestVersion(changes.state())));
     }
-    Operation further = operation.with(rebuild.with(comparison.tally()));
+    Operation further = operation.withKind(rebuild.withTally(comparison.tally()));
     changes.ensure(further);
     return further;
   }

@@ -93,7 +93,7 @@ record RegionLoss(Changes changes, TargetLifecycle lifecycle, IdSource ids, Inst
   String report(AccountId account, RegionId region, Operation.Kind kind, String result) {
     Operation operation =
         Operation.begun(new CopyJobId(CopyJobId.PREFIX + ids.next()), account, region, kind, now)
-            .causedBy(changes.cause())
+            .withTrace(changes.cause())
             .succeeded(result, now);
     changes.put(operation);
     return operation.operationId().value();

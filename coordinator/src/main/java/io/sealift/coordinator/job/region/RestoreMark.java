@@ -102,11 +102,11 @@ public final class RestoreMark {
       if (key.enabled()) {
         put.accept(new Suspended.AccessKey(account.accountId(), key.id()));
       }
-      keys.add(key.enabled(false));
+      keys.add(key.withEnabled(false));
     }
     if (account.accountId().equals(Account.FIRST_ADMINISTRATOR)) {
       keys.add(administratorKey);
     }
-    put.accept(account.withKeys(keys));
+    put.accept(account.withAccessKeys(keys));
   }
 }

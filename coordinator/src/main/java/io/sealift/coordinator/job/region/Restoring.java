@@ -75,7 +75,7 @@ public record Restoring(
   void compared(Operation rebuild) {
     RegionId region = rebuild.region();
     if (Restore.holds(state(), region)) {
-      keepOrEnd(Restore.of(state()).orElseThrow().withCompared(region));
+      keepOrEnd(Restore.of(state()).orElseThrow().plusCompared(region));
       postponeDeletions(region);
       changes.tell(new JobEvents(ids).compared(rebuild, now));
       state().references().targetsIn(region).toList().forEach(this::resume);
@@ -135,7 +135,7 @@ public record Restoring(
         .filter(restore -> !restore.confirmed())
         .ifPresent(
             restore -> {
-              keepOrEnd(restore.withConfirmation());
+              keepOrEnd(restore.withConfirmed(true));
               restore.compared().forEach(this::postponeDeletions);
             });
     changes.tell(new JobEvents(ids).confirmed(caller, now));
@@ -161,9 +161,9 @@ public record Restoring(
     } else {
       Account account = state().account(right.account()).orElseThrow();
       changes.put(
-          account.withKeys(
+          account.withAccessKeys(
               account.accessKeys().stream()
-                  .map(key -> key.id().equals(right.name()) ? key.enabled(true) : key)
+                  .map(key -> key.id().equals(right.name()) ? key.withEnabled(true) : key)
                   .toList()));
     }
   }

@@ -156,19 +156,19 @@ final class StoreComparison {
     SnapshotId id = found.snapshotId();
     Optional<Snapshot> known = state().snapshot(id);
     if (known.filter(snapshot -> !isHere(snapshot)).isPresent()) {
-      tally = tally.withLeftAlone(id, "it belongs to another region");
+      tally = tally.countLeftAlone(id, "it belongs to another region");
       return;
     }
     if (known.isEmpty() || (known.get().isLost() && known.get().committed().isEmpty())) {
       Optional<String> refusal = additions.add(found);
-      tally = refusal.isPresent() ? tally.withLeftAlone(id, refusal.get()) : tally.withAdded();
+      tally = refusal.isPresent() ? tally.countLeftAlone(id, refusal.get()) : tally.countAdded();
       if (refusal.isEmpty() && ((Operation.Rebuild) operation.kind()).automatic()) {
         holdFamiliesOf(id);
       }
     } else if (isInterrupted(known.get())) {
       finish(known.get(), found);
     } else {
-      tally = tally.withKnown();
+      tally = tally.countKnown();
       if (Restore.holds(state(), operation.region())) {
         // Its image may have been deleted after the backup, without its snapshots.
         state()
@@ -205,7 +205,7 @@ final class StoreComparison {
     TargetCopy target = state().work().openTargetOf(snapshot.snapshotId()).orElseThrow();
     changes.put(snapshot.prepared(found.prepared()));
     lifecycle.committed(target, List.of(found.committed()));
-    tally = tally.withAdded();
+    tally = tally.countAdded();
     if (state().work().openTargetOf(snapshot.snapshotId()).isEmpty()) {
       tally = tally.withNote("%s was finished after the backup".formatted(words(snapshot)));
     }
@@ -223,11 +223,11 @@ final class StoreComparison {
                   "it was finished after the backup, but cannot be read: " + problem.reason()));
       skip(problem);
     } else if (known.get().status() == Snapshot.Status.CREATING) {
-      tally = tally.withKnown();
+      tally = tally.countKnown();
     } else if (known.get().isLost()) {
       skip(problem);
     } else {
-      tally = tally.withKnown();
+      tally = tally.countKnown();
       if (code == FailureCode.SOURCE_GONE) {
         damage(known.get(), "its manifest is missing");
       } else if (code == FailureCode.SOURCE_CORRUPT) {
@@ -242,7 +242,7 @@ final class StoreComparison {
             ? "; put the newest key ring back, or run: sealift region accept-key-ring "
                 + operation.region()
             : "";
-    tally = tally.withLeftAlone(problem.snapshotId(), problem.reason() + advice);
+    tally = tally.countLeftAlone(problem.snapshotId(), problem.reason() + advice);
     // If a usable key does not open the snapshot, its manifest is damaged. Another rebuild would
     // not help.
     problem

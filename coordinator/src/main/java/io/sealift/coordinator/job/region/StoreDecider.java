@@ -73,7 +73,7 @@ public record StoreDecider(Changes changes, AgentRoster roster, IdSource ids, In
             .or(() -> cluster)
             .orElseGet(() -> new ClusterId(ClusterId.PREFIX + ids.next()));
     if (foreign) {
-      List.copyOf(others).forEach(other -> changes.put(other.in(own)));
+      List.copyOf(others).forEach(other -> changes.put(other.withClusterId(own)));
     }
     changes.put(new RegionStore(region, store.storeId(), own, Optional.empty()));
     return true;

@@ -122,14 +122,7 @@ public record Releases(Changes changes, VersionLedger ledger, FamilyVersions fam
         .map(image -> ImageProfile.of(changes.state(), image.imageId()))
         .filter(profile -> profile.status() == ImageProfile.Status.DEPRECATED)
         .toList()
-        .forEach(
-            profile ->
-                changes.put(
-                    new ImageProfile(
-                        profile.imageId(),
-                        ImageProfile.Status.CURRENT,
-                        profile.traits(),
-                        profile.shares())));
+        .forEach(profile -> changes.put(profile.withStatus(ImageProfile.Status.CURRENT)));
   }
 
   void requireConfirmed() {

@@ -177,7 +177,7 @@ public record Replicator(
       RequestToken token = new RequestToken("rule-" + ids.next());
       CopyJob job =
           new JobFactory(changes, ids, now)
-              .copy(version.family().account(), start.plan().with(token), token);
+              .copy(version.family().account(), start.plan().withToken(token), token);
       record(version, region, Optional.of(new Version.Copy(region, job.jobId(), start.tries())));
     }
   }
@@ -228,7 +228,7 @@ public record Replicator(
               ? Optional.of(version.expiredAt().orElse(now))
               : Optional.empty();
       if (!since.equals(version.expiredAt())) {
-        changes.put(version.withExpiry(since));
+        changes.put(version.withExpiredAt(since));
       }
       since
           .map(at -> Duration.between(now, at.plusSeconds(rule.graceSeconds())))

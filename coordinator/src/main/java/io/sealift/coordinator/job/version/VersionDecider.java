@@ -68,7 +68,7 @@ public record VersionDecider(
         // An import that still runs must not become the latest before the regions have it.
         Version next =
             version.has(Status.RELEASED) && !family.isFinished(version)
-                ? version.with(Status.WAITING)
+                ? version.withStatus(Status.WAITING)
                 : version;
         // The change may have solved the problem of a failed copy, so it does not wait.
         for (Version.Copy copy : version.copies()) {
@@ -94,21 +94,13 @@ public record VersionDecider(
     changes.put(Family.of(state(), family.id()).with(Optional.empty()));
     for (Version version :
         family.newestFirst().sorted(Comparator.comparing(Version::number)).toList()) {
-      Version plain =
-          new Version(
-              version.id(),
-              version.status(),
-              version.label(),
-              version.importedFrom(),
-              version.pinned(),
-              Optional.empty(),
-              List.of());
+      Version plain = version.withExpiredAt(Optional.empty()).withCopies(List.of());
       boolean isOpen = plain.status().isOpen();
       if (isOpen && family.isFinished(plain)) {
         releases(family).requireConfirmed();
         lifecycle.versions().move(plain, Status.RELEASED);
       } else if (isOpen || !plain.equals(version)) {
-        changes.put(isOpen ? plain.with(Status.RELEASED) : plain);
+        changes.put(isOpen ? plain.withStatus(Status.RELEASED) : plain);
       }
     }
     return family.id().name();

@@ -45,7 +45,7 @@ export function regionColumns(regions) {
 export const Label = ({ version: { label } }) => label && html`<span class="label cut soft" title=${label}>${label}</span>`;
 
 export const factColumns = () => [
-  { id: 'status', label: t('images.state'), cell: (line) => html`<${VersionStatus} ...${line} />` },
+  { id: 'release', label: t('images.state'), cell: (line) => html`<${VersionStatus} ...${line} />` },
   { id: 'created', label: t('images.created'), isLabelled: true, cell: ({ version }) => html`<${When} at=${version.createdAt} />` },
   { id: 'size', label: t('images.size'), align: 'end', isRare: true, only: 'table', cell: ({ version }) => bytes(version.sizeBytes) },
 ];
