@@ -138,10 +138,14 @@
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Contract suites, for implementations that need a broker. -->
+            <!-- Contract suites, for implementations that need a broker, and the API in memory, for its clients. -->
             <goals>
               <goal>test-jar</goal>
             </goals>
+            <configuration>
+              <!-- A build without tests must still find this dependency. -->
+              <skip>false</skip>
+            </configuration>
           </execution>
         </executions>
       </plugin>

@@ -70,38 +70,31 @@ class ChosenClusterTest extends WithTransfers {
     Path trial = Files.createDirectory(directory.resolve("trial"));
     Files.write(
         trial.resolve("client.env"),
-        coordinator.environment().entrySet().stream().map(Object::toString).toList());
-    int port = URI.create(coordinator.environment().get("SEALIFT_ENDPOINT")).getPort();
-    coordinator.replies.put("GET /v1/regions", new FakeCoordinator.Reply(200, "{}"));
+        environment().entrySet().stream().map(Object::toString).toList());
+    int port = URI.create(environment().get("SEALIFT_ENDPOINT")).getPort();
     try (ClusterSignal listening = ClusterSignal.listening(trial, port)) {
       listening.set();
       assertThat(CliRun.of(Map.of(), "region", "list", "--dir=" + trial).exitCode()).isZero();
       piped("", 0, "region", "list", "--dir=trial");
     }
-    coordinator.seen.clear();
+    proxy.seen.clear();
 
     assertThat(piped("", 1, "region", "list", "--dir=trial")).contains("no cluster answers");
-    assertThat(coordinator.seen).isEmpty();
+    assertThat(proxy.seen).isEmpty();
   }
 
   @Test
   void aFileAddsNoOptions() throws Exception {
     Path options = Files.writeString(directory.resolve("options"), "--help");
 
-    CliRun run = CliRun.of(coordinator.environment(), "account", "list", "ci", "@" + options);
+    CliRun run = CliRun.of(environment(), "account", "list", "ci", "@" + options);
 
     assertEnded(run, 2, "@");
   }
 
   @Test
   void loginReadsAPipe() throws Exception {
-    assertThat(
-            piped(
-                FakeCoordinator.KEY.secret(),
-                0,
-                "login",
-                coordinator.endpoint(),
-                "--access-key=AKtest"))
+    assertThat(piped(key.secret(), 0, "login", proxy.endpoint(), "--access-key=ak-alice"))
         .contains("Logged in");
   }
 
@@ -109,7 +102,7 @@ class ChosenClusterTest extends WithTransfers {
   void importsAndExportsNameClusterAndAccount() throws Exception {
     CliRun imported =
         CliRun.of(
-            coordinator.environment(),
+            environment(),
             "image",
             "import",
             "--request-token=t1",
@@ -117,9 +110,9 @@ class ChosenClusterTest extends WithTransfers {
     JsonNode exported = exporting(imported.out().strip(), directory.resolve("out.raw")).json();
 
     assertThat(imported.err())
-        .contains("Cluster %s/ (SEALIFT_ENDPOINT), account ci".formatted(coordinator.endpoint()));
-    assertThat(exported.path("endpoint").asText()).startsWith(coordinator.endpoint());
-    assertThat(exported.path("accountId").asText()).isEqualTo("ci");
+        .contains("Cluster %s/ (SEALIFT_ENDPOINT), account alice".formatted(proxy.endpoint()));
+    assertThat(exported.path("endpoint").asText()).startsWith(proxy.endpoint());
+    assertThat(exported.path("accountId").asText()).isEqualTo("alice");
   }
 
   @ParameterizedTest
@@ -128,7 +121,7 @@ class ChosenClusterTest extends WithTransfers {
     CliRun run = console(browser);
 
     assertEnded(run, 0, "within two minutes");
-    assertThat(run.out()).isEqualTo(coordinator.endpoint() + "/console/#/link/hidden\n");
+    assertThat(run.out()).isEqualTo(proxy.endpoint() + "/console/#/link/hidden\n");
   }
 
   @Test
@@ -146,9 +139,8 @@ class ChosenClusterTest extends WithTransfers {
   }
 
   private CliRun console(String browser) {
-    coordinator.replies.put(
-        "POST /v1/sign-in-links", new FakeCoordinator.Reply(200, "{\"linkToken\":\"hidden\"}"));
-    Map<String, String> environment = new HashMap<>(coordinator.environment());
+    proxy.alter("POST /v1/sign-in-links", link -> link.put("linkToken", "hidden"));
+    Map<String, String> environment = new HashMap<>(environment());
     environment.putAll(Map.of("BROWSER", browser, "XDG_CONFIG_HOME", directory.toString()));
     return CliRun.of(environment, "console");
   }
@@ -178,25 +170,16 @@ class ChosenClusterTest extends WithTransfers {
     Map<String, String> clone =
         Map.of("SEALIFT_COMMAND", "./sealift", "XDG_CONFIG_HOME", directory.toString());
     CliRun.withInput(
-        clone,
-        FakeCoordinator.KEY.secret(),
-        "login",
-        coordinator.endpoint(),
-        "--access-key=AKtest",
-        "--context=trial");
-    String id = "m-e1111111111111111111";
+        clone, key.secret(), "login", proxy.endpoint(), "--access-key=ak-alice", "--context=trial");
+    String id = imported("web");
+    String job = json("job list").findValue("jobId").asText();
     String hint = "run: sealift image delete web";
     String pasted = "run: ./sealift image delete --context trial web";
-    coordinator.replies.put(
-        "GET /v1/images/" + id,
-        new FakeCoordinator.Reply(200, "{\"label\":\"%s\"}".formatted(hint)));
-    coordinator.replies.put(
-        "GET /v1/jobs/j-1",
-        new FakeCoordinator.Reply(
-            200, "{\"jobId\":\"j-1\",\"state\":\"RUNNING\",\"reason\":\"%s\"}".formatted(hint)));
+    proxy.alter("GET /v1/images/.*", image -> image.put("label", hint));
+    proxy.alter("GET /v1/jobs/.*", shown -> shown.put("reason", hint));
 
     assertThat(CliRun.of(clone, "image", "show", id, "--context=trial").out()).contains(hint);
-    assertThat(CliRun.of(clone, "job", "show", "j-1", "--context=trial").out()).contains(pasted);
+    assertThat(CliRun.of(clone, "job", "show", job, "--context=trial").out()).contains(pasted);
     assertThat(
             CliRun.of(
                     clone,

@@ -1,5 +1,7 @@
 package io.sealift.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.protocol.StrictJson;
 import java.io.ByteArrayInputStream;
@@ -49,10 +51,15 @@ public record CliRun(int exitCode, String out, String err) {
 
   /** The one JSON object on standard output. */
   public JsonNode json() {
+    assertThat(out).as(err).isNotEmpty();
+    return parse(out);
+  }
+
+  static JsonNode parse(String json) {
     try {
-      return StrictJson.mapper().readTree(out);
+      return StrictJson.mapper().readTree(json);
     } catch (IOException e) {
-      throw new UncheckedIOException(out + err, e);
+      throw new UncheckedIOException(json, e);
     }
   }
 }

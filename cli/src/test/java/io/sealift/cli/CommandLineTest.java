@@ -2,7 +2,10 @@ package io.sealift.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.client.ClientSettings;
+import io.sealift.copy.FailureCode;
 import io.sealift.protocol.ForeignText;
 import io.sealift.signature.RecordSignature;
 import java.io.IOException;
@@ -11,21 +14,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class CommandLineTest {
+class CommandLineTest extends WithCoordinator {
   @TempDir Path directory;
-  private FakeCoordinator coordinator = new FakeCoordinator();
-
-  @AfterEach
-  void stop() {
-    coordinator.close();
-  }
 
   @Test
   void aMissingFileOfAuthoritiesIsNamed() {
@@ -91,57 +88,53 @@ class CommandLineTest {
         "image export m-1 --region a"
       })
   void aWrongCommandLineIsUsage(String line) {
-    CliRun run = CliRun.of(coordinator.environment(), line.split(" ", -1));
+    CliRun run = run(line);
 
     assertThat(run.exitCode()).isEqualTo(2);
     assertThat(run.err()).startsWith("sealift: ").doesNotContain("\tat ");
     assertThat(run.out()).isEmpty();
-    assertThat(coordinator.seen).isEmpty();
+    assertThat(proxy.seen).isEmpty();
   }
 
   @ParameterizedTest
   @CsvSource({"400, 4", "401, 4", "403, 4", "404, 3", "409, 4", "413, 4", "500, 1"})
   void aRefusalIsOneLineAndAnExitCode(int status, int exitCode) {
-    coordinator.replies.put("GET /v1/images/m-1", FakeCoordinator.error(status, "SomeCode"));
+    proxy.alterStatus("GET /v1/images/.*", status);
 
-    CliRun run = CliRun.of(coordinator.environment(), "image", "show", "m-1");
+    CliRun run = run("image show m-11111111111111111111");
 
     assertThat(run.exitCode()).isEqualTo(exitCode);
-    assertThat(run.err()).isEqualTo("sealift: field: reason" + System.lineSeparator());
+    assertThat(run.err().lines())
+        .singleElement()
+        .asString()
+        .startsWith("sealift: ")
+        .contains("there is no m-11111111111111111111");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"../keys", "m%2f1", "", "m 1", "m-1?x=y", "m\u202e1"})
   void aHostileIdIsNeverSent(String id) {
-    CliRun run = CliRun.of(coordinator.environment(), "image", "show", id);
+    CliRun run = CliRun.of(environment(), "image", "show", id);
 
     assertThat(run.exitCode()).isEqualTo(3);
-    assertThat(coordinator.seen).isEmpty();
+    assertThat(proxy.seen).isEmpty();
   }
 
   @Test
   void aListIsATableOrTheAnswerItself() {
-    coordinator.replies.put(
-        "GET /v1/images",
-        new FakeCoordinator.Reply(
-            200,
-            "{\"images\":[{\"imageId\":\"m-1\",\"region\":\"a\",\"name\":\"web\\u001b[2J\\u009b31m\\u202e\",\"status\":\"AVAILABLE\","
-                + "\"progress\":100,\"disks\":[{\"sizeBytes\":1073741824,\"storedBytes\":1024}]}]}"));
+    String id = imported("web");
+    String hostile = "web\u001b[2J\u009b31m\u202e";
+    proxy.alter(
+        "GET /v1/(images|families)",
+        answer ->
+            answer.findParents("name").forEach(named -> ((ObjectNode) named).put("name", hostile)));
 
-    coordinator.replies.put(
-        "GET /v1/families",
-        new FakeCoordinator.Reply(
-            200,
-            "{\"families\":[{\"name\":\"web\\u001b[2J\\u009b31m\\u202e\",\"versions\":[{\"version\":1,\"sizeBytes\":1073741824,"
-                + "\"createdAt\":\"2026-01-01T00:00:00Z\",\"regions\":[{\"region\":\"a\"}]}]}]}"));
+    CliRun table = run("image list");
+    CliRun json = run("image list --json");
 
-    CliRun table = CliRun.of(coordinator.environment(), "image", "list", "--search", "a b");
-    CliRun json = CliRun.of(coordinator.environment(), "image", "list", "--json");
-
-    assertThat(table.out()).contains("1.0 GiB", "web?[2J?31m?");
-    assertThat(coordinator.seen.get(0).pathAndQuery()).isEqualTo("/v1/families?search=a%20b");
-    assertThat(json.json().path("images").path(0).path("imageId").asText()).isEqualTo("m-1");
-    assertThat(json.json().at("/images/0/name").asText()).isEqualTo("web\u001b[2J\u009b31m\u202e");
+    assertThat(table.out()).contains("1.0 MiB", "web?[2J?31m?");
+    assertThat(json.json().at("/images/0/imageId").asText()).isEqualTo(id);
+    assertThat(json.json().at("/images/0/name").asText()).isEqualTo(hostile);
     assertThat(json.out().lines()).hasSize(1);
     for (CliRun run : List.of(table, json)) {
       assertThat(run.out().strip().lines()).allMatch(ForeignText::isPrintable);
@@ -149,138 +142,125 @@ class CommandLineTest {
   }
 
   @Test
-  void aListOfJobsTellsThePlacesInTheQueue() {
-    coordinator.replies.put(
-        "GET /v1/jobs",
-        new FakeCoordinator.Reply(
-            200,
-            "{\"jobs\":[{\"jobId\":\"j-1\",\"targets\":[{\"region\":\"b\",\"state\":\"WAITING\","
-                + "\"progress\":0,\"queuePlace\":3}]}]}"));
+  void aQueryIsEscapedAsItsSignatureExpects() {
+    CliRun run = CliRun.of(environment(), "image", "list", "--search", "a b");
 
-    assertThat(CliRun.of(coordinator.environment(), "job", "list").out())
-        .contains("b waiting (place 3)");
+    assertThat(run.exitCode()).as(run.err()).isZero();
+    assertThat(proxy.seen.get(0).target()).isEqualTo("/v1/families?search=a%20b");
+  }
+
+  @Test
+  void aListOfJobsTellsThePlacesInTheQueue() {
+    engine.hold("south");
+    // Five copies run at once.
+    IntStream.range(0, 5 + 3).forEach(number -> copying("south"));
+
+    assertThat(run("job list").out()).contains("south waiting (place 3)");
   }
 
   @Test
   void aVerificationThatFailsPrintsItsResultToo() {
-    coordinator.replies.put(
-        "POST /v1/images/m-1/verify", new FakeCoordinator.Reply(202, "{\"operationId\":\"o-1\"}"));
-    coordinator.replies.put(
-        "GET /v1/operations/o-1",
-        new FakeCoordinator.Reply(200, "{\"state\":\"FAILED\",\"failure\":\"block 3 is bad\"}"));
+    String id = imported("web");
+    engine.hold("north");
+    proxy.before("GET /v1/operations/.*", number -> engine.findDamage("north"));
 
-    coordinator.replies.put(
-        "GET /v1/images/m-1", new FakeCoordinator.Reply(200, "{\"imageId\":\"m-1\"}"));
+    CliRun run = run("image verify web --json");
 
-    CliRun run = CliRun.of(coordinator.environment(), "image", "verify", "m-1", "--json");
-
+    String failure = run.json().path("failure").asText();
     assertThat(run.exitCode()).isEqualTo(1);
     assertThat(run.out().strip())
-        .isEqualTo("{\"imageId\":\"m-1\",\"verified\":false,\"failure\":\"block 3 is bad\"}");
-    assertThat(run.err()).isEqualTo("sealift: block 3 is bad" + System.lineSeparator());
+        .isEqualTo("{\"imageId\":\"%s\",\"verified\":false,\"failure\":\"%s\"}", id, failure);
+    assertThat(failure).contains("block 1 does not open");
+    assertThat(run.err()).isEqualTo("sealift: %s%n", failure);
   }
 
   @Test
   void aCopySaysWhatItsUserSaid() {
-    coordinator.replies.put(
-        "GET /v1/images/m-1",
-        new FakeCoordinator.Reply(200, "{\"imageId\":\"m-1\",\"region\":\"a\",\"name\":\"web\"}"));
-    coordinator.replies.put("GET /v1/images", new FakeCoordinator.Reply(200, "{\"images\":[]}"));
-    coordinator.replies.put(
-        "GET /v1/keys/key-1", new FakeCoordinator.Reply(200, "{\"keyId\":\"key-1\"}"));
-    coordinator.replies.put(
-        "POST /v1/jobs",
-        new FakeCoordinator.Reply(
-            202,
-            "{\"jobId\":\"j-1\",\"targets\":[{\"region\":\"b\",\"imageId\":\"m-2\",\"snapshotIds\":[]}]}"));
+    String id = imported("web");
+    String keyId = json("key create --region south").get("keyId").asText();
 
-    CliRun run =
-        CliRun.of(
-            coordinator.environment(),
-            ("image copy m-1 --region a --to b --to c=key-1 --to d=alias/acs/ecs --name copy --tag"
-                    + " x=1 --tag y=2 --priority 7 --max-rate 50MiB --request-token t --json")
-                .split(" ", -1));
+    JsonNode job =
+        json(
+            "image copy %s --region north --to south=%s --to west=alias/acs/ecs --name copy --tag x=1 --tag y=2 --priority 7 --max-rate 50MiB --request-token t"
+                .formatted(id, keyId));
 
-    assertThat(run.exitCode()).as(run.err()).isZero();
-    assertThat(run.json().path("jobId").asText()).isEqualTo("j-1");
-    assertThat(coordinator.seen.get(coordinator.seen.size() - 1).body())
-        .isEqualTo(
-            "{\"requestToken\":\"t\",\"region\":\"a\",\"imageId\":\"m-1\",\"targets\":["
-                + "{\"region\":\"b\",\"name\":\"copy\",\"tags\":{\"x\":\"1\",\"y\":\"2\"}},"
-                + "{\"region\":\"c\",\"encrypt\":true,\"keyId\":\"key-1\",\"name\":\"copy\",\"tags\":{\"x\":\"1\",\"y\":\"2\"}},"
-                + "{\"region\":\"d\",\"encrypt\":true,\"name\":\"copy\",\"tags\":{\"x\":\"1\",\"y\":\"2\"}}],"
-                + "\"priority\":7,\"maxBytesPerSecond\":52428800}");
+    assertThat(job.path("jobId").asText()).startsWith("j-");
+    assertThat(proxy.bodies("POST /v1/jobs"))
+        .containsExactly(
+            CliRun.parse(
+                """
+                {"requestToken":"t","region":"north","imageId":"%s","targets":[
+                {"region":"south","encrypt":true,"keyId":"%s","name":"copy","tags":{"x":"1","y":"2"}},
+                {"region":"west","encrypt":true,"name":"copy","tags":{"x":"1","y":"2"}}],
+                "priority":7,"maxBytesPerSecond":52428800}
+                """
+                    .formatted(id, keyId)));
   }
 
   @Test
   void aDryRunSaysHowMuchIsSentAtMostWithoutAnEarlierCopy() {
-    coordinator.replies.put(
-        "GET /v1/images/m-1",
-        new FakeCoordinator.Reply(200, "{\"imageId\":\"m-1\",\"region\":\"a\",\"name\":\"web\"}"));
-    coordinator.replies.put("GET /v1/images", new FakeCoordinator.Reply(200, "{\"images\":[]}"));
-    coordinator.replies.put(
+    imported("web");
+    // Estimates come from earlier copies, which take no time here.
+    proxy.alter(
         "POST /v1/jobs",
-        new FakeCoordinator.Reply(
-            200,
-            """
-            {"dryRun":true,"targets":[{"region":"b","bytes":2097152,"queuePlace":0},\
-            {"region":"c","bytes":2097152,"queuePlace":0,"estimatedTransferBytes":1048576,\
-            "estimatedSeconds":4,"estimatedFullSeconds":9,"waitingReason":"waits for hub b"}]}\
-            """));
+        plan ->
+            plan.withObject("/targets/1")
+                .put("estimatedTransferBytes", 100)
+                .put("estimatedSeconds", 4)
+                .put("estimatedFullSeconds", 9)
+                .put("waitingReason", "waits for hub south"));
 
-    CliRun run =
-        CliRun.of(coordinator.environment(), "image", "copy", "m-1", "--to", "b,c", "--dry-run");
+    CliRun run = run("image copy web --to south,west --dry-run");
 
     assertThat(run.out().lines())
         .satisfiesExactly(
-            first -> assertThat(first).startsWith("b: 2.0 MiB (at most 2.0 MiB to send), "),
+            first -> assertThat(first).startsWith("south: 400 B (at most 400 B to send) "),
             second ->
                 assertThat(second)
-                    .startsWith("c: 2.0 MiB (about 1.0 MiB to send, at most 2.0 MiB), about 4 s, ")
-                    .contains("9 s if all data is sent"),
-            third -> assertThat(third).isEqualTo("  waits for hub b"));
+                    .startsWith("west: 400 B (about 100 B to send, at most 400 B) ")
+                    .contains(", about 4 s, ", "9 s if all data is sent"),
+            third -> assertThat(third).isEqualTo("  waits for hub south"));
   }
 
   @ParameterizedTest
-  @CsvSource({"50MiB, 52428800", "50M, 52428800", "1.5k, 1536", "50MB/s, 50000000", "none, 0"})
+  @CsvSource({"50MiB, 52428800", "50M, 52428800", "64.5k, 66048", "50MB/s, 50000000", "none, 0"})
   void aLimitIsARateOrNone(String rate, long bytesPerSecond) {
-    String job = "j-11111111111111111111";
-    coordinator.replies.put(
-        "POST /v1/jobs/%s/limit".formatted(job), new FakeCoordinator.Reply(200, "{}"));
+    engine.hold("south");
 
-    CliRun run = CliRun.of(coordinator.environment(), "job", "limit", job, "--max-rate", rate);
+    json("job limit %s --max-rate %s".formatted(copying("south"), rate));
 
-    assertThat(run.exitCode()).as(run.err()).isZero();
-    assertThat(coordinator.seen.get(0).body())
-        .isEqualTo("{\"maxBytesPerSecond\":%d}".formatted(bytesPerSecond));
+    assertThat(lastBody()).isEqualTo("{'maxBytesPerSecond':%d}", bytesPerSecond);
   }
 
   @ParameterizedTest
-  @CsvSource({"SUCCEEDED, 0", "PARTIALLY_SUCCEEDED, 1", "FAILED, 1", "CANCELLED, 5"})
-  void watchingEndsAsTheJobDoes(String state, int exitCode) {
-    coordinator.replies.put(
-        "GET /v1/jobs/j-1",
-        new FakeCoordinator.Reply(
-            200,
-            "{\"jobId\":\"j-1\",\"state\":\"%s\",\"targets\":[{\"region\":\"b\",\"state\":\"CREATE_FAILED\","
-                    .formatted(state)
-                + "\"failure\":{\"code\":\"KEY_DISABLED\",\"message\":\"key k\",\"advice\":\"enable"
-                + " it\"}}]}"));
+  @ValueSource(strings = {"south", "south,west"})
+  void watchingFailsWithATarget(String regions) {
+    engine.hold("south");
+    String job = copying(regions);
+    engine.fail("south", FailureCode.KEY_DISABLED);
 
-    CliRun run = CliRun.of(coordinator.environment(), "job", "watch", "j-1");
+    CliRun run = run("job watch " + job);
 
-    assertThat(run.exitCode()).isEqualTo(exitCode);
-    assertThat(run.err()).contains("b: KEY_DISABLED: key k (enable it)");
+    assertEnded(run, 1, "south: KEY_DISABLED: because (");
+    assertThat(run.err()).contains(json("job show " + job).findValue("advice").asText());
+  }
+
+  @Test
+  void watchingEndsAsTheJobDoes() {
+    engine.hold("west");
+    String cancelled = copying("west");
+    json("job cancel " + cancelled);
+
+    assertThat(run("job watch " + copying("south")).exitCode()).isZero();
+    assertThat(run("job watch " + cancelled).exitCode()).isEqualTo(5);
   }
 
   @Test
   void aClusterDirectoryNamesItsOwnEndpointAndKeys() throws IOException {
     StringBuilder file = new StringBuilder("# made by sealift up\n");
-    coordinator
-        .environment()
+    environment()
         .forEach((name, value) -> file.append(name).append('=').append(value).append('\n'));
     Files.writeString(directory.resolve("client.env"), file);
-    coordinator.replies.put("GET /v1/regions", new FakeCoordinator.Reply(200, "{\"regions\":[]}"));
     Map<String, String> wrong = Map.of("SEALIFT_ENDPOINT", "http://127.0.0.1:1");
 
     assertThat(CliRun.of(wrong, "region", "list", "--dir", directory.toString()).exitCode())
@@ -300,10 +280,8 @@ class CommandLineTest {
         "{ \"version\": 1, \"requestToken\": \"t-1\", \"region\": \"a\", \"imageId\": \"m-1\",\n"
             + " \"targets\": [{\"region\": \"b\"}] }";
 
-    CliRun run =
-        CliRun.withInput(coordinator.environment(), request, "request", "sign", "--with-key");
-    CliRun refused =
-        CliRun.withInput(coordinator.environment(), "{\"version\":2}", "request", "sign");
+    CliRun run = CliRun.withInput(environment(), request, "request", "sign", "--with-key");
+    CliRun refused = CliRun.withInput(environment(), "{\"version\":2}", "request", "sign");
 
     assertThat(run.exitCode()).as(run.err()).isZero();
     String[] parts = run.out().strip().split("\t", -1);
@@ -311,14 +289,14 @@ class CommandLineTest {
     assertThat(parts[1]).isEqualTo("t-1");
     String[] headers = parts[0].split(",", -1);
     String date = headers[1].substring("sealift-date:".length());
-    assertThat(headers[0]).isEqualTo("sealift-access-key-id:AKtest");
+    assertThat(headers[0]).isEqualTo("sealift-access-key-id:ak-alice");
     assertThat(headers[2])
         .isEqualTo(
             "sealift-signature:"
                 + RecordSignature.sign(
-                    FakeCoordinator.KEY.secret(),
+                    key.secret(),
                     "sealift.copy-requests",
-                    "AKtest",
+                    "ak-alice",
                     date,
                     parts[2].getBytes(StandardCharsets.UTF_8)));
     assertThat(refused.exitCode()).isEqualTo(4);

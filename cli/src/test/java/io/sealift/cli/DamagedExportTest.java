@@ -24,9 +24,9 @@ class DamagedExportTest extends WithTransfers {
   void exportTwoOfThreeSegments() throws IOException {
     system = disk("system.raw", 1 << 20, 0, 5, 9);
     output = directory.resolve("out.raw");
-    importing(system, "--request-token", "t1");
+    importing(system);
     interruptAt(agent.requests.get() + 3);
-    assertThat(exporting("m-t1", output, "--connections", "1").exitCode()).isEqualTo(130);
+    assertThat(exporting("golden:1", output, "--connections", "1").exitCode()).isEqualTo(130);
     agent.fault = n -> 0;
   }
 
@@ -36,7 +36,7 @@ class DamagedExportTest extends WithTransfers {
   void damageAtAnyPlaceIsRepaired(int block, int receivedBlocks) throws IOException {
     change(directory.resolve("out.raw.part"), block);
 
-    CliRun run = exporting("m-t1", output);
+    CliRun run = exporting("golden:1", output);
 
     assertThat(Files.mismatch(system, output)).as(run.err()).isEqualTo(-1);
     assertThat(run.json().path("receivedBytes").asInt()).isEqualTo(receivedBlocks * BLOCK);
@@ -47,8 +47,7 @@ class DamagedExportTest extends WithTransfers {
     Files.writeString(
         directory.resolve("out.raw.part.state"), "2 65536\n3 65536\n", StandardOpenOption.APPEND);
 
-    CliRun run =
-        CliRun.of(coordinator.environment(), "image", "export", "m-t1", "-o", output.toString());
+    CliRun run = CliRun.of(environment(), "image", "export", "golden:1", "-o", output.toString());
 
     assertThat(Files.mismatch(system, output)).as(run.err()).isEqualTo(-1);
     assertThat(run.err()).contains("out.raw.part differed from the image");
@@ -61,10 +60,10 @@ class DamagedExportTest extends WithTransfers {
 
     CliRun run =
         CliRun.of(
-            coordinator.environment(),
+            environment(),
             "image",
             "export",
-            "m-t1",
+            "golden:1",
             "-o",
             output.toString(),
             "--connections",
@@ -91,7 +90,7 @@ class DamagedExportTest extends WithTransfers {
           return 0;
         };
 
-    CliRun run = exporting("m-t1", output, "--connections", "1");
+    CliRun run = exporting("golden:1", output, "--connections", "1");
 
     assertThat(run.exitCode()).isNotZero();
     assertThat(run.out() + run.err())

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sealift.client.disk.OutputDevice;
 import io.sealift.client.disk.RunningVm;
+import io.sealift.protocol.Transfer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -42,7 +43,7 @@ class DeviceExportTest extends WithTransfers {
 
   private Path imported(long sizeBytes) throws IOException {
     Path disk = disk("system.raw", sizeBytes, 0, 3, 9);
-    importing(disk, "--request-token", "t1");
+    importing(disk);
     return disk;
   }
 
@@ -58,7 +59,7 @@ class DeviceExportTest extends WithTransfers {
   void theDeviceEqualsTheImage(long sizeBytes) throws IOException {
     Path disk = imported(sizeBytes);
 
-    exported("m-t1", volume, "--force");
+    exported("golden:1", volume, "--force");
 
     assertDeviceStartsWith(disk);
   }
@@ -68,10 +69,10 @@ class DeviceExportTest extends WithTransfers {
     Path disk = imported(1 << 20);
     interruptAt(agent.requests.get() + 2);
     assertEnded(
-        exporting("m-t1", volume, "--force", "--connections=1"), 130, "volume is incomplete");
+        exporting("golden:1", volume, "--force", "--connections=1"), 130, "volume is incomplete");
     agent.fault = n -> 0;
 
-    assertThat(exported("m-t1", volume, "--force", "--transfer=plain")).isEqualTo(BLOCK);
+    assertThat(exported("golden:1", volume, "--force", "--transfer=plain")).isEqualTo(BLOCK);
     assertDeviceStartsWith(disk);
   }
 
@@ -80,10 +81,10 @@ class DeviceExportTest extends WithTransfers {
     byte[] moved = new byte[before.length];
     System.arraycopy(before, 0, moved, 8192, before.length - 8192);
     Path disk = Files.write(directory.resolve("moved.raw"), moved);
-    importing(disk, "--request-token", "t1");
+    importing(disk);
 
-    coordinator.transfer = "auto";
-    exported("m-t1", volume, "--force", "--transfer=compact");
+    coordinator.restartWith(Transfer.AUTO);
+    exported("golden:1", volume, "--force", "--transfer=compact");
 
     assertDeviceStartsWith(disk);
   }
@@ -92,11 +93,11 @@ class DeviceExportTest extends WithTransfers {
   void aRefusedDeviceIsUnchanged() throws IOException {
     imported((1 << 20) + 1);
 
-    assertEnded(exporting("m-t1", volume), 4, "--force overwrites");
-    assertEnded(exporting("m-t1", volume, "--force", "--format=qcow2"), 4, "only raw");
-    assertEnded(exporting("m-t1", volume, "--force"), 4, "enlarge the device");
+    assertEnded(exporting("golden:1", volume), 4, "--force overwrites");
+    assertEnded(exporting("golden:1", volume, "--force", "--format=qcow2"), 4, "only raw");
+    assertEnded(exporting("golden:1", volume, "--force"), 4, "enlarge the device");
     try (RunningVm vm = RunningVm.writing(volume, "raw")) {
-      assertEnded(exporting("m-t1", volume, "--force"), 4, "in use by a VM");
+      assertEnded(exporting("golden:1", volume, "--force"), 4, "in use by a VM");
     }
     assertThat(volume).hasBinaryContent(before);
   }
@@ -106,7 +107,7 @@ class DeviceExportTest extends WithTransfers {
     imported(1 << 20);
     shell("mkfs.ext4 -qF volume && mkdir mounted && mount volume mounted");
     try {
-      assertEnded(exporting("m-t1", volume, "--force"), 4, "is mounted or in use");
+      assertEnded(exporting("golden:1", volume, "--force"), 4, "is mounted or in use");
     } finally {
       shell("umount mounted");
     }

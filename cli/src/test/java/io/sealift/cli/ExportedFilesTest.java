@@ -28,7 +28,7 @@ class ExportedFilesTest extends WithTransfers {
     system = disk("system.raw", 1_000_001, 0, 3, 9, 15);
     raw = directory.resolve("out.raw");
     qcow2 = directory.resolve("out.qcow2");
-    importing(system, "--request-token", "t1");
+    importing(system);
   }
 
   private void assertQcow2Has(Path disk) throws Exception {
@@ -45,7 +45,7 @@ class ExportedFilesTest extends WithTransfers {
     "a.img, --format=qcow2, qcow2"
   })
   void theNameChoosesTheFormat(String name, String option, String format) throws Exception {
-    exported("m-t1", directory.resolve(name), option);
+    exported("golden:1", directory.resolve(name), option);
 
     assertThat(shell("qemu-img info " + name)).contains("file format: " + format);
   }
@@ -60,18 +60,18 @@ class ExportedFilesTest extends WithTransfers {
     "/dev/no-such-disk, --force, 3, no such block device"
   })
   void aMisleadingNameIsRefused(String name, String option, int exitCode, String message) {
-    assertEnded(exporting("m-t1", directory.resolve(name), option), exitCode, message);
+    assertEnded(exporting("golden:1", directory.resolve(name), option), exitCode, message);
     assertThat(directory.resolve(name)).doesNotExist();
   }
 
   @Test
   void aReplacedFileDoesNotChangeItsFormatSilently() throws Exception {
     Path file = directory.resolve("vm.img");
-    exported("m-t1", file, "--format=qcow2");
+    exported("golden:1", file, "--format=qcow2");
     Files.createFile(directory.resolve("vm-disk1.img"));
 
-    assertEnded(exporting("m-t1", file, "--force"), 4, "choose with --format");
-    assertThat(exporting("m-t1", file, "--force", "--format=qcow2").err())
+    assertEnded(exporting("golden:1", file, "--force"), 4, "choose with --format");
+    assertThat(exporting("golden:1", file, "--force", "--format=qcow2").err())
         .contains("vm-disk1.img is left from another export");
   }
 
@@ -80,9 +80,9 @@ class ExportedFilesTest extends WithTransfers {
   @ValueSource(ints = {0, 3})
   void aThinDiskGivesASmallQcow2File(int blocks) throws Exception {
     Path thin = disk("thin.raw", 34 << 20, Arrays.copyOf(new int[] {1, 511, 512}, blocks));
-    importing(thin, "--request-token", "t2");
+    importing(thin);
 
-    exported("m-t2", qcow2);
+    exported("golden:2", qcow2);
 
     assertQcow2Has(thin);
     assertThat(Files.size(qcow2)).isLessThanOrEqualTo((5L + blocks) * BLOCK);
@@ -94,18 +94,18 @@ class ExportedFilesTest extends WithTransfers {
     Path disk = disk("even.raw", 1 << 20, 0, 3, 4, 15);
     shell("qemu-img convert -O qcow2 -o %s even.raw out.qcow2".formatted(options));
     change(disk, 1);
-    importing(disk, "--request-token", "t2");
+    importing(disk);
 
-    assertThat(exported("m-t2", qcow2, "--force", "--transfer=plain")).isEqualTo(BLOCK);
+    assertThat(exported("golden:2", qcow2, "--force", "--transfer=plain")).isEqualTo(BLOCK);
     assertQcow2Has(disk);
   }
 
   @Test
   void aContinuedQcow2ExportRepairsTablesDataAndPadding() throws Exception {
     Path whole = directory.resolve("whole.qcow2");
-    int all = exported("m-t1", whole, "--transfer=plain");
+    int all = exported("golden:1", whole, "--transfer=plain");
     interruptAt(agent.requests.get() + 4);
-    assertEnded(exporting("m-t1", qcow2, "--connections=1"), 130, "to continue");
+    assertEnded(exporting("golden:1", qcow2, "--connections=1"), 130, "to continue");
     agent.fault = n -> 0;
     Path part = directory.resolve("out.qcow2.part");
     byte[] bytes = Files.readAllBytes(part);
@@ -113,7 +113,7 @@ class ExportedFilesTest extends WithTransfers {
     bytes[bytes.length - 1] = 7;
     Files.write(part, bytes);
 
-    assertThat(exported("m-t1", qcow2, "--transfer=plain")).isEqualTo(all - BLOCK);
+    assertThat(exported("golden:1", qcow2, "--transfer=plain")).isEqualTo(all - BLOCK);
     assertThat(Files.mismatch(whole, qcow2)).isEqualTo(-1);
     assertQcow2Has(system);
   }
@@ -122,23 +122,25 @@ class ExportedFilesTest extends WithTransfers {
   @ValueSource(strings = {"raw", "qcow2"})
   void aStreamHasTheBytesOfTheFileAlsoAfterABrokenConnection(String format) throws Exception {
     Path file = directory.resolve("out." + format);
-    exported("m-t1", file);
+    exported("golden:1", file);
     int broken = agent.requests.get() + 3;
     agent.fault = n -> n == broken ? -1 : 0;
 
+    Path errors = directory.resolve("errors");
     Process command =
-        process("LC_ALL=C", "image", "export", "m-t1", "-o", "-", "--format", format)
-            .redirectError(ProcessBuilder.Redirect.DISCARD)
+        process("LC_ALL=C", "image", "export", "golden:1", "-o", "-", "--format", format)
+            .redirectError(errors.toFile())
             .start();
 
     assertThat(Arrays.mismatch(command.getInputStream().readAllBytes(), Files.readAllBytes(file)))
+        .as(Files.readString(errors))
         .isEqualTo(-1);
     assertThat(command.waitFor()).isZero();
   }
 
   private Path importTwoDisks() throws IOException {
     Path data = disk("data.raw", 300_001, 2);
-    importing(system, "--data-disk", data.toString(), "--request-token", "t2");
+    importing(system, "--data-disk", data.toString());
     return data;
   }
 
@@ -147,11 +149,11 @@ class ExportedFilesTest extends WithTransfers {
     Path data = importTwoDisks();
     Files.writeString(raw, "older");
     interruptAt(agent.requests.get() + 4);
-    assertEnded(exporting("m-t2", raw, "--force"), 130, "to continue");
+    assertEnded(exporting("golden:2", raw, "--force"), 130, "to continue");
     assertThat(raw).hasContent("older");
     agent.fault = n -> 0;
 
-    assertThat(exported("m-t2", raw, "--force", "--transfer=plain")).isEqualTo(BLOCK);
+    assertThat(exported("golden:2", raw, "--force", "--transfer=plain")).isEqualTo(BLOCK);
     assertThat(raw).hasSameBinaryContentAs(system);
     assertThat(directory.resolve("out-disk1.raw")).hasSameBinaryContentAs(data);
   }
@@ -161,18 +163,16 @@ class ExportedFilesTest extends WithTransfers {
     Path data = importTwoDisks();
     Files.writeString(directory.resolve("out-disk1.raw"), "another file");
 
-    assertEnded(exporting("m-t2", raw), 4, "out-disk1.raw exists");
+    assertEnded(exporting("golden:2", raw), 4, "out-disk1.raw exists");
     assertEnded(
-        CliRun.of(coordinator.environment(), "image", "export", "m-t2", "-o", "-"),
-        2,
-        "has 2 disks");
-    exported("m-t2", raw, "--disk=1");
+        CliRun.of(environment(), "image", "export", "golden:2", "-o", "-"), 2, "has 2 disks");
+    exported("golden:2", raw, "--disk=1");
     assertThat(raw).hasSameBinaryContentAs(data);
   }
 
   @Test
   void aNewFileIsPrivate() throws Exception {
-    exported("m-t1", raw);
+    exported("golden:1", raw);
 
     assertThat(shell("stat -c %a out.raw")).isEqualTo("600");
   }
@@ -184,7 +184,7 @@ class ExportedFilesTest extends WithTransfers {
             "touch out.raw; chmod 640 out.raw; chown -f 64055:64056 out.raw; stat -c %a,%u,%g"
                 + " out.raw");
 
-    exported("m-t1", raw, "--force");
+    exported("golden:1", raw, "--force");
 
     assertThat(shell("stat -c %a,%u,%g out.raw")).isEqualTo(before);
   }
@@ -194,7 +194,7 @@ class ExportedFilesTest extends WithTransfers {
   void aReplacedFileKeepsItsAccessList(String change) throws Exception {
     String before = shell("touch out.raw && setfacl -m %s && getfacl out.raw".formatted(change));
 
-    exported("m-t1", raw, "--force");
+    exported("golden:1", raw, "--force");
 
     assertThat(shell("getfacl out.raw")).isEqualTo(before);
   }
@@ -204,15 +204,15 @@ class ExportedFilesTest extends WithTransfers {
     assumeTrue(shell("id -u").equals("0"), "needs root");
     shell("chmod 1777 . && touch out.raw && chown 64055 out.raw");
 
-    assertEnded(exporting("m-t1", raw, "--force"), 4, "all users can create files there");
+    assertEnded(exporting("golden:1", raw, "--force"), 4, "all users can create files there");
   }
 
   @Test
   void theDiskOfARunningVmIsNotReplaced() throws IOException {
-    exported("m-t1", qcow2);
+    exported("golden:1", qcow2);
 
     try (RunningVm vm = RunningVm.writing(qcow2, "qcow2")) {
-      assertEnded(exporting("m-t1", qcow2, "--force"), 4, "in use by a VM");
+      assertEnded(exporting("golden:1", qcow2, "--force"), 4, "in use by a VM");
     }
     assertThat(leftOf(qcow2)).isEmpty();
   }
@@ -224,20 +224,17 @@ class ExportedFilesTest extends WithTransfers {
       int first = agent.requests.get() + 1;
       agent.fault = n -> n != first || used.toFile().renameTo(raw.toFile()) ? 0 : 422;
 
-      assertEnded(exporting("m-t1", raw, "--force"), 4, "in use by a VM");
+      assertEnded(exporting("golden:1", raw, "--force"), 4, "in use by a VM");
     }
     assertThat(raw).hasSize(BLOCK);
   }
 
   @Test
   void theCoordinatorExplainsAnImageWithoutDisks() {
-    coordinator.replies.put(
-        "GET /v1/images/m-t1",
-        new FakeCoordinator.Reply(200, "{\"imageId\":\"m-t1\",\"region\":\"a\",\"disks\":[]}"));
-    coordinator.replies.put(
-        "POST /v1/images/m-t1/download", FakeCoordinator.error(409, "CONFLICT"));
+    proxy.alter("GET /v1/lookup", found -> found.withObject("/image").putArray("disks"));
+    proxy.refuse("POST /v1/images/.*/download", 409, 1);
 
-    CliRun run = exporting("m-t1", raw, "--disk=0");
+    CliRun run = exporting("golden:1", raw, "--disk=0");
 
     assertThat(run.exitCode()).as(run.err()).isEqualTo(4);
     assertThat(run.err()).doesNotContain("has no disk");

@@ -4,7 +4,12 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import io.sealift.authority.CertificateAuthority;
 import io.sealift.cipher.TransferCipher;
+import io.sealift.coordinator.TestAgents;
+import io.sealift.coordinator.api.MemoryCoordinator;
+import io.sealift.copy.AgentId;
+import io.sealift.copy.AttemptId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotGeometry;
@@ -21,9 +26,16 @@ import io.sealift.delta.SegmentSender;
 import io.sealift.disk.Disk;
 import io.sealift.disk.FileDisk;
 import io.sealift.protocol.Endpoint;
+import io.sealift.protocol.ReportMessage;
+import io.sealift.protocol.SegmentReceipt;
 import io.sealift.protocol.SegmentTransfer;
 import io.sealift.protocol.StrictJson;
 import io.sealift.protocol.Transfer;
+import io.sealift.signature.Hashes;
+import io.sealift.ticket.TicketRefusedException;
+import io.sealift.ticket.TicketVerifier;
+import io.sealift.ticket.TransferTicket;
+import io.sealift.tls.TlsCertificate;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,24 +44,22 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.MessageDigest;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Base64;
-import java.util.BitSet;
-import java.util.HexFormat;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntUnaryOperator;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 
 /**
- * The upload and download side of a region agent, with both of its ports, that keeps plain segments
- * in memory.
+ * The upload and download side of a region agent, with both of its ports. It keeps plain segments
+ * in memory, accepts only the coordinator's tickets, and reports each segment to the engine.
  */
 final class FakeAgent implements AutoCloseable {
   /**
@@ -63,38 +73,28 @@ final class FakeAgent implements AutoCloseable {
   final AtomicInteger requests = new AtomicInteger();
   final AtomicInteger received = new AtomicInteger();
   private final AtomicInteger announced = new AtomicInteger();
-  final String certificateSha256;
+  final TestAgents.ControlPort port;
 
-  /** The snapshot that uploads are compared with. */
-  volatile String older = "";
-
+  private final MemoryCoordinator coordinator;
   private final Map<String, byte[]> segments = new ConcurrentHashMap<>();
-  private final Map<String, String> attempts = new ConcurrentHashMap<>();
-  private final Map<String, SnapshotGeometry> geometries = new ConcurrentHashMap<>();
   private final Map<String, Expected> expected = new ConcurrentHashMap<>();
   private final HttpsServer server;
   private final HttpServer blockPort;
   private final ExecutorService threads = Executors.newFixedThreadPool(4);
 
-  FakeAgent() {
-    this("agent");
-  }
-
-  /** An agent with the certificate of this name. */
-  FakeAgent(String name) {
-    KeyStore keys = SelfSigned.certificate(name);
+  FakeAgent(MemoryCoordinator coordinator) {
+    this.coordinator = coordinator;
     try {
-      KeyManagerFactory managers =
-          KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-      managers.init(keys, SelfSigned.PASSWORD);
+      TlsCertificate own = CertificateAuthority.create("agent", Instant.now(), Duration.ofDays(1));
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(managers.getKeyManagers(), null, null);
-      byte[] certificate = keys.getCertificate("agent").getEncoded();
-      certificateSha256 =
-          HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(certificate));
+      context.init(own.keyManagers().getKeyManagers(), null, null);
       server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
       server.setHttpsConfigurator(new HttpsConfigurator(context));
       blockPort = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+      port =
+          new TestAgents.ControlPort(
+              new Endpoint("127.0.0.1", server.getAddress().getPort()),
+              Hashes.sha256Hex(own.certificate().getEncoded()));
     } catch (IOException | GeneralSecurityException e) {
       throw new IllegalStateException("cannot start the agent", e);
     }
@@ -104,54 +104,17 @@ final class FakeAgent implements AutoCloseable {
     blockPort.setExecutor(threads);
     blockPort.createContext("/v1/", this::carry);
     blockPort.start();
-  }
-
-  String endpoint() {
-    return "127.0.0.1:" + server.getAddress().getPort();
-  }
-
-  void know(String snapshotId, SnapshotGeometry geometry) {
-    geometries.put(snapshotId, geometry);
-  }
-
-  /** Which segments of the snapshot are here. */
-  BitSet segments(String snapshotId) {
-    BitSet present = new BitSet();
-    segments.keySet().stream()
-        .filter(key -> key.startsWith(snapshotId + "/"))
-        .forEach(key -> present.set(Integer.parseInt(key.substring(key.indexOf('/') + 1))));
-    return present;
-  }
-
-  /** The upload that a segment was taken from. */
-  String attempt(String snapshotId, int segment) {
-    return attempts.getOrDefault(snapshotId + "/" + segment, "");
-  }
-
-  /** How many bytes a download of the disk has. */
-  long dataBytes(String snapshotId) {
-    try (Disk disk = open(snapshotId)) {
-      long bytes = 0;
-      for (int segment = 0; segment < disk.geometry().segmentCount(); segment++) {
-        bytes += disk.dataBlocks(segment).bytes();
-      }
-      return bytes;
-    } catch (FailureException e) {
-      throw new IllegalStateException(e);
-    }
+    coordinator.agentsListenAt(port);
   }
 
   /** The whole disk as the agent has it. */
   byte[] disk(String snapshotId) {
     SnapshotGeometry geometry = geometry(snapshotId);
     byte[] disk = new byte[Math.toIntExact(geometry.sizeBytes())];
-    segments(snapshotId).stream()
-        .forEach(
-            segment -> {
-              byte[] bytes = segments.getOrDefault(snapshotId + "/" + segment, new byte[0]);
-              System.arraycopy(
-                  bytes, 0, disk, Math.toIntExact(geometry.segmentOffset(segment)), bytes.length);
-            });
+    for (int segment = 0; segment < geometry.segmentCount(); segment++) {
+      byte[] bytes = segments.getOrDefault(snapshotId + "/" + segment, new byte[0]);
+      System.arraycopy(bytes, 0, disk, (int) geometry.segmentOffset(segment), bytes.length);
+    }
     return disk;
   }
 
@@ -162,8 +125,9 @@ final class FakeAgent implements AutoCloseable {
   /** Accepts an announcement, or tells a digest or a block map. */
   private void control(HttpExchange exchange) throws IOException {
     String[] steps = exchange.getRequestURI().getPath().split("/", -1);
-    String ticket = exchange.getRequestHeaders().getFirst("Authorization");
-    boolean permitted = ("Sealift-Ticket ticket-of-" + steps[3]).equals(ticket);
+    Optional<TransferTicket.OfUser> ticket =
+        ticket(exchange).filter(signed -> signed.snapshotId().value().equals(steps[3]));
+    boolean permitted = ticket.isPresent();
     if (!exchange.getRequestMethod().equals("POST") || !permitted) {
       Answer refuse = (refused, snapshotId, segment) -> refuse(refused, 401);
       answer(exchange, permitted ? this::describe : refuse);
@@ -176,14 +140,27 @@ final class FakeAgent implements AutoCloseable {
       String id = "transfer-" + announced.incrementAndGet();
       expected.put(
           "Sealift-Transfer " + id,
-          new Expected(TransferCipher.ofAgent(key), start.transfer().orElse(Transfer.FULL)));
-      Endpoint port = new Endpoint("127.0.0.1", blockPort.getAddress().getPort());
-      json(exchange, StrictJson.mapper().writeValueAsString(new SegmentTransfer.Ready(port, id)));
+          new Expected(
+              ticket.get(), TransferCipher.ofAgent(key), start.transfer().orElse(Transfer.FULL)));
+      Endpoint blocks = new Endpoint("127.0.0.1", blockPort.getAddress().getPort());
+      json(exchange, StrictJson.mapper().writeValueAsString(new SegmentTransfer.Ready(blocks, id)));
+    }
+  }
+
+  private Optional<TransferTicket.OfUser> ticket(HttpExchange exchange) {
+    TicketVerifier verifier = new TicketVerifier();
+    verifier.trust(coordinator.ticketKey(), Duration.ZERO);
+    String text = exchange.getRequestHeaders().getFirst("Authorization");
+    try {
+      return Optional.of(
+          (TransferTicket.OfUser) verifier.verify(text.replace("Sealift-Ticket ", "")));
+    } catch (TicketRefusedException e) {
+      return Optional.empty();
     }
   }
 
   /** A transfer that was announced. */
-  private record Expected(TransferCipher cipher, Transfer transfer) {}
+  private record Expected(TransferTicket.OfUser ticket, TransferCipher cipher, Transfer transfer) {}
 
   /** Runs an announced transfer at the block port. */
   private void carry(HttpExchange exchange) throws IOException {
@@ -202,8 +179,8 @@ final class FakeAgent implements AutoCloseable {
       int segment = Integer.parseInt(steps[4]);
       if (status > 0) {
         channel.refuse(status, refusal);
-      } else if (steps[2].equals("uploads")) {
-        upload(channel, announcement.transfer(), steps[3], segment);
+      } else if (announcement.ticket() instanceof TransferTicket.Upload ticket) {
+        upload(channel, announcement.transfer(), ticket, segment);
       } else {
         Disk disk = open(steps[3]);
         var unused =
@@ -281,13 +258,17 @@ final class FakeAgent implements AutoCloseable {
     }
   }
 
-  private void upload(SealedChannel channel, Transfer transfer, String snapshotId, int segment)
+  private void upload(
+      SealedChannel channel, Transfer transfer, TransferTicket.Upload ticket, int segment)
       throws FailureException {
-    SnapshotGeometry geometry = geometry(snapshotId);
+    String snapshotId = ticket.snapshotId().value();
+    String older = ticket.base().map(SnapshotId::value).orElse("");
+    SnapshotGeometry geometry = ticket.geometry();
+
     byte[] plain = new byte[Math.toIntExact(geometry.segmentLength(segment))];
     ChannelSource source =
         new ChannelSource(
-            channel, geometry, segment, Pages.of(new SnapshotId(snapshotId)), received::addAndGet);
+            channel, geometry, segment, Pages.of(ticket.snapshotId()), received::addAndGet);
     LinkSpeed link = new LinkSpeed();
     source.receive(
         older.isEmpty() || transfer == Transfer.FULL
@@ -298,11 +279,19 @@ final class FakeAgent implements AutoCloseable {
         link,
         // A busy machine must not look like a slow link.
         link.way(transfer == Transfer.AUTO ? Transfer.PLAIN : transfer, Long.MAX_VALUE));
-    String attempt = "a-" + requests.get();
-    if (segments.putIfAbsent(snapshotId + "/" + segment, plain) == null) {
-      attempts.put(snapshotId + "/" + segment, attempt);
+    AttemptId attempt = new AttemptId("a-" + requests.get());
+    segments.putIfAbsent(snapshotId + "/" + segment, plain);
+    try (Disk disk = open(snapshotId)) {
+      long bytes = disk.dataBlocks(segment).bytes();
+      SegmentReceipt receipt =
+          new SegmentReceipt(segment, attempt, 1, bytes, bytes, "ab".repeat(32));
+      coordinator
+          .engine()
+          .report(
+              new ReportMessage.SegmentSealed(
+                  ticket.head(), attempt, new AgentId("agent"), ticket.snapshotId(), receipt));
     }
-    source.done(attempt.getBytes(StandardCharsets.US_ASCII));
+    source.done(attempt.value().getBytes(StandardCharsets.US_ASCII));
   }
 
   private static void json(HttpExchange exchange, String text) throws IOException {
@@ -327,11 +316,7 @@ final class FakeAgent implements AutoCloseable {
   }
 
   private SnapshotGeometry geometry(String snapshotId) {
-    SnapshotGeometry geometry = geometries.get(snapshotId);
-    if (geometry == null) {
-      throw new UncheckedIOException(new IOException("no snapshot " + snapshotId));
-    }
-    return geometry;
+    return coordinator.engine().snapshot(new SnapshotId(snapshotId)).geometry();
   }
 
   @Override

@@ -2,105 +2,68 @@ package io.sealift.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.coordinator.api.MemoryCoordinator;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-class ImageListTest {
-
-  private final FakeCoordinator coordinator = new FakeCoordinator();
-
-  @AfterEach
-  void stop() {
-    coordinator.close();
-  }
-
-  private static String version(int number, String more, Stream<String> copies) {
-    return "{\"version\":%d,\"createdAt\":\"%s\",\"sizeBytes\":1048576,%s,\"regions\":[%s]}"
-        .formatted(
-            number,
-            Instant.now().minus(Duration.ofDays(7)),
-            more,
-            copies.collect(Collectors.joining(",")));
-  }
-
-  private static String copy(String region, String state) {
-    return "{\"region\":\"%s\",\"state\":\"%s\",\"progress\":41%s}"
-        .formatted(region, state, state.equals("MISSING") ? ",\"reason\":\"no agent\"" : "");
-  }
-
-  private String list(String... versions) {
-    coordinator.replies.put(
-        "GET /v1/families",
-        new FakeCoordinator.Reply(
-            200,
-            "{\"families\":[{\"name\":\"web\",\"versions\":[%s]}]}"
-                .formatted(String.join(",", versions))));
-    return CliRun.of(coordinator.environment(), "image", "list").out();
-  }
-
+class ImageListTest extends WithCoordinator {
   @Test
   void eachVersionIsARowAndEachRegionAColumn() {
-    String table =
-        list(
-            version(
-                8,
-                "\"state\":\"CANDIDATE\"",
-                Stream.of(
-                    copy("north", "AVAILABLE"),
-                    copy("south", "MISSING"),
-                    copy("west", "CREATING"))),
-            version(
-                7,
-                "\"latest\":true,\"pinned\":true",
-                Stream.of(copy("north", "KEY_DISABLED"), copy("west", "AVAILABLE"))));
+    engine.ago(
+        Duration.ofHours(3),
+        () -> {
+          imported("web");
+          json("key create prod --region south");
+          json("image replicate web --to south=prod,west");
+          json("image pin web:1");
+          json("key disable prod");
+          engine.hold("west");
+          imported("web");
+        });
+    engine.finish("west", 2);
 
-    assertThat(table.lines())
+    assertThat(run("image list").out().lines())
         .containsExactly(
-            "NAME  VERSION             CREATED  SIZE     north         south    west",
-            "web   8                   7 d ago  1.0 MiB  ok            waiting  41 %",
-            "web   7 (latest, pinned)  7 d ago  1.0 MiB  key disabled  -        ok",
+            "NAME  VERSION             CREATED  SIZE     north  south         west",
+            "web   2                   3 h ago  1.0 MiB  ok     waiting       25 %",
+            "web   1 (latest, pinned)  3 h ago  1.0 MiB  ok     key disabled  ok",
             "",
-            "web:8 in south: no agent");
-  }
-
-  @Test
-  void thirtyRegionsAreSummedUp() {
-    String table =
-        list(
-            version(
-                1,
-                "\"latest\":true",
-                IntStream.range(0, 30)
-                    .mapToObj(
-                        region -> copy("site-" + region, region == 7 ? "CREATING" : "AVAILABLE"))));
-
-    assertThat(table.lines()).last().asString().endsWith("  29 of 30 ok; site-7 41 %");
+            "web goes to south=prod, west; keeps all versions",
+            "web:2 in south: key prod is disabled; enable it with sealift key enable, or give the"
+                + " rule another key",
+            "web:1 in south: its key is disabled");
   }
 
   @Test
   void aSharedImageIsListedButNeverUnderABareName() {
-    String family =
-        "{\"families\":[{\"name\":\"web\",\"owner\":\"eve\",\"versions\":[%s]}]}"
-            .formatted(version(1, "\"latest\":true", Stream.of(copy("north", "AVAILABLE"))));
-    for (String query : List.of("owner=others", "name=web&owner=others")) {
-      coordinator.replies.put("GET /v1/families?" + query, new FakeCoordinator.Reply(200, family));
-    }
-    coordinator.replies.put("GET /v1/images", new FakeCoordinator.Reply(200, "{}"));
+    imported("web");
+    json("image share web bob");
+    key = MemoryCoordinator.BOB;
 
-    assertThat(list()).contains("eve/web  1 (latest)");
+    assertThat(run("image list").out()).contains("alice/web  1 (latest)");
     assertThat(
-            Stream.of("--json", "eve/web", "web", "bob/web")
-                .filter(
-                    option ->
-                        CliRun.of(coordinator.environment(), "image", "list", option)
-                            .out()
-                            .contains("eve/web")))
-        .containsExactly("--json", "eve/web");
+            Stream.of("--json", "alice/web", "web", "eve/web")
+                .filter(option -> run("image list " + option).out().contains("alice/web")))
+        .containsExactly("--json", "alice/web");
+  }
+
+  @Test
+  void thirtyRegionsAreSummedUp(@TempDir Path files) {
+    List<String> sites = IntStream.range(0, 30).mapToObj(number -> "site-" + number).toList();
+    startOver(files, sites);
+    engine.imported(ALICE, "site-0", "web");
+    engine.hold("site-7");
+    json("image replicate web --to all");
+    engine.finish("site-7", 2);
+
+    assertThat(run("image list").out().lines())
+        .element(1)
+        .asString()
+        .endsWith("  29 of 30 ok; site-7 25 %");
   }
 }

@@ -3,7 +3,9 @@ package io.sealift.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.sealift.coordinator.TestAgents;
 import io.sealift.disk.image.QemuImg;
+import io.sealift.protocol.Transfer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,17 +24,15 @@ class ImportAndExportTest extends WithTransfers {
     Path system = disk("system.raw", 1_000_000, 0, 3, 9);
     Path data = disk("data.raw", 300_001, 2);
 
-    CliRun run = importing(system, "--data-disk", data.toString(), "--request-token", "t1");
+    CliRun run = importing(system, "--data-disk", data.toString());
 
     assertThat(run.exitCode()).as(run.err()).isZero();
-    assertThat(run.json().path("imageId").asText()).isEqualTo("m-t1");
-    assertThat(agent.disk(FakeCoordinator.snapshotId("j-t1", 0)))
-        .isEqualTo(Files.readAllBytes(system));
-    assertThat(agent.disk(FakeCoordinator.snapshotId("j-t1", 1)))
-        .isEqualTo(Files.readAllBytes(data));
+    assertThat(run.json().get("imageId")).isEqualTo(json("image show golden:1").get("imageId"));
+    assertThat(stored("golden:1", 0)).isEqualTo(Files.readAllBytes(system));
+    assertThat(stored("golden:1", 1)).isEqualTo(Files.readAllBytes(data));
     assertThat(agent.received.get()).isEqualTo(4 * BLOCK);
-    assertThat(coordinator.completed).containsExactly("j-t1");
-    assertThat(lastBody("/v1/imports/j-t1/complete"))
+    assertThat(imports()).containsExactly("SUCCEEDED");
+    assertThat(proxy.bodies("POST .*/complete").toString())
         .contains("\"dataSegments\":[0,2]", "\"dataSegments\":[0]");
   }
 
@@ -45,11 +45,8 @@ class ImportAndExportTest extends WithTransfers {
     }
     String output = directory.resolve("out.raw").toString();
 
-    CliRun in =
-        CliRun.of(
-            coordinator.environment(), "image", "import", system.toString(), "--request-token=t1");
-    CliRun out =
-        CliRun.of(coordinator.environment(), "image", "export", "m-t1", "--output", output);
+    CliRun in = CliRun.of(environment(), "image", "import", system.toString());
+    CliRun out = CliRun.of(environment(), "image", "export", "system", "--output", output);
 
     assertThat(in.err())
         .contains("import: sending  100%  192.0 KiB of 192.0 KiB" + System.lineSeparator())
@@ -61,30 +58,26 @@ class ImportAndExportTest extends WithTransfers {
 
   @Test
   void anImportCanNameAnOlderVersion() throws IOException {
-    coordinator.replies.put(
-        "GET /v1/lookup?image=web&region=a",
-        new FakeCoordinator.Reply(200, "{\"image\":{\"imageId\":\"m-old\"}}"));
+    String older = imported("web");
 
     CliRun run = importing(disk("system.raw", 1 << 20, 0), "--base", "web");
 
     assertThat(run.exitCode()).as(run.err()).isZero();
-    assertThat(coordinator.seen)
-        .filteredOn(request -> request.pathAndQuery().equals("/v1/imports"))
-        .singleElement()
-        .satisfies(request -> assertThat(request.body()).contains("\"baseId\":\"m-old\""));
+    assertThat(proxy.bodies("POST /v1/imports"))
+        .extracting(request -> request.path("baseId").asText())
+        .containsExactly(older);
   }
 
   @Test
   void brokenConnectionsExpiredTicketsAndLateReceiptsAreOvercome() throws IOException {
     Path system = disk("system.raw", 1 << 20, 0, 4, 8, 12);
     agent.fault = n -> n == 1 ? -1 : n == 2 ? 401 : n == 4 ? 503 : 0;
-    coordinator.refuseComplete.set(2);
+    proxy.refuse("POST .*/complete", 409, 2);
 
-    CliRun run = importing(system, "--request-token", "t1");
+    CliRun run = importing(system);
 
     assertThat(run.exitCode()).as(run.err()).isZero();
-    assertThat(agent.disk(FakeCoordinator.snapshotId("j-t1", 0)))
-        .isEqualTo(Files.readAllBytes(system));
+    assertThat(stored("golden:1", 0)).isEqualTo(Files.readAllBytes(system));
   }
 
   @Test
@@ -115,18 +108,13 @@ class ImportAndExportTest extends WithTransfers {
   @Test
   void anImageHasTheNameOfItsFileByDefaultAndTheUserIsTold() throws IOException {
     Path system = disk("Büro Server.img", 1 << 20, 0);
-    coordinator.replies.put(
-        "GET /v1/images",
-        new FakeCoordinator.Reply(
-            200, "{\"images\":[{\"imageId\":\"m-t1\",\"name\":\"Büro-Server\"}]}"));
-    Map<String, String> environment = new HashMap<>(coordinator.environment());
+    Map<String, String> environment = new HashMap<>(environment());
     environment.put("SEALIFT_TERMINAL", "1");
 
-    CliRun run =
-        CliRun.of(environment, "image", "import", system.toString(), "--request-token", "t1");
+    CliRun run = CliRun.of(environment, "image", "import", system.toString());
 
     assertThat(run.exitCode()).as(run.err()).isZero();
-    assertThat(coordinator.imports.values())
+    assertThat(proxy.bodies("POST /v1/imports"))
         .singleElement()
         .satisfies(request -> assertThat(request.path("name").asText()).isEqualTo("Büro-Server"));
     assertThat(run.err())
@@ -135,57 +123,44 @@ class ImportAndExportTest extends WithTransfers {
 
   @Test
   void anotherCertificateThanTheNamedOneEndsTheImport() throws IOException {
-    Path system = disk("system.raw", 1 << 20, 0);
-    try (FakeAgent other = new FakeAgent("other")) {
-      coordinator.replies.put(
-          "POST /v1/imports/j-t1/upload",
-          new FakeCoordinator.Reply(
-              200,
-              ("{\"endpoint\":\"%s\",\"certificateSha256\":\"%s\",\"disks\":[{\"snapshotId\":\"s-t10\",\"geometry\":"
-                   + "{\"sizeBytes\":1048576,\"blockSizeBytes\":65536,\"segmentSizeBytes\":262144},"
-                   + "\"ticket\":\"ticket-of-s-t10\",\"sealedSegments\":[]}]}")
-                  .formatted(agent.endpoint(), other.certificateSha256)));
+    coordinator.agentsListenAt(new TestAgents.ControlPort(agent.port.endpoint(), "ab".repeat(32)));
 
-      CliRun run = importing(system, "--request-token", "t1", "--connections", "1");
+    CliRun run = importing(disk("system.raw", 1 << 20, 0), "--connections", "1");
 
-      assertThat(run.exitCode()).isEqualTo(1);
-      assertThat(run.err()).contains("certificate is not the one");
-      assertThat(agent.received.get()).isZero();
-    }
+    assertEnded(run, 1, "certificate is not the one");
+    assertThat(agent.received.get()).isZero();
   }
 
   @Test
   void anExportIsTheImportedDisk() throws IOException {
     Path system = disk("system.raw", 1_000_001, 0, 3, 9, 15);
-    importing(system, "--request-token", "t1");
+    importing(system);
     Path output = directory.resolve("out.raw");
 
-    CliRun run = exporting("m-t1", output);
+    CliRun run = exporting("golden:1", output);
 
     assertThat(run.exitCode()).as(run.err()).isZero();
     assertThat(Files.mismatch(system, output)).isEqualTo(-1);
     assertThat(directory.resolve("out.raw.part")).doesNotExist();
-    assertThat(exporting("m-t1", output).exitCode()).isEqualTo(4);
-    assertThat(exporting("m-t1", output, "--force").exitCode()).isZero();
+    assertThat(exporting("golden:1", output).exitCode()).isEqualTo(4);
+    assertThat(exporting("golden:1", output, "--force").exitCode()).isZero();
   }
 
   @Test
   void aNewVersionSendsAndReceivesOnlyItsChanges() throws IOException {
     Path system = disk("system.raw", 1_000_001, 0, 3, 9, 15);
     Path output = directory.resolve("out.raw");
-    importing(system, "--request-token", "t1");
-    exporting("m-t1", output);
+    importing(system);
+    exporting("golden:1", output);
     change(system, 3);
-    agent.older = FakeCoordinator.snapshotId("j-t1", 0);
     agent.received.set(0);
 
-    CliRun in = importing(system, "--request-token", "t2");
-    CliRun out = exporting("m-t2", output, "--force");
+    CliRun in = importing(system);
+    CliRun out = exporting("golden:2", output, "--force");
 
     assertThat(in.json().path("sentBytes").asInt()).as(in.err()).isEqualTo(BLOCK);
     assertThat(agent.received.get()).isEqualTo(BLOCK);
-    assertThat(agent.disk(FakeCoordinator.snapshotId("j-t2", 0)))
-        .isEqualTo(Files.readAllBytes(system));
+    assertThat(stored("golden:2", 0)).isEqualTo(Files.readAllBytes(system));
     assertThat(out.json().path("receivedBytes").asInt()).as(out.err()).isEqualTo(BLOCK);
     assertThat(Files.mismatch(system, output)).isEqualTo(-1);
   }
@@ -193,15 +168,16 @@ class ImportAndExportTest extends WithTransfers {
   @Test
   void theClusterDecidesHowBlocksAreSentUnlessTheCommandDoes() throws IOException {
     Path system = disk("system.raw", 1 << 20, 0, 3);
-    importing(system, "--request-token", "t1");
-    agent.older = FakeCoordinator.snapshotId("j-t1", 0);
-    coordinator.transfer = "full";
+    importing(system);
 
-    CliRun full = importing(system, "--request-token", "t2");
-    CliRun plain = importing(system, "--request-token", "t3", "--transfer", "plain");
+    change(system, 3);
+    CliRun byCommand = importing(system, "--transfer", "full");
+    coordinator.restartWith(Transfer.FULL);
+    change(system, 0);
+    CliRun bySetting = importing(system);
 
-    assertThat(full.json().path("sentBytes").asInt()).as(full.err()).isEqualTo(2 * BLOCK);
-    assertThat(plain.json().path("sentBytes").asInt()).as(plain.err()).isZero();
+    assertThat(byCommand.json().path("sentBytes").asInt()).isEqualTo(2 * BLOCK);
+    assertThat(bySetting.json().path("sentBytes").asInt()).isEqualTo(2 * BLOCK);
   }
 
   /** The coordinator checks it together with the older version. */
@@ -210,7 +186,7 @@ class ImportAndExportTest extends WithTransfers {
     importing(disk("named.raw", 1 << 20, 0), "--key", "default");
     importing(disk("open.raw", 1 << 20, 0));
 
-    assertThat(coordinator.imports.values())
+    assertThat(proxy.bodies("POST /v1/imports"))
         .extracting(request -> request.path("encrypt").asText("absent"))
         .containsExactlyInAnyOrder("false", "absent");
   }
@@ -219,7 +195,7 @@ class ImportAndExportTest extends WithTransfers {
   void anImportRequestContainsTheChosenTransfer() throws IOException {
     importing(disk("system.raw", 1 << 20, 0), "--transfer", "full");
 
-    assertThat(coordinator.imports.values())
+    assertThat(proxy.bodies("POST /v1/imports"))
         .extracting(request -> request.path("transfer").asText())
         .containsExactly("full");
   }
@@ -227,9 +203,9 @@ class ImportAndExportTest extends WithTransfers {
   /** The files of a rebuilt disk lie at other places. */
   @Test
   void aRebuiltImageSendsOnlyItsNewPagesOverASlowLink() throws IOException {
+    coordinator.restartWith(Transfer.AUTO);
     Path system = disk("system.raw", 1 << 20, 0, 1, 2, 3);
-    importing(system, "--request-token", "t1");
-    agent.older = FakeCoordinator.snapshotId("j-t1", 0);
+    importing(system);
     agent.received.set(0);
     byte[] old = Files.readAllBytes(system);
     byte[] rebuilt = new byte[old.length];
@@ -238,22 +214,22 @@ class ImportAndExportTest extends WithTransfers {
     Arrays.fill(rebuilt, 5 * 4096 + 4 * BLOCK, rebuilt.length, (byte) 0);
     Files.write(system, rebuilt);
 
-    CliRun run = importing(system, "--request-token", "t2", "--transfer", "compact");
+    CliRun run = importing(system, "--transfer", "compact");
 
     // Five new pages, and at most one page of padding for each block.
     assertThat(run.json().path("sentBytes").asInt()).as(run.err()).isLessThan((5 + 6) * 4096);
     assertThat(agent.received.get()).isEqualTo(run.json().path("sentBytes").asInt());
-    assertThat(agent.disk(FakeCoordinator.snapshotId("j-t2", 0))).isEqualTo(rebuilt);
+    assertThat(stored("golden:2", 0)).isEqualTo(rebuilt);
   }
 
   /** Browsers give unfinished downloads the same name. */
   @Test
   void anExportDeletesNoFileOfAnotherProgram() throws IOException {
-    importing(disk("system.raw", 1 << 20, 0), "--request-token", "t1");
+    importing(disk("system.raw", 1 << 20, 0));
     Path output = directory.resolve("out.raw");
     Path download = Files.writeString(directory.resolve("out.raw.part"), "a download");
 
-    CliRun run = exporting("m-t1", output);
+    CliRun run = exporting("golden:1", output);
 
     assertThat(run.exitCode()).isEqualTo(4);
     assertThat(run.err())
@@ -264,14 +240,14 @@ class ImportAndExportTest extends WithTransfers {
 
   @Test
   void whatAnExportCannotDoIsSaidByTheOptionsName() throws IOException {
-    importing(disk("system.raw", 1 << 20, 0), "--request-token", "t1");
+    importing(disk("system.raw", 1 << 20, 0));
 
-    CliRun noDisk = exporting("m-t1", directory.resolve("no.raw"), "--disk", "3");
-    CliRun noDirectory = exporting("m-t1", directory.resolve("no/x.raw"));
-    CliRun noFile = exporting("m-t1", Path.of("-"));
+    CliRun noDisk = exporting("golden:1", directory.resolve("no.raw"), "--disk", "3");
+    CliRun noDirectory = exporting("golden:1", directory.resolve("no/x.raw"));
+    CliRun noFile = exporting("golden:1", Path.of("-"));
 
     assertThat(noDisk.exitCode()).isEqualTo(3);
-    assertThat(noDisk.err()).contains("--disk: image m-t1 has no disk 3, only 0 to 0");
+    assertThat(noDisk.err()).contains("--disk: image m-", " has no disk 3, only 0 to 0");
     assertThat(noFile.exitCode()).isEqualTo(2);
     assertThat(noFile.err()).contains("--json: not with --output -");
     assertThat(noDirectory.exitCode()).isEqualTo(3);
@@ -282,12 +258,12 @@ class ImportAndExportTest extends WithTransfers {
 
   @Test
   void aDefiniteRefusalOfASegmentEndsAnExportAtOnce() throws IOException {
-    importing(disk("system.raw", 1 << 20, 0, 4, 8), "--request-token", "t1");
+    importing(disk("system.raw", 1 << 20, 0, 4, 8));
     int afterImport = agent.requests.get();
     agent.refusal = "{\"code\":\"SOURCE_CORRUPT\",\"message\":\"block 2 of segment 1 is bad\"}";
     agent.fault = n -> n == afterImport + 1 ? -1 : 422;
 
-    CliRun run = exporting("m-t1", directory.resolve("out.raw"), "--connections", "1");
+    CliRun run = exporting("golden:1", directory.resolve("out.raw"), "--connections", "1");
 
     assertThat(run.exitCode()).isEqualTo(1);
     assertThat(run.err())
@@ -299,15 +275,15 @@ class ImportAndExportTest extends WithTransfers {
   /** Of a damaged image, the rest may be worth a lot; of a deleted one, it is only in the way. */
   @Test
   void whatARefusedExportLeavesIsNamed() throws IOException {
-    importing(disk("system.raw", 1 << 20, 0, 4, 8), "--request-token", "t1");
+    importing(disk("system.raw", 1 << 20, 0, 4, 8));
     int afterImport = agent.requests.get();
     agent.fault = n -> n <= afterImport + 1 ? 0 : 422;
     String output = directory.resolve("out.raw").toString();
 
     CliRun run =
         CliRun.of(
-            coordinator.environment(),
-            ("image export m-t1 --region a --connections 1 --output " + output).split(" ", -1));
+            environment(),
+            ("image export golden:1 --region a --connections 1 --output " + output).split(" ", -1));
 
     assertThat(run.exitCode()).isEqualTo(1);
     assertThat(run.err())
@@ -317,10 +293,9 @@ class ImportAndExportTest extends WithTransfers {
 
   @Test
   void aRefusedImportLeavesNothingBehind() throws IOException {
-    coordinator.replies.put("POST /v1/imports", FakeCoordinator.error(404, "NOT_FOUND"));
 
     Path system = disk("system.raw", 1 << 20, 0);
-    assertThat(importing(system).exitCode()).isEqualTo(3);
+    assertEnded(importing(system, "--label", "x".repeat(200)), 4, "--label");
 
     assertThat(leftOf(system)).isEmpty();
   }
@@ -332,13 +307,12 @@ class ImportAndExportTest extends WithTransfers {
     Path qcow2 = directory.resolve("system.qcow2");
     qemuImg("convert", "-f", "raw", "-O", "qcow2", raw.toString(), qcow2.toString());
 
-    CliRun in = importing(qcow2, "--request-token", "t1");
-    CliRun out = exporting("m-t1", directory.resolve("out.qcow2"), "--format", "qcow2");
+    CliRun in = importing(qcow2);
+    CliRun out = exporting("golden:1", directory.resolve("out.qcow2"), "--format", "qcow2");
 
     assertThat(in.exitCode()).as(in.err()).isZero();
     assertThat(out.exitCode()).as(out.err()).isZero();
-    assertThat(agent.disk(FakeCoordinator.snapshotId("j-t1", 0)))
-        .isEqualTo(Files.readAllBytes(raw));
+    assertThat(stored("golden:1", 0)).isEqualTo(Files.readAllBytes(raw));
     qemuImg(
         "compare",
         "-f",
@@ -348,14 +322,6 @@ class ImportAndExportTest extends WithTransfers {
         directory.resolve("out.qcow2").toString(),
         raw.toString());
     assertThat(directory.resolve("out.qcow2.part")).doesNotExist();
-  }
-
-  private String lastBody(String path) {
-    return coordinator.seen.stream()
-        .filter(request -> request.pathAndQuery().equals(path))
-        .reduce((first, second) -> second)
-        .orElseThrow()
-        .body();
   }
 
   private static void qemuImg(String... arguments) throws IOException, InterruptedException {

@@ -23,38 +23,25 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** What people name as a disk: links, block devices, OVAs and standard input. */
-class ImportedFilesTest {
+class ImportedFilesTest extends WithTransfers {
   private static final int SIZE = 3 << 20;
 
-  @TempDir Path directory;
   private final byte[] bytes = new byte[SIZE];
   private Path raw;
-  private FakeAgent agent;
-  private FakeCoordinator coordinator;
 
   @BeforeEach
-  void start() throws Exception {
+  void createDisk() throws Exception {
     // Letters, with zeros in the middle and data at the very end.
     Random random = new Random(3);
     for (int i = 0; i < SIZE; i++) {
       bytes[i] = (byte) (i > 100_000 && i < 2 << 20 ? 0 : 'a' + random.nextInt(26));
     }
     raw = Files.write(directory.resolve("disk.raw"), bytes);
-    agent = new FakeAgent();
-    coordinator = new FakeCoordinator(agent);
-  }
-
-  @AfterEach
-  void stop() {
-    coordinator.close();
-    agent.close();
   }
 
   @Test
@@ -66,21 +53,21 @@ class ImportedFilesTest {
 
   @Test
   void aBlockDeviceIsARawDisk() throws Exception {
-    String device = run("losetup", "-f", "--show", "-r", raw.toString());
+    String device = program("losetup", "-f", "--show", "-r", raw.toString());
     try {
       assertImported(importing(device));
     } finally {
-      run("losetup", "-d", device);
+      program("losetup", "-d", device);
     }
   }
 
   /** As the disk of a machine that runs: libvirt gives it a device file of its own. */
   @Test
   void aBlockDeviceThatIsWrittenDuringTheImportIsRefused() throws Exception {
-    String device = run("losetup", "-f", "--show", raw.toString());
+    String device = program("losetup", "-f", "--show", raw.toString());
     String number = device.replaceAll("\\D", "");
     Path other = Path.of("/dev/sealift-test-" + number);
-    run("mknod", other.toString(), "b", "7", number);
+    program("mknod", other.toString(), "b", "7", number);
     agent.fault =
         request -> {
           try {
@@ -97,7 +84,7 @@ class ImportedFilesTest {
       assertThat(run.err()).contains("changed during the import; the import was cancelled");
     } finally {
       Files.delete(other);
-      run("losetup", "-d", device);
+      program("losetup", "-d", device);
     }
   }
 
@@ -119,50 +106,49 @@ class ImportedFilesTest {
           importing(raw.toString()),
           raw + " is in use by a VM; stop the VM, or import a snapshot of the disk");
     }
-    assertThat(coordinator.imports).isEmpty();
+    assertThat(imports()).isEmpty();
   }
 
   @Test
   void theFormatOfTheSystemDiskDoesNotChangeADataDisk() throws Exception {
     assumeTrue(QemuImg.available(), "qemu-img is not installed");
-    run("qemu-img", "convert", "-O", "qcow2", raw.toString(), raw + ".qcow2");
+    program("qemu-img", "convert", "-O", "qcow2", raw.toString(), raw + ".qcow2");
 
     CliRun run = importing(raw.toString(), "--format", "raw", "--data-disk", raw + ".qcow2");
 
-    assertThat(agent.disk(FakeCoordinator.snapshotId(run.json().path("jobId").asText(), 1)))
-        .isEqualTo(bytes);
+    assertThat(stored(run.json().path("imageId").asText(), 1)).isEqualTo(bytes);
   }
 
   /** libvirt gives each VM its own /dev. */
   @Test
   @SuppressWarnings("try") // A VM only has to run.
   void aVmIsFoundUnderAnotherNameOfItsDevice() throws Exception {
-    String device = run("losetup", "-f", "--show", raw.toString());
+    String device = program("losetup", "-f", "--show", raw.toString());
     Path other = Path.of(device + "-of-a-vm");
-    run("cp", "-a", device, other.toString());
+    program("cp", "-a", device, other.toString());
     try (RunningVm vm = RunningVm.writing(other, "raw")) {
       assertThat(importing(device).err()).contains("in use by a VM");
       assertThatThrownBy(() -> OutputDevice.open(Path.of(device)))
           .hasMessageContaining("in use by a VM");
     } finally {
       Files.delete(other);
-      run("losetup", "-d", device);
+      program("losetup", "-d", device);
     }
   }
 
   @Test
   void theFileOfALoopDeviceIsNotReplaced() throws Exception {
-    String device = run("losetup", "-f", "--show", raw.toString());
+    String device = program("losetup", "-f", "--show", raw.toString());
     try {
       assertThatThrownBy(() -> ReplacedFile.check(raw)).hasMessageContaining("in use as " + device);
     } finally {
-      run("losetup", "-d", device);
+      program("losetup", "-d", device);
     }
   }
 
   @Test
   void aCompressedFileIsUnpackedWithinTheLimit() throws Exception {
-    run("gzip", "-1", raw.toString());
+    program("gzip", "-1", raw.toString());
 
     assertRefused(
         importing(raw + ".gz", "--max-unpacked", "2M"),
@@ -224,7 +210,7 @@ class ImportedFilesTest {
           public void close() {}
         };
     StringWriter err = new StringWriter();
-    CommandLine command = CliRun.program(coordinator.environment());
+    CommandLine command = CliRun.program(environment());
     command.setOut(new PrintWriter(full)).setErr(new PrintWriter(err));
 
     int exitCode = command.execute("image", "import", "--region=a", "--name=web", raw.toString());
@@ -238,13 +224,12 @@ class ImportedFilesTest {
     line.addAll(List.of("--name", "web", "--temp-dir", directory.toString(), file));
     line.addAll(List.of(more));
     return CliRun.withInput(
-        coordinator.environment(), new String(bytes, US_ASCII), line.toArray(String[]::new));
+        environment(), new String(bytes, US_ASCII), line.toArray(String[]::new));
   }
 
   private void assertImported(CliRun run) {
     assertThat(run.exitCode()).as(run.err()).isZero();
-    String jobId = run.json().path("jobId").asText();
-    assertThat(agent.disk(FakeCoordinator.snapshotId(jobId, 0))).isEqualTo(bytes);
+    assertThat(stored(run.json().path("imageId").asText(), 0)).isEqualTo(bytes);
   }
 
   private static void assertRefused(CliRun run, String message) {
@@ -257,12 +242,12 @@ class ImportedFilesTest {
     List<String> command = new ArrayList<>(List.of("tar", "-C", directory.toString(), "-cf"));
     command.add(path.toString());
     command.addAll(Arrays.asList(files));
-    run(command.toArray(String[]::new));
+    program(command.toArray(String[]::new));
     return path;
   }
 
   /** Runs a program that not every machine has, or allows. */
-  private static String run(String... command) throws Exception {
+  private static String program(String... command) throws Exception {
     // With env, a missing program is an exit code.
     String[] line = WithTransfers.concat(new String[] {"env"}, command);
     Process process = new ProcessBuilder(line).redirectErrorStream(true).start();

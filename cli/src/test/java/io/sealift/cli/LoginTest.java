@@ -2,69 +2,50 @@ package io.sealift.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.coordinator.api.MemoryCoordinator;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A user logs in to clusters, changes between them and forgets one. */
-class LoginTest {
-  private static final String SECRET = FakeCoordinator.KEY.secret();
+class LoginTest extends WithCoordinator {
+  private static final String SECRET = MemoryCoordinator.ALICE.secret();
 
   @TempDir Path home;
 
-  private final FakeCoordinator coordinator = new FakeCoordinator();
   private Map<String, String> environment = Map.of();
 
   @BeforeEach
-  void knowTheAccount() {
+  void useAnEmptyHome() {
     environment = Map.of("HOME", home.toString());
-    coordinator.replies.put(
-        "GET /v1/sessions/current",
-        new FakeCoordinator.Reply(200, "{\"accountId\":\"ops\",\"role\":\"OPERATOR\"}"));
-    coordinator.replies.put(
-        "GET /v1/regions",
-        new FakeCoordinator.Reply(
-            200, "{\"regions\":[{\"region\":\"north\",\"agents\":2,\"running\":1}]}"));
-    coordinator.replies.put(
-        "GET /v1/jobs", new FakeCoordinator.Reply(200, "{\"jobs\":[],\"total\":3}"));
-    coordinator.replies.put("GET /v1/links", new FakeCoordinator.Reply(200, "{}"));
-    coordinator.replies.put("GET /v1/operations", new FakeCoordinator.Reply(200, "{}"));
-  }
-
-  @AfterEach
-  void stop() {
-    coordinator.close();
   }
 
   @Test
   void aSavedClusterIsUsedFromThenOn() throws IOException {
-    CliRun login = login(SECRET + "\n", "--access-key", "AKtest", "--context", "berlin");
+    CliRun login = login(SECRET + "\n", "--access-key", "ak-alice", "--context", "berlin");
 
     assertThat(login.exitCode()).as(login.err()).isZero();
-    assertThat(login.out()).contains("ops", "'berlin'").doesNotContain(SECRET);
+    assertThat(login.out()).contains("alice", "'berlin'").doesNotContain(SECRET);
     Path file = home.resolve(".config/sealift/contexts.json");
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
         .isEqualTo("rw-------");
+    engine.hold("south");
+    copying("south");
     CliRun status = CliRun.of(environment, "status", "--context", "berlin");
     assertThat(status.exitCode()).as(status.err()).isZero();
     assertThat(status.out())
         .contains(
-            coordinator.endpoint(),
-            "context berlin",
-            "ops (operator)",
-            "3 running or paused",
-            "north");
+            proxy.endpoint(), "context berlin", "alice (operator)", "1 running or paused", "north");
   }
 
   @Test
   void theAdministratorsFileIsReadAsItIs() {
-    String file = "SEALIFT_ACCESS_KEY_ID=AKtest\nSEALIFT_ACCESS_KEY_SECRET=" + SECRET + "\n";
+    String file = "SEALIFT_ACCESS_KEY_ID=ak-alice\nSEALIFT_ACCESS_KEY_SECRET=" + SECRET + "\n";
 
     CliRun login = login(file, "--json");
 
@@ -78,19 +59,19 @@ class LoginTest {
     Files.writeString(
         file, "{\"contexts\":{\"127.0.0.1\":{\"SEALIFT_ENDPOINT\":\"http://127.0.0.1:1/\"}}}");
 
-    CliRun login = login(SECRET, "--access-key", "AKtest", "--json");
+    CliRun login = login(SECRET, "--access-key", "ak-alice", "--json");
 
     assertThat(login.json().path("context").asText()).startsWith("127.0.0.1:");
   }
 
   @Test
   void theAddressIsCheckedBeforeTheKey() {
-    coordinator.goAway();
+    proxy.close();
 
     CliRun login = login("");
 
     assertThat(login.exitCode()).isEqualTo(1);
-    assertThat(login.err()).startsWith("sealift: no cluster answers at " + coordinator.endpoint());
+    assertThat(login.err()).startsWith("sealift: no cluster answers at " + proxy.endpoint());
   }
 
   @Test
@@ -100,9 +81,9 @@ class LoginTest {
             environment,
             SECRET,
             "login",
-            coordinator.endpoint() + "/sealift",
+            proxy.endpoint() + "/sealift",
             "--access-key",
-            "AKtest");
+            "ak-alice");
 
     assertThat(login.exitCode()).isEqualTo(2);
     assertThat(login.err()).contains("must have no path");
@@ -115,18 +96,18 @@ class LoginTest {
             environment,
             SECRET,
             "login",
-            coordinator.endpoint() + "/console/",
+            proxy.endpoint() + "/console/",
             "--access-key",
-            "AKtest",
+            "ak-alice",
             "--json");
 
-    assertThat(login.json().path("endpoint").asText()).isEqualTo(coordinator.endpoint() + "/");
+    assertThat(login.json().path("endpoint").asText()).isEqualTo(proxy.endpoint() + "/");
   }
 
   @Test
   void anUnknownCertificateIsAnsweredWithTheOptionForIt() {
-    try (FakeAgent unknown = new FakeAgent()) {
-      CliRun login = CliRun.of(environment, "login", "https://" + unknown.endpoint());
+    try (FakeAgent unknown = new FakeAgent(coordinator)) {
+      CliRun login = CliRun.of(environment, "login", "https://" + unknown.port.endpoint());
 
       assertThat(login.exitCode()).isEqualTo(1);
       assertThat(login.err()).contains("its certificate is not trusted", "'sealift login --ca'");
@@ -135,7 +116,7 @@ class LoginTest {
 
   @Test
   void aWrongSecretIsNotSaved() {
-    CliRun login = login("wrong", "--access-key", "AKtest");
+    CliRun login = login("wrong", "--access-key", "ak-alice");
 
     assertThat(login.exitCode()).isEqualTo(4);
     assertThat(home).isEmptyDirectory();
@@ -144,10 +125,10 @@ class LoginTest {
   @Test
   void contextsAreListedChosenAndDeleted() {
     for (String name : new String[] {"berlin", "paris"}) {
-      assertThat(login(SECRET, "--access-key", "AKtest", "--context", name).exitCode()).isZero();
+      assertThat(login(SECRET, "--access-key", "ak-alice", "--context", name).exitCode()).isZero();
     }
     assertThat(CliRun.of(environment, "context", "ls").out())
-        .contains("* paris", "  berlin", "AKtest")
+        .contains("* paris", "  berlin", "ak-alice")
         .doesNotContain(SECRET);
 
     assertThat(CliRun.of(environment, "context", "use", "berlin").exitCode()).isZero();
@@ -162,7 +143,7 @@ class LoginTest {
   private CliRun login(String input, String... options) {
     String[] arguments = new String[options.length + 2];
     arguments[0] = "login";
-    arguments[1] = coordinator.endpoint();
+    arguments[1] = proxy.endpoint();
     System.arraycopy(options, 0, arguments, 2, options.length);
     return CliRun.withInput(environment, input, arguments);
   }
@@ -172,7 +153,8 @@ class LoginTest {
     environment = Map.of("HOME", home.toString(), "SEALIFT_DIR", "trial");
     String line = "still use SEALIFT_DIR, unless you add --context berlin";
 
-    assertThat(login(SECRET, "--access-key", "AKtest", "--context", "berlin").out()).contains(line);
+    assertThat(login(SECRET, "--access-key", "ak-alice", "--context", "berlin").out())
+        .contains(line);
     assertThat(CliRun.of(environment, "context", "use", "berlin").out()).contains(line);
   }
 }

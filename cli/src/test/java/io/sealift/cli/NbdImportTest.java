@@ -44,15 +44,14 @@ class NbdImportTest extends WithTransfers {
     shell("%s >log 2>&1 || { s=$?; cat log; exit $s; }".formatted(line));
   }
 
-  private CliRun run(String... more) {
+  private CliRun importing(String... more) {
     return CliRun.of(
-        coordinator.environment(),
+        environment(),
         concat(new String[] {"image", "import", url, "--name=web", "--request-token=t1"}, more));
   }
 
   private void assertImported(int number) throws IOException {
-    assertThat(agent.disk(FakeCoordinator.snapshotId("j-t1", number)))
-        .isEqualTo(Files.readAllBytes(disk));
+    assertThat(stored("web:1", number)).isEqualTo(Files.readAllBytes(disk));
   }
 
   @ParameterizedTest
@@ -63,7 +62,7 @@ class NbdImportTest extends WithTransfers {
       })
   void exportsBecomeTheDisksOfAnImage(String server) throws Exception {
     serve(server);
-    assertEnded(run("--data-disk", url), 0, "Imported as web");
+    assertEnded(importing("--data-disk", url), 0, "Imported as web");
     assertImported(0);
     assertImported(1);
   }
@@ -71,7 +70,7 @@ class NbdImportTest extends WithTransfers {
   @Test
   void holesAreNotRead() throws Exception {
     serve(NBDKIT + "--filter=log file disk logfile=$PWD/reads");
-    assertEnded(run(), 0, "sent 192.0 KiB");
+    assertEnded(importing(), 0, "sent 192.0 KiB");
     assertThat(shell("grep ' Read ' reads"))
         .contains("offset=0x50000 ")
         .doesNotContain("offset=0x40000 ");
@@ -79,23 +78,23 @@ class NbdImportTest extends WithTransfers {
 
   @Test
   void anExportThatIsNoRawSnapshotIsRefused() throws Exception {
-    assertEnded(run(), 1, "check the socket");
+    assertEnded(importing(), 1, "check the socket");
     serve(QEMU + "-f raw disk");
-    assertEnded(run(), 4, "the export is writable");
+    assertEnded(importing(), 4, "the export is writable");
     serve("qemu-img convert -O qcow2 disk q && " + QEMU + "-r -f raw q");
-    assertEnded(run(), 4, "it looks like qcow2");
+    assertEnded(importing(), 4, "it looks like qcow2");
     url = url.replace("vda", "vdb");
-    assertEnded(run(), 1, "export 'vdb' not present");
-    assertThat(coordinator.imports).isEmpty();
+    assertEnded(importing(), 1, "export 'vdb' not present");
+    assertThat(imports()).isEmpty();
   }
 
   @Test
   void wrongUsageIsNamed() {
-    assertEnded(run("--format=qcow2"), 2, "must be raw");
-    assertEnded(run("--checksum=SUMS"), 2, "not for an NBD export");
-    assertEnded(run("--data-disk=nbd://host/vda"), 2, "must be nbd+unix:///EXPORT?socket=PATH");
+    assertEnded(importing("--format=qcow2"), 2, "must be raw");
+    assertEnded(importing("--checksum=SUMS"), 2, "not for an NBD export");
     assertEnded(
-        CliRun.of(coordinator.environment(), "image", "import", url), 2, "--name: is needed");
+        importing("--data-disk=nbd://host/vda"), 2, "must be nbd+unix:///EXPORT?socket=PATH");
+    assertEnded(CliRun.of(environment(), "image", "import", url), 2, "--name: is needed");
   }
 
   @Test
@@ -108,8 +107,8 @@ class NbdImportTest extends WithTransfers {
           }
           return 0;
         };
-    assertEnded(run(), 1, "the connection was closed; the import");
-    assertThat(coordinator.completed).isEmpty();
+    assertEnded(importing(), 1, "the connection was closed; the import");
+    assertThat(imports()).containsExactly("CANCELLED");
   }
 
   @ParameterizedTest
@@ -117,16 +116,16 @@ class NbdImportTest extends WithTransfers {
   void anImportContinuesOnlyWithTheSameBytes(boolean changed) throws Exception {
     serve(NBDKIT + "file disk");
     interruptAt(3);
-    CliRun first = run("--connections=1");
+    CliRun first = importing("--connections=1");
     boolean unused = Thread.interrupted();
     assertThat(first.err()).contains("to continue", url);
     agent.fault = request -> 0;
     if (changed) {
       change(disk, 0);
-      assertEnded(run(), 1, "is not the disk that this import started with");
-      assertThat(coordinator.completed).isEmpty();
+      assertEnded(importing(), 1, "is not the disk that this import started with");
+      assertThat(imports()).containsExactly("CANCELLED");
     } else {
-      assertEnded(run(), 0, "Imported as web");
+      assertEnded(importing(), 0, "Imported as web");
       assertImported(0);
     }
   }

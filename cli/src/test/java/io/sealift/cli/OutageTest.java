@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.RestClient;
+import io.sealift.protocol.Transfer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -13,20 +14,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands without a coordinator: at their start, and in the middle of their work. */
-class OutageTest {
-  private final FakeCoordinator coordinator = new FakeCoordinator();
-
-  @AfterEach
-  void stop() {
-    coordinator.close();
-  }
+class OutageTest extends WithCoordinator {
 
   /** Only work that has begun waits for the coordinator. */
   @ParameterizedTest
@@ -41,28 +36,25 @@ class OutageTest {
         "key create --region a"
       })
   void aStoppedClusterIsToldAtOnce(String line) {
-    coordinator.goAway();
+    proxy.close();
 
-    CliRun run = CliRun.of(coordinator.environment(), line.split(" ", -1));
+    CliRun run = run(line);
 
     assertThat(run.exitCode()).isEqualTo(1);
     assertThat(run.err())
         .isEqualTo(
             "sealift: no cluster answers at %s/: start it with sealift up, or check the address%n"
-                .formatted(coordinator.endpoint()));
+                .formatted(proxy.endpoint()));
   }
 
   @Test
   void anOutageIsToldOnceAndSoIsItsEnd() throws Exception {
-    coordinator.replies.put("GET /v1/regions", new FakeCoordinator.Reply(200, "{}"));
     ClientSettings settings =
-        new ClusterFinder(coordinator.environment())
-            .find(Optional.empty(), Optional.empty())
-            .settings();
+        new ClusterFinder(environment()).find(Optional.empty(), Optional.empty()).settings();
     List<String> notes = new CopyOnWriteArrayList<>();
     RestClient client = new RestClient(settings, Duration.ofMinutes(1), notes::add);
     client.get("/v1/regions", Map.of());
-    coordinator.goAway();
+    proxy.close();
     CompletableFuture<Object> answer =
         CompletableFuture.supplyAsync(
             () -> {
@@ -75,40 +67,28 @@ class OutageTest {
     while (notes.isEmpty()) {
       Thread.onSpinWait();
     }
-    coordinator.comeBack();
+    proxy.reopen();
 
     assertThat(answer.get(60, TimeUnit.SECONDS)).isInstanceOf(JsonNode.class);
     assertThat(notes).hasSize(2);
-    assertThat(notes.get(0)).contains("cannot reach " + coordinator.endpoint(), "trying again");
-    assertThat(notes.get(1)).startsWith(coordinator.endpoint()).endsWith("is back");
+    assertThat(notes.get(0)).contains("cannot reach " + proxy.endpoint(), "trying again");
+    assertThat(notes.get(1)).startsWith(proxy.endpoint()).endsWith("is back");
   }
 
   @Test
   void waitingOutlivesTheCoordinatorsRestart() throws Exception {
-    coordinator.replies.put(
-        "POST /v1/jobs", new FakeCoordinator.Reply(202, "{\"jobId\":\"j-1\",\"targets\":[]}"));
-    coordinator.replies.put(
-        "GET /v1/jobs/j-1",
-        new FakeCoordinator.Reply(200, "{\"state\":\"RUNNING\",\"targets\":[]}"));
-    coordinator.replies.put(
-        "GET /v1/images/m-1",
-        new FakeCoordinator.Reply(200, "{\"imageId\":\"m-1\",\"region\":\"a\",\"name\":\"web\"}"));
-    coordinator.replies.put("GET /v1/images", new FakeCoordinator.Reply(200, "{\"images\":[]}"));
-    Map<String, String> environment = coordinator.environment();
+    imported("web");
+    engine.hold("south");
+    CountDownLatch waiting = new CountDownLatch(2);
+    proxy.before("GET /v1/jobs/.*", number -> waiting.countDown());
     CompletableFuture<CliRun> run =
-        CompletableFuture.supplyAsync(
-            () ->
-                CliRun.of(
-                    environment, "image", "copy", "m-1", "--region", "a", "--to", "b", "--wait"));
-    while (coordinator.seen.size() < 5) {
-      Thread.onSpinWait();
-    }
+        CompletableFuture.supplyAsync(() -> run("image copy web --to south --wait"));
+    assertThat(waiting.await(60, TimeUnit.SECONDS)).isTrue();
 
-    coordinator.goAway();
-    coordinator.replies.put(
-        "GET /v1/jobs/j-1",
-        new FakeCoordinator.Reply(200, "{\"state\":\"SUCCEEDED\",\"targets\":[]}"));
-    coordinator.comeBack();
+    proxy.close();
+    coordinator.restartWith(Transfer.AUTO);
+    engine.recover("south");
+    proxy.reopen();
 
     assertThat(run.get(60, TimeUnit.SECONDS).exitCode()).isZero();
   }

@@ -2,64 +2,74 @@ package io.sealift.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.AfterEach;
+import io.sealift.coordinator.api.MemoryCoordinator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A rebuild of two regions, of which only one succeeds. */
-class RebuildCommandTest {
-  private static final String SOUTH = "POST /v1/regions/south/rebuild";
-
-  private final FakeCoordinator coordinator = new FakeCoordinator();
+class RebuildCommandTest extends WithCoordinator {
+  private static final String BOTH = "rebuild --region south --region north --dry-run";
 
   @BeforeEach
-  void letTheNorthSucceed() {
-    reply("POST /v1/regions/north/rebuild", 202, "{'operationId':'j-1'}");
-    reply("GET /v1/operations/j-1", 200, "{'state':'SUCCEEDED','result':'would add 1'}");
+  void beAdministrator() {
+    key = MemoryCoordinator.ADMINISTRATOR;
   }
 
-  @AfterEach
-  void stop() {
-    coordinator.close();
+  /** Starts a rebuild of the south that does not end. */
+  private CliRun leaveRebuildRunning() {
+    engine.hold("south");
+    proxy.refuse("GET /v1/operations/.*", 500, 1);
+    return run("rebuild --region south");
   }
 
-  private void reply(String request, int status, String json) {
-    coordinator.replies.put(request, new FakeCoordinator.Reply(status, json.replace('\'', '"')));
-  }
-
-  private CliRun rebuild() {
-    return CliRun.of(
-        coordinator.environment(),
-        "rebuild --region south --region north --dry-run".split(" ", -1));
+  @Test
+  void aCommandThatEndsBeforeItsOperationSaysThatItContinues() {
+    assertThat(leaveRebuildRunning().err()).contains("it continues");
   }
 
   @Test
   void aBusyRegionHidesNoOtherReport() {
-    reply(SOUTH, 409, "{'code':'CONFLICT','message':'another rebuild has not ended'}");
+    leaveRebuildRunning();
 
-    CliRun run = rebuild();
+    CliRun run = run(BOTH);
 
-    assertThat(run.out()).contains("north: would add 1");
-    assertThat(run.err()).contains("south: another rebuild has not ended");
-    assertThat(run.exitCode()).isEqualTo(4);
+    assertThat(run.out()).startsWith("north: ");
+    assertEnded(run, 4, "south: another rebuild of region south has not ended");
   }
 
   @Test
   void aCancelledRebuildHasTheExitCodeOfACancel() {
-    reply(SOUTH, 202, "{'operationId':'j-2'}");
-    reply("GET /v1/operations/j-2", 200, "{'state':'CANCELLED'}");
+    engine.hold("south");
+    proxy.before(
+        "POST /v1/regions/north/rebuild",
+        number ->
+            json("operation cancel " + json("operation list").findValue("operationId").asText()));
 
-    assertThat(rebuild().exitCode()).isEqualTo(5);
+    assertThat(run(BOTH).exitCode()).isEqualTo(5);
   }
 
   @Test
   void theReportOfARegionThatWaitsComesLast() {
-    reply(SOUTH, 202, "{'operationId':'j-2'}");
-    reply(
-        "GET /v1/operations/j-2",
-        200,
-        "{'state':'SUCCEEDED','result':'late','waitingReason':'no agent'}");
+    engine.stop("south");
+    proxy.alter(
+        "GET /v1/operations/.*",
+        operation -> {
+          if (operation.path("region").asText().equals("north")) {
+            engine.recover("south");
+          }
+        });
 
-    assertThat(rebuild().out()).containsSubsequence("north: would add 1", "south: late");
+    assertThat(run(BOTH).out()).containsSubsequence("north: ", "south: ");
+  }
+
+  @Test
+  void aRebuildSaysWhenRulesWait() {
+    assertThat(run("rebuild --region south").out())
+        .startsWith("south: ")
+        .doesNotContain("confirm-restore");
+
+    proxy.alter("GET /v1/restore", restore -> restore.put("confirmed", false));
+
+    assertThat(run("rebuild --region south").out()).endsWith("sealift confirm-restore\n");
+    assertThat(json("rebuild --region south").path("needsConfirmation").asBoolean()).isTrue();
   }
 }

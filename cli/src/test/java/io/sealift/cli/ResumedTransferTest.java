@@ -2,6 +2,8 @@ package io.sealift.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -9,7 +11,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,18 +31,17 @@ class ResumedTransferTest extends WithTransfers {
             "sealift: interrupted",
             "sealift: to continue: sealift image import --json --region a --name golden %s --connections 1"
                 .formatted(system));
-    assertThat(coordinator.cancelled).isEmpty();
+    assertThat(imports()).containsExactly("RUNNING");
     int before = agent.received.get();
     agent.fault = n -> 0;
 
     CliRun run = importing(system);
 
     assertThat(run.exitCode()).as(run.err()).isZero();
-    assertThat(coordinator.imports).hasSize(1);
+    assertThat(imports()).hasSize(1);
     assertThat(before).isEqualTo(3 * BLOCK);
     assertThat(agent.received.get()).isEqualTo(8 * BLOCK);
-    String jobId = run.json().path("jobId").asText();
-    assertThat(agent.disk(FakeCoordinator.snapshotId(jobId, 0)))
+    assertThat(stored(run.json().path("imageId").asText(), 0))
         .isEqualTo(Files.readAllBytes(system));
     assertThat(leftOf(system)).isEmpty();
   }
@@ -49,27 +49,23 @@ class ResumedTransferTest extends WithTransfers {
   @Test
   void anImportGoesOnAfterItsOlderVersionWasDeletedAndItsKeyRenamed() throws IOException {
     Path system = disk("system.raw", 2 << 20, 0, 5, 9, 13, 17);
-    coordinator.replies.put(
-        "GET /v1/lookup", new FakeCoordinator.Reply(200, "{\"image\":{\"imageId\":\"m-old\"}}"));
-    reply("keys", "{\"keyId\":\"key-1\",\"region\":\"a\",\"aliases\":[\"alias/mine\"]}");
+    String older = imported("web");
+    String keyId = json("key create mine --region a").get("keyId").asText();
     interruptAt(3);
     String[] options = {"--base", "web", "--key", "mine", "--connections", "1"};
     assertThat(importing(system, options).exitCode()).isEqualTo(130);
     agent.fault = n -> 0;
-    coordinator.replies.remove("GET /v1/lookup");
-    reply("keys", "");
+    json("image delete " + older);
+    proxy.alter("GET /v1/keys", list -> list.putArray("keys"));
 
     CliRun run = importing(system, options);
 
     assertThat(run.exitCode()).as(run.err()).isZero();
-    assertThat(coordinator.imports).hasSize(1);
-    List<String> requests =
-        coordinator.seen.stream()
-            .filter(request -> request.pathAndQuery().equals("/v1/imports"))
-            .map(request -> request.body().replace(",\"afterVersion\":0", ""))
-            .toList();
+    assertThat(imports()).containsExactly("SUCCEEDED", "SUCCEEDED");
+    List<JsonNode> requests = proxy.bodies("POST /v1/imports");
+    requests.forEach(request -> ((ObjectNode) request).remove("afterVersion"));
     assertThat(requests).hasSize(2).containsOnly(requests.get(0));
-    assertThat(requests.get(0)).contains("\"baseId\":\"m-old\"", "\"keyId\":\"key-1\"");
+    assertThat(requests.get(0).toString()).contains(older, keyId);
     assertThat(leftOf(system)).isEmpty();
   }
 
@@ -77,11 +73,9 @@ class ResumedTransferTest extends WithTransfers {
   @ValueSource(strings = {"web", "m-0123456789abcdefghij"})
   void anImportWithATokenGoesOnAfterItsOlderVersionWasDeleted(String base) throws IOException {
     Path system = disk("system.raw", 1 << 20, 0);
-    reply("images", "");
     String command = "image import --region a --request-token t1 --base %s %s";
 
-    CliRun run =
-        CliRun.of(coordinator.environment(), command.formatted(base, system).split(" ", -1));
+    CliRun run = CliRun.of(environment(), command.formatted(base, system).split(" ", -1));
 
     assertThat(run.exitCode()).as(run.err()).isZero();
     assertThat(run.err().lines())
@@ -89,7 +83,7 @@ class ResumedTransferTest extends WithTransfers {
         .containsExactly(
             "--base: region a has no single image \"%s\"; Sealift chooses the older version"
                 .formatted(base));
-    assertThat(coordinator.imports.values())
+    assertThat(proxy.bodies("POST /v1/imports"))
         .singleElement()
         .satisfies(request -> assertThat(request.has("baseId")).isFalse());
   }
@@ -97,18 +91,11 @@ class ResumedTransferTest extends WithTransfers {
   /** Without a token, the import is new, and the name is a mistake. */
   @Test
   void aNewImportNeedsTheOlderVersionThatItNames() throws IOException {
-    reply("images", "");
 
     CliRun run = importing(disk("system.raw", 1 << 20, 0), "--base", "web");
 
     assertThat(run.exitCode()).isEqualTo(3);
-    assertThat(coordinator.imports).isEmpty();
-  }
-
-  private void reply(String collection, String object) {
-    coordinator.replies.put(
-        "GET /v1/" + collection,
-        new FakeCoordinator.Reply(200, "{\"%s\":[%s]}".formatted(collection, object)));
+    assertThat(imports()).isEmpty();
   }
 
   @Test
@@ -129,8 +116,7 @@ class ResumedTransferTest extends WithTransfers {
             "system.raw is not the disk that this import started with: segment 1 differs",
             "the import was cancelled",
             "a new import needs another --request-token");
-    assertThat(coordinator.completed).isEmpty();
-    assertThat(coordinator.cancelled).containsExactly("j-t1");
+    assertThat(imports()).containsExactly("CANCELLED");
   }
 
   @Test
@@ -143,7 +129,7 @@ class ResumedTransferTest extends WithTransfers {
     CliRun changed = importing(system, "--request-token", "t1");
 
     assertThat(again.exitCode()).as(again.err()).isZero();
-    assertThat(again.json().path("imageId").asText()).isEqualTo("m-t1");
+    assertThat(again.json().get("imageId")).isEqualTo(json("image show golden:1").get("imageId"));
     assertThat(again.json().path("sentBytes").asLong()).isZero();
     assertThat(changed.exitCode()).isEqualTo(1);
     assertThat(changed.err()).contains("segment 1 differs", "another --request-token");
@@ -158,7 +144,7 @@ class ResumedTransferTest extends WithTransfers {
     interruptAt(4);
     importing(system, "--connections", "1");
     agent.fault = n -> 0;
-    Set<String> first = Set.copyOf(coordinator.imports.keySet());
+
     if (grown) {
       append(system);
     } else {
@@ -168,8 +154,8 @@ class ResumedTransferTest extends WithTransfers {
     CliRun run = importing(system);
 
     assertThat(run.exitCode()).as(run.err()).isZero();
-    assertThat(coordinator.cancelled).containsExactlyElementsOf(first);
-    assertThat(agent.disk(FakeCoordinator.snapshotId(run.json().path("jobId").asText(), 0)))
+    assertThat(imports()).containsExactly("SUCCEEDED", "CANCELLED");
+    assertThat(stored(run.json().path("imageId").asText(), 0))
         .isEqualTo(Files.readAllBytes(system));
     assertThat(leftOf(system)).isEmpty();
   }
@@ -181,12 +167,12 @@ class ResumedTransferTest extends WithTransfers {
     interruptAt(2);
     assertThat(importing(system, "--connections", "1").exitCode()).isEqualTo(130);
     agent.fault = n -> 0;
-    coordinator.cancelled.addAll(coordinator.imports.keySet());
+    cancelImport();
 
     CliRun run = importing(system);
 
     assertThat(run.exitCode()).as(run.err()).isZero();
-    assertThat(agent.disk(FakeCoordinator.snapshotId(run.json().path("jobId").asText(), 0)))
+    assertThat(stored(run.json().path("imageId").asText(), 0))
         .isEqualTo(Files.readAllBytes(system));
     assertThat(leftOf(system)).isEmpty();
   }
@@ -194,15 +180,15 @@ class ResumedTransferTest extends WithTransfers {
   @Test
   void anImportThatNeverStartedLooksUpItsNamesAgainAfterARefusal() throws IOException {
     Path system = disk("system.raw", 1 << 20, 0, 4, 8, 12);
-    coordinator.replies.put("POST /v1/imports", FakeCoordinator.error(500, "InternalError"));
+    proxy.refuse("POST /v1/imports", 500, 1);
     importing(system);
     assertThat(leftOf(system)).isNotEmpty();
 
-    coordinator.replies.put("POST /v1/imports", FakeCoordinator.error(403, "Forbidden"));
+    proxy.refuse("POST /v1/imports", 403, 1);
     importing(system);
     assertThat(leftOf(system)).isNotEmpty();
 
-    coordinator.replies.put("POST /v1/imports", FakeCoordinator.error(404, "ImageNotFound"));
+    proxy.refuse("POST /v1/imports", 404, 1);
     importing(system);
     assertThat(leftOf(system)).isEmpty();
   }
@@ -223,8 +209,7 @@ class ResumedTransferTest extends WithTransfers {
     assertThat(run.exitCode()).isEqualTo(1);
     assertThat(run.err()).contains("changed during the import; the import was cancelled");
     assertThat(leftOf(system)).isEmpty();
-    assertThat(coordinator.completed).isEmpty();
-    assertThat(coordinator.cancelled).hasSize(1);
+    assertThat(imports()).containsExactly("CANCELLED");
   }
 
   @Test
@@ -233,7 +218,15 @@ class ResumedTransferTest extends WithTransfers {
     agent.fault =
         n -> {
           if (n == 2) {
-            coordinator.paused.set(2);
+            String job = json("job list").findValue("jobId").asText();
+            json("job pause " + job);
+            proxy.before(
+                "GET /v1/jobs/" + job,
+                look -> {
+                  if (look == 3) {
+                    json("job resume " + job);
+                  }
+                });
           }
           return n == 2 ? 409 : 0;
         };
@@ -241,19 +234,13 @@ class ResumedTransferTest extends WithTransfers {
     CliRun run = importing(system, "--request-token", "t1", "--connections", "1");
 
     assertThat(run.exitCode()).as(run.err()).isZero();
-    assertThat(coordinator.cancelled).isEmpty();
-    assertThat(agent.disk(FakeCoordinator.snapshotId("j-t1", 0)))
-        .isEqualTo(Files.readAllBytes(system));
+    assertThat(imports()).containsExactly("SUCCEEDED");
+    assertThat(stored("golden:1", 0)).isEqualTo(Files.readAllBytes(system));
   }
 
   @Test
   void anImportThatIsCancelledBeforeItIsCompleteEnds() throws IOException {
-    coordinator.refuseComplete.set(Integer.MAX_VALUE);
-    agent.fault =
-        n -> {
-          coordinator.cancelled.addAll(coordinator.imports.keySet());
-          return 0;
-        };
+    proxy.before("POST .*/complete", number -> cancelImport());
 
     assertThat(importing(disk("system.raw", 1 << 20, 0)).exitCode()).isEqualTo(5);
   }
@@ -262,7 +249,7 @@ class ResumedTransferTest extends WithTransfers {
   void anImportThatIsCancelledWhileItSendsLeavesNothingBehind() throws IOException {
     agent.fault =
         n -> {
-          coordinator.cancelled.addAll(coordinator.imports.keySet());
+          cancelImport();
           return 409;
         };
 
@@ -282,13 +269,14 @@ class ResumedTransferTest extends WithTransfers {
     Path output = directory.resolve("out.raw");
     int afterImport = agent.requests.get();
     interruptAt(afterImport + 4);
-    CliRun broken = exporting("m-t1", output, "--connections", "1");
+    CliRun broken = exporting("golden:1", output, "--connections", "1");
     assertThat(broken.exitCode()).isEqualTo(130);
-    assertThat(broken.err()).contains("to continue: sealift image export --json m-t1 --region a");
+    assertThat(broken.err())
+        .contains("to continue: sealift image export --json golden:1 --region a");
     assertThat(output).doesNotExist();
     agent.fault = n -> 0;
 
-    CliRun run = exporting("m-t1", output);
+    CliRun run = exporting("golden:1", output);
 
     assertThat(run.exitCode()).as(run.err()).isZero();
     assertThat(run.json().path("receivedBytes").asLong()).isEqualTo(5 * BLOCK);
@@ -305,11 +293,11 @@ class ResumedTransferTest extends WithTransfers {
     importing(system, "--request-token", "t1");
     interruptAt(agent.requests.get() + 4);
     String[] options = {"--force", "--connections", "1"};
-    assertThat(exporting("m-t1", output, options).exitCode()).isEqualTo(130);
+    assertThat(exporting("golden:1", output, options).exitCode()).isEqualTo(130);
     assertThat(Files.mismatch(system, output)).isPositive();
     agent.fault = n -> 0;
 
-    CliRun run = exporting("m-t1", output, options);
+    CliRun run = exporting("golden:1", output, options);
 
     assertThat(run.exitCode()).as(run.err()).isZero();
     // The first run received block 5.
@@ -327,12 +315,12 @@ class ResumedTransferTest extends WithTransfers {
     agent.fault =
         n -> {
           if (n == afterImport + 2) {
-            second.set(exporting("m-t1", output));
+            second.set(exporting("golden:1", output));
           }
           return 0;
         };
 
-    CliRun first = exporting("m-t1", output, "--connections", "1");
+    CliRun first = exporting("golden:1", output, "--connections", "1");
 
     CliRun refused = Objects.requireNonNull(second.get());
     assertThat(refused.exitCode()).isEqualTo(4);

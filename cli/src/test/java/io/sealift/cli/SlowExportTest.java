@@ -2,11 +2,11 @@ package io.sealift.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.client.transfer.DiskDownload;
 import io.sealift.client.transfer.PartialDisk;
 import io.sealift.client.transfer.TransferOffer;
 import io.sealift.disk.layout.DiskLayout;
-import io.sealift.protocol.StrictJson;
 import io.sealift.protocol.Transfer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,8 +14,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,7 +40,7 @@ class SlowExportTest extends WithTransfers {
   }
 
   private byte[] imported(byte[] disk) throws IOException {
-    CliRun run = importing(Files.write(directory.resolve("in.raw"), disk), "--request-token", "t1");
+    CliRun run = importing(Files.write(directory.resolve("in.raw"), disk));
     assertThat(run.exitCode()).as(run.err()).isZero();
     return disk;
   }
@@ -51,7 +53,7 @@ class SlowExportTest extends WithTransfers {
 
   /** Exports the image, and returns the number of received bytes. */
   private int received(byte[] disk, String... options) throws IOException {
-    CliRun run = exporting("m-t1", output(), concat(options, new String[] {"--force"}));
+    CliRun run = exporting("golden:1", output(), concat(options, new String[] {"--force"}));
     assertThat(run.exitCode()).as(run.err()).isZero();
     assertThat(Arrays.mismatch(Files.readAllBytes(output()), disk)).isEqualTo(-1);
     return run.json().path("receivedBytes").asInt();
@@ -69,14 +71,14 @@ class SlowExportTest extends WithTransfers {
     Files.write(output(), old);
 
     // Four new pages, one for fingerprints, and one page of padding for each block.
-    coordinator.transfer = "auto";
+    coordinator.restartWith(Transfer.AUTO);
     assertThat(received(imported(disk), "--transfer", "compact"))
         .isLessThan((4 + 1 + disk.length / BLOCK + 1) * PAGE);
   }
 
   @Test
   void blocksThatDoNotCompressCostLittleMore() throws IOException {
-    coordinator.transfer = "auto";
+    coordinator.restartWith(Transfer.AUTO);
     assertThat(received(imported(random(5 * BLOCK, 1)), "--transfer", "compact"))
         .isBetween(5 * BLOCK, 5 * (BLOCK + PAGE));
   }
@@ -85,7 +87,7 @@ class SlowExportTest extends WithTransfers {
   void anExportIsNotCompressedAgainstTheSetting() throws IOException {
     importedText();
 
-    CliRun run = exporting("m-t1", output(), "--transfer", "compact");
+    CliRun run = exporting("golden:1", output(), "--transfer", "compact");
 
     assertThat(run.err())
         .contains("--transfer: the setting copy.transfer allows only plain or full");
@@ -94,11 +96,11 @@ class SlowExportTest extends WithTransfers {
 
   /** The older file has six of the eight blocks. */
   @ParameterizedTest
-  @CsvSource({"compact, 0", "plain, 32", "full, 128"})
-  void theSettingsOfTheClusterDecideByDefault(String setting, int pages) throws IOException {
+  @CsvSource({"COMPACT, 0", "PLAIN, 32", "FULL, 128"})
+  void theSettingsOfTheClusterDecideByDefault(Transfer setting, int pages) throws IOException {
     byte[] disk = importedText();
     Files.write(output(), Arrays.copyOf(disk, 6 * BLOCK));
-    coordinator.transfer = setting;
+    coordinator.restartWith(setting);
 
     assertThat(received(disk) / PAGE).isEqualTo(pages);
   }
@@ -106,11 +108,12 @@ class SlowExportTest extends WithTransfers {
   @Test
   void aContinuedExportIsCheckingUntilItReceives() throws Exception {
     imported(random(8 * BLOCK, 1));
+    AtomicReference<JsonNode> answer = new AtomicReference<>();
+    proxy.alter("POST /v1/images/.*/download", answer::set);
     interruptAt(agent.requests.get() + 2);
-    exporting("m-t1", output(), "--connections", "1");
+    exporting("golden:1", output(), "--connections", "1");
     agent.fault = n -> 0;
-    TransferOffer offer =
-        TransferOffer.read(StrictJson.mapper().readTree(coordinator.offer("j-t1", "dataSegments")));
+    TransferOffer offer = TransferOffer.read(Objects.requireNonNull(answer.get()));
     Path file = directory.resolve("out.raw.part");
     try (PartialDisk part =
         PartialDisk.open(file, offer.disks().get(0), new DiskLayout.Raw(8L * BLOCK))) {
@@ -135,7 +138,7 @@ class SlowExportTest extends WithTransfers {
     Path victim = Files.writeString(directory.resolve("notes"), "precious\n");
     Files.createSymbolicLink(directory.resolve("out.raw.part.state"), victim);
 
-    assertThat(exporting("m-t1", output()).err()).contains("another file; move it away");
+    assertThat(exporting("golden:1", output()).err()).contains("another file; move it away");
     assertThat(victim).hasContent("precious");
   }
 }

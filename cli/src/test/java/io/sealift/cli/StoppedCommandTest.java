@@ -76,7 +76,7 @@ class StoppedCommandTest extends WithTransfers {
 
   @Test
   void aFileThatCannotBeWrittenEndsAnExportAtOnceByItsName() throws Exception {
-    importing(disk("disk.raw", 16 << 20, 0), "--request-token", "t1");
+    importing(disk("disk.raw", 16 << 20, 0));
     Path output = directory.resolve("out.raw");
 
     // The process may write no file of more than 8 MiB, which is enough for its native code.
@@ -85,7 +85,7 @@ class StoppedCommandTest extends WithTransfers {
             "prlimit --fsize=8388608",
             "image",
             "export",
-            "m-t1",
+            "golden:1",
             "--region",
             "a",
             "--output",

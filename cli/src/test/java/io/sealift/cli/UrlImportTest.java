@@ -49,7 +49,7 @@ class UrlImportTest extends WithTransfers {
   void aUrlIsImportedUnderItsNameAndLeavesNoFile() throws Exception {
     server.answer(file(list("debian-12.raw")), cut(DISK, BLOCK), file(DISK));
 
-    CliRun run = run(secretUrl, "--checksum", server.url("/SHA512SUMS?secret"));
+    CliRun run = importing(secretUrl, "--checksum", server.url("/SHA512SUMS?secret"));
 
     assertThat(run.exitCode()).as(run.err()).isZero();
     assertThat(run.err())
@@ -58,7 +58,7 @@ class UrlImportTest extends WithTransfers {
             "continuing after 64.0 KiB",
             "Imported as debian-12",
             "size 128.0 KiB");
-    assertThat(run.err() + coordinator.seen)
+    assertThat(run.err() + proxy.seen)
         .doesNotContain("secret")
         .contains("sha512:" + sum("SHA-512"));
     assertThat(cached()).extracting(path -> path.getFileName().toString()).containsExactly("lock");
@@ -70,14 +70,14 @@ class UrlImportTest extends WithTransfers {
     Path local = Files.write(directory.resolve("web.raw"), DISK);
 
     for (String source : List.of(secretUrl, local.toString(), "-")) {
-      CliRun run = run(source, "--name", "web", "--checksum", WRONG);
+      CliRun run = importing(source, "--name", "web", "--checksum", WRONG);
 
       assertThat(run.exitCode()).isEqualTo(4);
       assertThat(run.err())
           .contains("wrong checksum", "found sha256:" + sum("SHA-256"))
           .doesNotContain("secret", "to continue");
     }
-    assertThat(coordinator.imports).isEmpty();
+    assertThat(imports()).isEmpty();
     assertThat(cached()).hasSize(1);
   }
 
@@ -87,7 +87,7 @@ class UrlImportTest extends WithTransfers {
     Path list = Files.write(directory.resolve("SUMS"), list("web.raw"));
 
     for (String source : List.of(local.toString(), "-")) {
-      CliRun run = run(source, "--name", "web", "--checksum", list.toString());
+      CliRun run = importing(source, "--name", "web", "--checksum", list.toString());
 
       assertThat(run.exitCode()).as(run.err()).isZero();
     }
@@ -97,20 +97,20 @@ class UrlImportTest extends WithTransfers {
   void anInterruptedUploadContinuesWithoutADownloadAndKeepsNoSecret() throws Exception {
     server.answer(file(DISK));
     interruptAt(1);
-    CliRun first = run(secretUrl, "--checksum", "sha256:" + sum("SHA-256"));
+    CliRun first = importing(secretUrl, "--checksum", "sha256:" + sum("SHA-256"));
     boolean unused = Thread.interrupted();
     for (Path file : cached()) {
       assertThat(file + Files.readString(file)).doesNotContain("secret");
     }
     agent.fault = request -> 0;
-    CliRun second = run(secretUrl, "--checksum", "sha256:" + sum("SHA-256"));
+    CliRun second = importing(secretUrl, "--checksum", "sha256:" + sum("SHA-256"));
 
     assertThat(first.err())
         .contains("to continue", "://USER:PASSWORD@", ".raw?QUERY")
         .doesNotContain("secret");
     assertThat(second.exitCode()).as(second.err()).isZero();
     assertThat(server.seen).hasSize(1);
-    assertThat(coordinator.imports).hasSize(1);
+    assertThat(imports()).hasSize(1);
   }
 
   @ParameterizedTest
@@ -130,7 +130,7 @@ class UrlImportTest extends WithTransfers {
           https://host/?secret --no-checksum     | --name: is needed
           """)
   void wrongUsageIsNamedWithoutSecrets(String arguments, String reason) {
-    CliRun run = run(arguments.replace("URL", secretUrl).split(" "));
+    CliRun run = importing(arguments.replace("URL", secretUrl).split(" "));
 
     assertThat(run.exitCode()).isEqualTo(2);
     assertThat(run.err()).contains(reason).doesNotContain("secret");
@@ -142,22 +142,22 @@ class UrlImportTest extends WithTransfers {
       String url = "https://localhost:%d/a.raw".formatted(secure.port());
       secure.answer(WebServer.redirect(server.url("/a.raw")));
 
-      assertThat(run(url, "--no-checksum").err()).contains("from https to http");
-      assertThat(run(url.replace("localhost", "127.0.0.1"), "--no-checksum").err())
+      assertThat(importing(url, "--no-checksum").err()).contains("from https to http");
+      assertThat(importing(url.replace("localhost", "127.0.0.1"), "--no-checksum").err())
           .contains("No subject alternative names matching");
       variables.remove("SSL_CERT_FILE");
-      assertThat(run(url, "--no-checksum").err()).contains("its certificate is not trusted");
+      assertThat(importing(url, "--no-checksum").err()).contains("its certificate is not trusted");
       assertThat(server.seen).isEmpty();
     }
   }
 
   @Test
   void theCoordinatorIsReachedThroughTheProxy() {
-    server.answer(server.proxyTo(URI.create(coordinator.endpoint()).getPort(), "me:secret"));
+    server.answer(server.proxyTo(URI.create(proxy.endpoint()).getPort(), "me:secret"));
     variables.put("SEALIFT_ENDPOINT", "http://coordinator.invalid:8080");
     variables.put("HTTP_PROXY", "http://me:secret@127.0.0.1:" + server.port());
 
-    CliRun run = run("-", "--name", "web");
+    CliRun run = importing("-", "--name", "web");
 
     assertThat(run.exitCode()).as(run.err()).isZero();
   }
@@ -214,14 +214,15 @@ class UrlImportTest extends WithTransfers {
     return new WebServer(context.getServerSocketFactory());
   }
 
-  private Map<String, String> environment() {
-    Map<String, String> environment = new HashMap<>(coordinator.environment());
+  @Override
+  protected Map<String, String> environment() {
+    Map<String, String> environment = new HashMap<>(super.environment());
     environment.put("XDG_CACHE_HOME", directory.resolve("cache").toString());
     environment.putAll(variables);
     return environment;
   }
 
-  private CliRun run(String... arguments) {
+  private CliRun importing(String... arguments) {
     return CliRun.withInput(
         environment(), TEXT, concat(new String[] {"image", "import"}, arguments));
   }

@@ -3,6 +3,8 @@ package io.sealift.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.sealift.coordinator.job.MemoryEngine;
+import io.sealift.protocol.Transfer;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -18,22 +20,31 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Disk files, and a coordinator and an agent to import them into. */
-abstract class WithTransfers {
-  static final int BLOCK = 64 << 10;
+abstract class WithTransfers extends WithCoordinator {
+  static final int BLOCK = MemoryEngine.BLOCK_BYTES;
 
   @TempDir Path directory;
   FakeAgent agent;
-  FakeCoordinator coordinator;
+
+  @Override
+  protected List<String> regions() {
+    return List.of("a");
+  }
+
+  /** Not "auto": a busy machine would look like a slow link, and change the bytes that cross. */
+  @Override
+  protected Transfer transfer() {
+    return Transfer.PLAIN;
+  }
 
   @BeforeEach
   void start() {
-    agent = new FakeAgent();
-    coordinator = new FakeCoordinator(agent);
+    agent = new FakeAgent(coordinator);
   }
 
   @AfterEach
   void stop() {
-    coordinator.close();
+
     agent.close();
   }
 
@@ -69,14 +80,14 @@ abstract class WithTransfers {
     String[] fixed = {
       "image", "import", "--json", "--region", "a", "--name", "golden", file.toString()
     };
-    return CliRun.of(coordinator.environment(), concat(fixed, more));
+    return CliRun.of(environment(), concat(fixed, more));
   }
 
-  CliRun exporting(String imageId, Path output, String... more) {
+  CliRun exporting(String image, Path output, String... more) {
     String[] fixed = {
-      "image", "export", "--json", imageId, "--region", "a", "--output", output.toString()
+      "image", "export", "--json", image, "--region", "a", "--output", output.toString()
     };
-    return CliRun.of(coordinator.environment(), concat(fixed, more));
+    return CliRun.of(environment(), concat(fixed, more));
   }
 
   static String[] concat(String[] first, String[] second) {
@@ -110,7 +121,7 @@ abstract class WithTransfers {
     line.addAll(List.of(System.getProperty("java.class.path"), CliRun.class.getName()));
     line.addAll(List.of(arguments));
     ProcessBuilder command = new ProcessBuilder(line);
-    command.environment().putAll(coordinator.environment());
+    command.environment().putAll(environment());
     return command;
   }
 
@@ -132,14 +143,28 @@ abstract class WithTransfers {
   }
 
   /** Exports an image, which must succeed. Returns the number of received bytes. */
-  int exported(String imageId, Path output, String... more) {
-    CliRun run = exporting(imageId, output, more);
+  int exported(String image, Path output, String... more) {
+    CliRun run = exporting(image, output, more);
     assertThat(run.exitCode()).as(run.err()).isZero();
     return run.json().path("receivedBytes").asInt();
   }
 
-  static void assertEnded(CliRun run, int exitCode, String message) {
-    assertThat(run.err()).contains(message);
-    assertThat(run.exitCode()).isEqualTo(exitCode);
+  /** Returns the states of all imports, the newest first. */
+  List<String> imports() {
+    return json("job list")
+        .path("jobs")
+        .valueStream()
+        .map(job -> job.path("state").asText())
+        .toList();
+  }
+
+  void cancelImport() {
+    json("job cancel " + json("job list").findValue("jobId").asText());
+  }
+
+  /** Returns a disk of an image as the agent has it. */
+  byte[] stored(String image, int disk) {
+    return agent.disk(
+        json("image show " + image).path("disks").path(disk).path("snapshotId").asText());
   }
 }

@@ -39,7 +39,8 @@ import java.util.stream.Stream;
 /**
  * Answers dry runs. It uses the same checks as the engine, and the free space that agents report.
  */
-record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource clock) implements DryRun {
+public record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource clock)
+    implements DryRun {
   @Override
   public Verdict check(ClusterState state, AccountId account, CopyRequest request) {
     try {

@@ -1,6 +1,7 @@
 package io.sealift.coordinator;
 
 import io.sealift.copy.AgentId;
+import io.sealift.copy.AgentName;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.StoreId;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
@@ -37,14 +38,32 @@ public final class TestAgents {
   /** An agent with so much room. */
   public static AgentRegistered agent(
       String id, RegionId region, int slots, int freeSlots, Store store, Instant at) {
+    return agent(
+        new AgentName(region, new AgentId(id)), ControlPort.UNUSED, slots, freeSlots, store, at);
+  }
+
+  /** The control port of an agent, and the fingerprint of its certificate. */
+  public record ControlPort(Endpoint endpoint, String certificateSha256) {
+    public static final ControlPort UNUSED =
+        new ControlPort(new Endpoint("127.0.0.1", 7002), "ab".repeat(32));
+  }
+
+  /** The only agent of a region, with an empty store of 1 GiB. */
+  public static AgentRegistered at(ControlPort port, RegionId region, Instant at) {
+    AgentName name = new AgentName(region, new AgentId("agent-" + region));
+    return agent(name, port, 4, 4, new Store(1 << 30, 1 << 30), at);
+  }
+
+  private static AgentRegistered agent(
+      AgentName name, ControlPort port, int slots, int freeSlots, Store store, Instant at) {
     return new AgentRegistered(
-        new AgentId(id),
-        region,
+        name.agentId(),
+        name.region(),
         store.identity(),
         "0.1.0",
         new Endpoint("127.0.0.1", 7001),
-        new Endpoint("127.0.0.1", 7002),
-        "ab".repeat(32),
+        port.endpoint(),
+        port.certificateSha256(),
         "Z3JhbnQ=",
         "c2lnbg==",
         slots,

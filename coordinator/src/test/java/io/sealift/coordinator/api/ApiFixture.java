@@ -18,11 +18,10 @@ import io.sealift.coordinator.api.rest.DryRun;
 import io.sealift.coordinator.audit.RecordedAudits;
 import io.sealift.coordinator.certificate.AuthoritySettings;
 import io.sealift.coordinator.certificate.ClusterCertificates;
+import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
-import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.TestRegions;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.coordinator.view.OperationWatch;
 import io.sealift.copy.AccountId;
@@ -82,7 +81,7 @@ final class ApiFixture implements AutoCloseable {
     }
   }
 
-  final ClusterView view = TestRegions.view(TestCluster.EAST, TestCluster.WEST);
+  final ClusterView view = new ClusterView();
   final TestCluster cluster = new TestCluster(view);
   final OperationWatch ends = new OperationWatch(view);
   final FakeEngine engine = new FakeEngine();
@@ -123,11 +122,22 @@ final class ApiFixture implements AutoCloseable {
   }
 
   ApiFixture(Path directory, ApiSettings settings) throws IOException, InterruptedException {
-    this(directory, settings, new RefusalLimit(Integer.MAX_VALUE, new SimpleMeterRegistry()));
+    this(directory, settings, noRefusalLimit());
   }
 
   ApiFixture(Path directory, ApiSettings settings, RefusalLimit refusals)
       throws IOException, InterruptedException {
+    this(
+        directory, settings, refusals, Policy.defaults(Set.of(TestCluster.EAST, TestCluster.WEST)));
+  }
+
+  ApiFixture(Path directory, Policy policy) throws IOException, InterruptedException {
+    this(directory, ApiSettings.listeningOn("127.0.0.1", 0), noRefusalLimit(), policy);
+  }
+
+  private ApiFixture(Path directory, ApiSettings settings, RefusalLimit refusals, Policy policy)
+      throws IOException, InterruptedException {
+    policy.knownRegions().forEach(cluster::put);
     sealer = SecretSealer.open(directory.resolve("sealing.key"));
     accounts();
     server =
@@ -144,8 +154,8 @@ final class ApiFixture implements AutoCloseable {
                 new AccessKeyMint(sealer, new RandomIdSource()),
                 tickets,
                 (state, account, request) -> dryRun.check(state, account, request),
-                CatalogPolicy.DEFAULTS,
-                5,
+                policy.catalog(),
+                policy.maxTargets(),
                 ends,
                 telemetry,
                 audits.audits(),
@@ -158,6 +168,10 @@ final class ApiFixture implements AutoCloseable {
                 () -> now));
     port = server.start();
     metricsPort = server.startMetrics("127.0.0.1", 0);
+  }
+
+  private static RefusalLimit noRefusalLimit() {
+    return new RefusalLimit(Integer.MAX_VALUE, new SimpleMeterRegistry());
   }
 
   private AuthoritySettings authority(Path directory) throws IOException {

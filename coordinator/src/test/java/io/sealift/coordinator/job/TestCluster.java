@@ -27,6 +27,7 @@ import io.sealift.copy.AgentId;
 import io.sealift.copy.AttemptId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.FailureCode;
+import io.sealift.copy.IdSource;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SealId;
@@ -76,6 +77,7 @@ final class TestCluster {
   final Policy policy;
   private JobDecider decider;
   int drawn;
+  IdSource ids = () -> Long.toString(1_000_000 + ++drawn);
 
   TestCluster() {
     this(Policy.defaults(Set.of(NORTH, SOUTH, WEST)));
@@ -88,7 +90,7 @@ final class TestCluster {
   }
 
   String next() {
-    return Long.toString(1_000_000 + ++drawn);
+    return ids.next();
   }
 
   JobDecider decider() {

@@ -47,9 +47,9 @@ import java.util.stream.IntStream;
 final class TestFamily {
   static final FamilyId WEB = new FamilyId(ACME, "web");
 
-  final TestCluster cluster = new TestCluster();
-  final TestStores stores = new TestStores(cluster);
-  final FamilyVersions versions = new FamilyVersions(cluster.state, WEB);
+  final TestCluster cluster;
+  final TestStores stores;
+  final FamilyVersions versions;
 
   /** The regions whose agents are silent. */
   final Set<RegionId> down = new HashSet<>();
@@ -58,6 +58,13 @@ final class TestFamily {
   final Set<RegionId> slow = new HashSet<>();
 
   TestFamily() {
+    this(new TestCluster());
+  }
+
+  TestFamily(TestCluster cluster) {
+    this.cluster = cluster;
+    stores = new TestStores(cluster);
+    versions = new FamilyVersions(cluster.state, WEB);
     for (AccountId id : List.of(ACME, BOLD)) {
       Account account = TestAccounts.account(id, Account.Role.OPERATOR);
       cluster.state.apply(account.key(), account);

@@ -2,6 +2,10 @@ package io.sealift.coordinator.job;
 
 import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.coordinator.rules.TransferRule;
+import io.sealift.protocol.Transfer;
+import java.util.List;
+import java.util.Optional;
 
 /** Variants of a policy. */
 public final class TestPolicies {
@@ -23,5 +27,19 @@ public final class TestPolicies {
         policy.archiveAfter(),
         catalog,
         policy.knownRegions());
+  }
+
+  /** Returns the policy with this value of {@code copy.transfer}. */
+  public static Policy withTransfer(Policy policy, Transfer transfer) {
+    CatalogPolicy old = policy.catalog();
+    return withCatalog(
+        policy,
+        new CatalogPolicy(
+            old.inheritance(),
+            old.maxImageBytes(),
+            old.maxImages(),
+            old.maxShares(),
+            old.encryptedRegions(),
+            List.of(new TransferRule(Optional.empty(), Optional.empty(), transfer))));
   }
 }

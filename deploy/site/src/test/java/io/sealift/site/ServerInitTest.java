@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.authority.CertificateDirectory;
 import io.sealift.authority.RoleCertificate;
 import io.sealift.cli.CliRun;
-import io.sealift.cli.FakeCoordinator;
 import io.sealift.client.SavedContexts;
 import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.file.Directories;
@@ -196,7 +195,7 @@ class ServerInitTest {
         SavedContexts.of(Map.of("XDG_CONFIG_HOME", home.toString()))
             .accessKeyId("localhost")
             .orElseThrow();
-    String rotated = Files.readString(file).replace(id, FakeCoordinator.KEY.id());
+    String rotated = Files.readString(file).replace(id, "ak-rotated");
     Files.writeString(file, rotated);
 
     assertThat(repeat().out()).contains("Your saved login was kept");

@@ -1,0 +1,128 @@
+package io.sealift.coordinator.api;
+
+import io.sealift.coordinator.AdmissionDryRun;
+import io.sealift.coordinator.TestAgents;
+import io.sealift.coordinator.job.MemoryEngine;
+import io.sealift.coordinator.job.TestPolicies;
+import io.sealift.coordinator.job.batch.Policy;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.ArchivedWork;
+import io.sealift.coordinator.state.CopyJob;
+import io.sealift.copy.RegionId;
+import io.sealift.protocol.AgentMessage.AgentRegistered;
+import io.sealift.protocol.DirectiveMessage;
+import io.sealift.protocol.Transfer;
+import io.sealift.signature.AccessKey;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The real API in front of a {@link MemoryEngine}, for tests of its clients. It needs no Kafka.
+ * Safe for use by many threads.
+ */
+public final class MemoryCoordinator implements AutoCloseable {
+  /** The key of the operator {@code alice}. */
+  public static final AccessKey ALICE = ApiFixture.ALICE_KEY;
+
+  /** The key of the operator {@code bob}. */
+  public static final AccessKey BOB = ApiFixture.BOB_KEY;
+
+  public static final AccessKey ADMINISTRATOR = ApiFixture.ADMIN_KEY;
+
+  private final Path directory;
+  private final Set<RegionId> regions;
+  private final MemoryEngine engine;
+  private volatile ApiFixture api;
+  private volatile TestAgents.ControlPort agents = TestAgents.ControlPort.UNUSED;
+
+  /** Starts a new cluster, in which each region has one agent. */
+  public MemoryCoordinator(Path directory, List<String> regions, Transfer transfer) {
+    this.directory = directory;
+    this.regions = regions.stream().map(RegionId::new).collect(Collectors.toSet());
+    Policy policy = TestPolicies.withTransfer(Policy.defaults(this.regions), transfer);
+    engine = new MemoryEngine(policy);
+    api = start(directory, engine, policy);
+    api.view
+        .read(state -> List.copyOf(state.all(Account.class, Account.KIND)))
+        .forEach(engine::put);
+  }
+
+  private static ApiFixture start(Path directory, MemoryEngine engine, Policy policy) {
+    ApiFixture started;
+    try {
+      started = new ApiFixture(directory, policy);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } catch (InterruptedException e) {
+      throw new IllegalStateException(e);
+    }
+    started.engine.decides(engine::decide);
+    started.dryRun = new AdmissionDryRun(policy, started.agents, () -> started.now);
+    engine.restart(
+        policy,
+        (key, entity) -> {
+          started.view.apply(key, entity.orElse(null));
+          entity.ifPresent(started.ends::seen);
+        });
+    return started;
+  }
+
+  /** Restarts on another port, with this value of the setting {@code copy.transfer}. */
+  public void restartWith(Transfer transfer) {
+    api.close();
+    api = start(directory, engine, TestPolicies.withTransfer(Policy.defaults(regions), transfer));
+  }
+
+  public int port() {
+    return api.port;
+  }
+
+  public MemoryEngine engine() {
+    return engine;
+  }
+
+  /** From now on, the agents of all regions announce this port. */
+  public void agentsListenAt(TestAgents.ControlPort port) {
+    agents = port;
+  }
+
+  public DirectiveMessage.TicketKey ticketKey() {
+    return api.tickets.announcement();
+  }
+
+  /**
+   * Brings the clock, the agents' heartbeats and the engine up to date. Call it before requests.
+   */
+  public void catchUp() {
+    engine.work();
+    Instant now = Instant.now();
+    api.now = now;
+    for (RegionId region : regions) {
+      AgentRegistered agent = TestAgents.at(agents, region, now);
+      if (engine.isStopped(region)) {
+        api.agents.left(agent.name());
+      } else {
+        api.agents.heard(agent, now);
+      }
+    }
+  }
+
+  /** Moves all jobs to the front of the archive, and returns their ids in this order. */
+  public List<String> archiveJobs() {
+    List<ArchivedWork> archived = engine.archiveJobs();
+    api.archive.records.addAll(0, archived);
+    return archived.stream()
+        .map(work -> ((CopyJob) work.entities().get(0)).jobId().value())
+        .toList();
+  }
+
+  @Override
+  public void close() {
+    api.close();
+  }
+}
