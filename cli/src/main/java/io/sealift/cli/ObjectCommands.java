@@ -112,8 +112,7 @@ record ObjectCommands(Map<String, String> environment, InputStream input) {
         "list",
         () ->
             listOfAccounts(
-                Listing.OPERATIONS,
-                "List unfinished key changes, verifications, exports and rebuilds."));
+                Listing.OPERATIONS, "List unfinished key changes, verifications and rebuilds."));
     operation.add("cancel", () -> new OperationCancel(environment));
     return operation;
   }

@@ -65,7 +65,6 @@ public enum Reason {
       Code.CONFLICT, "image %s is still being copied; wait for job %s, or cancel it"),
   IMAGE_BEING_IMPORTED(
       Code.CONFLICT, "image %s is still being imported; wait for job %s, or cancel it"),
-  IMAGE_BEING_EXPORTED(Code.CONFLICT, "image %s is being exported"),
   IMAGE_NOT_AVAILABLE(Code.CONFLICT, "image %s is not available but %s"),
   IMAGE_SHARED(Code.CONFLICT, "image %s is shared with other accounts; stop sharing it first"),
   IMAGE_HELD(Code.CONFLICT, "linked disks hold image %s: %s; use 'disk detach' on them first"),
@@ -136,16 +135,6 @@ public enum Reason {
       "an image that is encrypted with the service key cannot be shared; copy it with your own key"
           + " first"),
   TOO_MANY_SHARES(Code.FORBIDDEN, "an image can be shared with at most %s accounts"),
-
-  INVALID_SIZE(Code.INVALID, "the disk's size is not valid"),
-  MALFORMED_PREFIX(Code.INVALID, "must be 1 to 30 letters or digits"),
-  MALFORMED_BUCKET(Code.INVALID, "must be 3 to 63 lower-case letters, digits or '-'"),
-  MALFORMED_FORMAT(Code.INVALID, "must be one of %s"),
-  IMAGE_HAS_OWN_KEY(
-      Code.CONFLICT, "only an image with the region's default key can be written to files"),
-  NOT_EXPORTABLE(Code.CONFLICT, "an image with more than four data disks or a disk above 500 GiB"),
-  NO_SUCH_TASK(Code.NOT_FOUND, "there is no task %s"),
-  TASK_ENDED(Code.CONFLICT, "the task has ended"),
 
   INVALID_STACK(Code.INVALID, "%s"),
   STACK_EXISTS(Code.CONFLICT, "the stack %s already exists"),

@@ -40,7 +40,7 @@ public enum FailureCode {
   /** The user paused the target; the attempt gave its segment back. */
   PAUSED(Cure.ANOTHER_TRY),
   CANCELLED(Cure.USER),
-  /** A file of the exchange directory is missing, was changed, or may not be read or written. */
+  /** The user's file cannot be read or written, or has changed during its import. */
   FILE_REFUSED(Cure.USER),
   /** Nothing was uploaded to an import for a long time. */
   UPLOAD_ABANDONED(Cure.USER),

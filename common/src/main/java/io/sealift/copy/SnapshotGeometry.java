@@ -13,6 +13,9 @@ package io.sealift.copy;
 public record SnapshotGeometry(long sizeBytes, int blockSizeBytes, long segmentSizeBytes) {
   public static final long MAX_SIZE_BYTES = 32L << 40;
 
+  /** The most disks of an image: a system disk and 16 data disks, as in ECS. */
+  public static final int MAX_DISKS = 17;
+
   /** The most blocks in one segment. This limits a segment's block table to 96 KiB. */
   public static final int MAX_BLOCKS_PER_SEGMENT = 4096;
 

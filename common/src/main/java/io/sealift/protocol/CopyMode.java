@@ -8,9 +8,6 @@ public enum CopyMode {
   VERBATIM,
   /** Every block is opened with the source's data key and sealed with a new one. */
   RESEALED,
-  /**
-   * A user uploads the blocks, or an agent reads them from files. They are sealed with a new data
-   * key.
-   */
+  /** A user uploads the blocks. They are sealed with a new data key. */
   IMPORTED
 }

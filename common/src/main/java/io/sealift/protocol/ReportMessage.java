@@ -144,22 +144,6 @@ public sealed interface ReportMessage extends RegionMessage {
   record KeyChanged(TaskHead head, AttemptId attempt, AgentId agentId, KeyDescription key)
       implements AttemptReport {}
 
-  /** Every segment of the import that holds data was sealed and reported before. */
-  record FilesRead(TaskHead head, AttemptId attempt, AgentId agentId, List<ReadDisk> disks)
-      implements AttemptReport {
-    public FilesRead {
-      disks = List.copyOf(disks);
-    }
-  }
-
-  /** The complete files are in the exchange directory. */
-  record FilesWritten(TaskHead head, AttemptId attempt, AgentId agentId, List<String> names)
-      implements AttemptReport {
-    public FilesWritten {
-      names = names.stream().map(ForeignText::of).toList();
-    }
-  }
-
   /**
    * Some of the region's keys, and some of the snapshots in its store. The pages of an attempt are
    * in the order of the snapshots' ids. Each snapshot is either in {@code snapshots} or in {@code

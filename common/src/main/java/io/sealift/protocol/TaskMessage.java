@@ -138,19 +138,6 @@ public sealed interface TaskMessage {
       implements TaskMessage {}
 
   /**
-   * Read an import's disks from the region's exchange directory, and seal every segment that holds
-   * data.
-   */
-  record ReadFiles(TaskHead head, List<ImportedDisk> disks) implements TaskMessage {
-    public ReadFiles {
-      disks = List.copyOf(disks);
-    }
-  }
-
-  /** Decrypt an image's disks and write them into the region's exchange directory. */
-  record WriteFiles(TaskHead head, ExportPlan export) implements TaskMessage {}
-
-  /**
    * Report all keys of the key service and all snapshots in the region's store, in the order of
    * their ids. Changes nothing.
    *

@@ -105,10 +105,4 @@ public sealed interface TransferTicket {
 
   /** Allows the use of a key. The request's body must have this hash, and describes the use. */
   record UseKey(RegionId region, String bodySha256, Instant expires) implements TransferTicket {}
-
-  /**
-   * Allows the inspection of files. The request's body must have this hash, and lists the files.
-   */
-  record InspectFiles(RegionId region, String bodySha256, Instant expires)
-      implements TransferTicket {}
 }

@@ -32,7 +32,11 @@ class NeighbouringReleaseTest {
         Arguments.of(
             TaskMessage.class,
             List.of(
-                "copy-segment", "prepare-target", "commit-target", "change-key", "write-files")),
+                "copy-segment",
+                "prepare-target",
+                "commit-target",
+                "change-key",
+                "verify-snapshots")),
         Arguments.of(
             ReportMessage.class,
             List.of("segment-sealed", "attempt-failed", "attempts-running", "target-prepared")),

@@ -105,19 +105,6 @@ final class TestMessages {
             "payroll",
             Optional.of(30),
             Optional.empty()),
-        new TaskMessage.ReadFiles(
-            HEAD,
-            List.of(
-                new ImportedDisk(
-                    PLAN,
-                    PREPARED,
-                    new FoundFile(
-                        new BucketFile(
-                            ACCOUNT, "disks", "web/system.qcow2", "qcow2", Optional.of(1L << 30)),
-                        104_857_600,
-                        "34603008-1767355200250")))),
-        new TaskMessage.WriteFiles(
-            HEAD, new ExportPlan(ACCOUNT, "disks", "web_m-1", "raw", List.of(SNAPSHOT))),
         new TaskMessage.ReadManifests(HEAD, Optional.of(SNAPSHOT)));
   }
 
@@ -150,8 +137,6 @@ final class TestMessages {
         new ReportMessage.DamageSuspected(AGENT, SOUTH, SNAPSHOT, 3),
         new ReportMessage.KeyChanged(HEAD, ATTEMPT, AGENT, DESCRIBED),
         new ReportMessage.StoreInventory(AGENT, SOUTH, List.of(SNAPSHOT)),
-        new ReportMessage.FilesRead(HEAD, ATTEMPT, AGENT, List.of(new ReadDisk(SNAPSHOT, 2))),
-        new ReportMessage.FilesWritten(HEAD, ATTEMPT, AGENT, List.of("web_m-1_system.raw")),
         new ReportMessage.ManifestPage(
             HEAD,
             ATTEMPT,

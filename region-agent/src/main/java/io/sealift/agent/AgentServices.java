@@ -12,7 +12,6 @@ import io.sealift.agent.grant.GrantKeyPair;
 import io.sealift.agent.grant.GrantedKeys;
 import io.sealift.agent.grant.SourceClient;
 import io.sealift.agent.grant.SourceManifests;
-import io.sealift.agent.importexport.ImportExportDirectory;
 import io.sealift.agent.intake.RemovalListener;
 import io.sealift.agent.kms.CachedKeys;
 import io.sealift.agent.kms.KeyCache;
@@ -112,7 +111,6 @@ final class AgentServices implements AutoCloseable {
 
   private final CommittedSnapshots.Suspicions suspicions;
   private final Runnable sweeper;
-  private final Optional<ImportExportDirectory> exchange;
   private final UserTransfers transfers;
   private final BlockServer blockServer;
   private final ControlServer controlServer;
@@ -149,7 +147,6 @@ final class AgentServices implements AutoCloseable {
             reporter.hint(new DamageSuspected(settings.agentId(), settings.region(), id, segment));
     CommittedSnapshots snapshots =
         new CommittedSnapshots(settings.region(), store, keys, suspicions);
-    this.exchange = AgentTasks.openExchange(settings);
 
     AttemptMetrics metrics = new AttemptMetrics(telemetry.registry());
     UnfinishedSnapshots unfinished = new UnfinishedSnapshots(settings.region(), store, keys);
@@ -161,8 +158,7 @@ final class AgentServices implements AutoCloseable {
             blockClient,
             links);
     Tasks tasks =
-        new AgentTasks(unfinished, snapshots, others, exchange, metrics)
-            .create(kms, memory, directives, ids);
+        new AgentTasks(unfinished, snapshots, others, metrics).create(kms, memory, directives, ids);
     var dependencies =
         new AttemptContext.Dependencies(
             settings.agentId(), directives, tickets, reporter, stopping::get);
@@ -189,7 +185,7 @@ final class AgentServices implements AutoCloseable {
         new ControlServer(
             vertx,
             certificate,
-            new ControlServer.Handlers(gate, snapshots, kms, exchange),
+            new ControlServer.Handlers(gate, snapshots, kms),
             transfers,
             blockEndpoint);
     this.controlEndpoint =
@@ -276,7 +272,6 @@ final class AgentServices implements AutoCloseable {
     if (sources.isFirst(new AgentName(settings.region(), settings.agentId()))) {
       sweeper.run();
     }
-    exchange.ifPresent(files -> files.leftovers().sweep());
   }
 
   /** The slots in the settings, or fewer if the heap is too small for them. */

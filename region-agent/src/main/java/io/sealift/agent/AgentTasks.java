@@ -5,35 +5,29 @@ import io.sealift.agent.attempt.BlockBuffers;
 import io.sealift.agent.attempt.CopySlots;
 import io.sealift.agent.attempt.TargetDirectives;
 import io.sealift.agent.attempt.TransferMemory;
-import io.sealift.agent.importexport.ImportExportDirectory;
 import io.sealift.agent.kms.KeyCatalog;
 import io.sealift.agent.pull.Sources;
 import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.snapshot.OlderSnapshots;
 import io.sealift.agent.snapshot.UnfinishedSnapshots;
 import io.sealift.agent.store.SegmentStore;
-import io.sealift.agent.store.StoreException;
 import io.sealift.agent.task.ChangeKey;
 import io.sealift.agent.task.CommitTarget;
 import io.sealift.agent.task.CopySegment;
 import io.sealift.agent.task.DeleteSnapshots;
 import io.sealift.agent.task.PrepareTarget;
-import io.sealift.agent.task.ReadFiles;
 import io.sealift.agent.task.ReadManifests;
 import io.sealift.agent.task.Tasks;
 import io.sealift.agent.task.VerifySnapshots;
-import io.sealift.agent.task.WriteFiles;
 import io.sealift.copy.IdSource;
 import io.sealift.delta.PageIndexes;
 import io.sealift.protocol.TaskMessage;
-import java.util.Optional;
 
 /** Gives each kind of task what it needs. */
 record AgentTasks(
     UnfinishedSnapshots unfinished,
     CommittedSnapshots committed,
     Sources sources,
-    Optional<ImportExportDirectory> exchange,
     AttemptMetrics metrics) {
   Tasks create(
       KeyCatalog catalog, TransferMemory memory, TargetDirectives directives, IdSource ids) {
@@ -60,24 +54,8 @@ record AgentTasks(
                 (context, task) ->
                     new VerifySnapshots(store, committed.on(work), metrics, context, task).run())
         .with(
-            TaskMessage.ReadFiles.class,
-            work -> new ReadFiles(unfinished.on(work), exchange, metrics))
-        .with(TaskMessage.WriteFiles.class, work -> new WriteFiles(committed.on(work), exchange))
-        .with(
             TaskMessage.ReadManifests.class,
             work -> new ReadManifests(store, catalog.on(work), committed.on(work)))
         .with(TaskMessage.ChangeKey.class, work -> new ChangeKey(catalog.on(work)));
-  }
-
-  /** Opens the exchange directory, if the settings name one. */
-  static Optional<ImportExportDirectory> openExchange(RegionAgentSettings settings)
-      throws StoreException {
-    if (settings.exchange().isEmpty()) {
-      return Optional.empty();
-    }
-    RegionAgentSettings.ImportExport wanted = settings.exchange().get();
-    return Optional.of(
-        ImportExportDirectory.open(
-            wanted.directory(), settings.storeDirectory(), settings.agentId(), wanted.converter()));
   }
 }

@@ -14,7 +14,6 @@ import io.sealift.config.ConfigValues;
 import io.sealift.config.ExposedPort;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.RegionId;
-import io.sealift.disk.image.QemuImg;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.telemetry.LogFormat;
 import io.sealift.tls.CertificateSettings;
@@ -53,33 +52,6 @@ public final class RegionAgentConfig {
           ConfigType.PATH,
           "Directory of the region's key ring. All agents of the region share it, unless the ring"
               + " is in a bucket.");
-  private static final ConfigKey<Path> EXCHANGE =
-      ConfigKey.optional(
-          "exchange.directory",
-          ConfigType.PATH,
-          "Directory for ImportImage and ExportImage, with files account/bucket/object. All agents"
-              + " of the region share it. Without it, both actions are refused.");
-  private static final ConfigKey<Boolean> CONVERSION =
-      ConfigKey.withDefault(
-          "exchange.conversion",
-          ConfigType.BOOLEAN,
-          "false",
-          "Allows imports of other formats than raw in the exchange directory, and exports to"
-              + " vmdk and vhd. The agent converts them with"
-              + " qemu-img in a sandbox, and refuses them if the sandbox does not work. Needs the"
-              + " packages qemu-utils and bubblewrap, and user namespaces.");
-  private static final ConfigKey<ByteSize> CONVERSION_MEMORY =
-      ConfigKey.withDefault(
-          "exchange.conversion-memory",
-          ConfigType.size(ByteSize.parse("256MiB"), ByteSize.parse("1TiB")),
-          new ByteSize(QemuImg.DEFAULT_MEMORY_BYTES).toString(),
-          "Memory limit (address space) of one conversion.");
-  private static final ConfigKey<Duration> CONVERSION_TIME =
-      ConfigKey.withDefault(
-          "exchange.conversion-time",
-          ConfigType.duration(Duration.ofMinutes(1), Duration.ofDays(7)),
-          "12h",
-          "Time limit of one conversion.");
   private static final ConfigKey<String> BIND =
       ConfigKey.withDefault(
           "agent.bind-host", ConfigType.TEXT, "127.0.0.1", "Address on which the agent listens.");
@@ -175,10 +147,6 @@ public final class RegionAgentConfig {
           KafkaSettings.CLEAR_TEXT,
           STORE,
           KEY_RING,
-          EXCHANGE,
-          CONVERSION,
-          CONVERSION_MEMORY,
-          CONVERSION_TIME,
           BIND,
           ADVERTISED,
           BLOCK_PORT,
@@ -260,18 +228,6 @@ public final class RegionAgentConfig {
             values.get(STOP_GRACE),
             values.get(STORE_RESERVE).bytes(),
             values.get(STALL_TIMEOUT)),
-        values
-            .find(EXCHANGE)
-            .map(
-                directory ->
-                    new RegionAgentSettings.ImportExport(
-                        directory,
-                        values.get(CONVERSION)
-                            ? Optional.of(
-                                QemuImg.onlyInSandbox(
-                                    values.get(CONVERSION_MEMORY).bytes(),
-                                    values.get(CONVERSION_TIME)))
-                            : Optional.empty())),
         new RegionAgentSettings.Management(
             values.find(MANAGEMENT_BIND).orElse(values.get(BIND)), MANAGEMENT_TLS.read(values)),
         AuditSettings.of(values));

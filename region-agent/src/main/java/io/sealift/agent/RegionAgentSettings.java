@@ -11,7 +11,6 @@ import io.sealift.agent.store.s3.BucketSettings;
 import io.sealift.audit.AuditSettings;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.RegionId;
-import io.sealift.disk.image.QemuImg;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.tls.CertificateFiles;
 import java.nio.file.Path;
@@ -26,7 +25,6 @@ import java.util.Optional;
  * @param bucket holds the region's store instead of the directory
  * @param keys the region's key ring, shared by its agents
  * @param advertisedHost name or address at which users and other agents reach this agent
- * @param exchange directory for image files to import and export
  * @param management where metrics and health are served
  * @param audit where the audit log is written
  */
@@ -41,7 +39,6 @@ public record RegionAgentSettings(
     String advertisedHost,
     Ports ports,
     Limits limits,
-    Optional<ImportExport> exchange,
     Management management,
     AuditSettings audit) {
 
@@ -68,13 +65,6 @@ public record RegionAgentSettings(
   public StoreLocation storeLocation() throws StoreException {
     return storeLocation(new SimpleMeterRegistry());
   }
-
-  /**
-   * The directory for image files to import and export, shared by the region's agents.
-   *
-   * @param converter without it, the agents import only raw files, and export only raw and qcow2
-   */
-  public record ImportExport(Path directory, Optional<QemuImg> converter) {}
 
   /**
    * Where metrics and health are served.

@@ -43,7 +43,6 @@ class KeyRingWatchTest {
             "127.0.0.1",
             RegionAgentSettings.Ports.ANY,
             RegionAgentSettings.Limits.DEFAULT,
-            Optional.empty(),
             new RegionAgentSettings.Management("127.0.0.1", Optional.empty()),
             AuditSettings.IN_LOG);
     KnownKeys known = new KnownKeys(NORTH);

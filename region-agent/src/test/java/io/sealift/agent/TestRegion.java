@@ -14,7 +14,6 @@ import io.sealift.copy.AgentId;
 import io.sealift.copy.RandomIdSource;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.TraceParent;
-import io.sealift.disk.image.QemuImg;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.KeyProtection;
@@ -24,9 +23,7 @@ import io.sealift.protocol.TaskMessage;
 import io.sealift.telemetry.MetricNames;
 import io.sealift.telemetry.Telemetry;
 import io.sealift.tls.CertificateTrust;
-import java.io.IOException;
 import java.net.http.HttpClient;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
@@ -78,10 +75,6 @@ final class TestRegion implements AutoCloseable {
             "127.0.0.1",
             RegionAgentSettings.Ports.ANY,
             RegionAgentSettings.Limits.DEFAULT,
-            Optional.of(
-                new RegionAgentSettings.ImportExport(
-                    Files.createDirectories(directory.resolve("exchange")),
-                    Optional.of(new QemuImg(warning -> {})))),
             new RegionAgentSettings.Management("127.0.0.1", Optional.empty()),
             AuditSettings.IN_LOG);
     OpenedStore store = OpenedStore.at(settings.storeLocation(), settings);
@@ -100,11 +93,6 @@ final class TestRegion implements AutoCloseable {
   /** Makes the agents of both regions known to each other. */
   void meet(AgentRegistered agent) {
     services.sources().agents().heard(agent, Instant.now());
-  }
-
-  /** A folder of the exchange directory. */
-  Path bucket(String name) throws IOException {
-    return Files.createDirectories(directory.resolve("exchange/acme").resolve(name));
   }
 
   /** The segment files of a snapshot, also the unfinished ones. */

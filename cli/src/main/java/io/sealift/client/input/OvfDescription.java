@@ -5,7 +5,6 @@ import static io.sealift.disk.image.ImageRefusedException.refuseIf;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.disk.image.ImageFormat;
 import io.sealift.disk.image.ImageRefusedException;
-import io.sealift.protocol.FileInspection;
 import io.sealift.protocol.ForeignText;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -78,10 +77,10 @@ final class OvfDescription {
         listed.isEmpty(),
         "its OVF file describes no disk; unpack the archive with tar, and import the disk's file");
     refuseIf(
-        listed.size() > FileInspection.MAX_DISKS,
+        listed.size() > SnapshotGeometry.MAX_DISKS,
         "it has %d disks, and an image can have %d",
         listed.size(),
-        FileInspection.MAX_DISKS);
+        SnapshotGeometry.MAX_DISKS);
     Map<String, VirtualDisk> disks = new LinkedHashMap<>();
     for (XmlElement disk : listed) {
       String id = disk.attribute("diskId").orElse("number " + disks.size());

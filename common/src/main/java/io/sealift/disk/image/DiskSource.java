@@ -10,8 +10,7 @@ import java.nio.file.StandardOpenOption;
 /**
  * Where to read a disk image: a file, a block device, or a part of an archive.
  *
- * <p>Symbolic links are followed, so the path must come from the user who reads the disk. Agents
- * read their exchange directory through channels that follow no links.
+ * <p>Symbolic links are followed, so the path must come from the user who reads the disk.
  *
  * @param offset where the image starts in the file
  */

@@ -9,8 +9,7 @@ import java.util.regex.Pattern;
 
 /**
  * File types that people use for disk images, recognized by their first or last bytes. A type that
- * cannot be imported has a command that extracts the disk. Agents use the bytes only to refuse a
- * file, never to choose its format.
+ * cannot be imported has a command that extracts the disk.
  */
 public enum FileKind {
   QCOW2("qcow2", "", "", at(0, "QFI\u00fb")),

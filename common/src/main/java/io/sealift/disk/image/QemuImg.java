@@ -28,63 +28,30 @@ public final class QemuImg {
   private static final String PROGRAM = "qemu-img";
   private static final String NOT_INSTALLED =
       "qemu-img is not installed; install the package qemu-utils (Debian, Ubuntu) or qemu-img";
-  private static final String NO_SANDBOX = "qemu-img must run in a sandbox, but ";
 
-  public static final long DEFAULT_MEMORY_BYTES = 4L << 30;
+  private static final long MEMORY_BYTES = 4L << 30;
 
-  private static final Duration DEFAULT_TIME = Duration.ofHours(12);
+  private static final Duration TIMEOUT = Duration.ofHours(12);
   private static final int MAX_REASON_BYTES = 500;
   private static final int ENDED_BY_CTRL_C = 128 + 2;
   private static final long PULSE_MILLIS = 100;
   private static final long METADATA_ALLOWANCE = 1L << 30;
   private static final int SECTOR_BYTES = 512;
 
-  private final long memoryBytes;
-  private final Duration longest;
   private final AtomicBoolean warned = new AtomicBoolean();
 
-  /** Receives a warning if there is no sandbox. If empty, the sandbox is required. */
-  private final Optional<Consumer<String>> warnings;
+  private final Consumer<String> warnings;
 
   /**
-   * Creates a converter for a user's own files.
-   *
    * @param warnings receives one line for the user, before the first conversion without the sandbox
    */
   public QemuImg(Consumer<String> warnings) {
-    this(DEFAULT_MEMORY_BYTES, DEFAULT_TIME, Optional.of(warnings));
-  }
-
-  private QemuImg(long memoryBytes, Duration longest, Optional<Consumer<String>> warnings) {
-    this.memoryBytes = memoryBytes;
-    this.longest = longest;
     this.warnings = warnings;
-  }
-
-  /**
-   * Creates a converter that fails if the sandbox does not work.
-   *
-   * @param memoryBytes address space of one conversion
-   * @param longest maximum time of one conversion
-   */
-  public static QemuImg onlyInSandbox(long memoryBytes, Duration longest) {
-    return new QemuImg(memoryBytes, longest, Optional.empty());
   }
 
   /** Whether {@code qemu-img} is installed on this machine. */
   public static boolean available() {
     return Confinement.find(PROGRAM).isPresent();
-  }
-
-  /** Why this converter would now refuse every image, as a line for users. */
-  public Optional<String> problem() throws InterruptedException {
-    Optional<Path> program = Confinement.find(PROGRAM);
-    if (program.isEmpty()) {
-      return Optional.of(NOT_INSTALLED);
-    }
-    return warnings.isPresent()
-        ? Optional.empty()
-        : Confinement.sandboxProblem(program.get()).map(NO_SANDBOX::concat);
   }
 
   /** Called while a conversion runs. It ends the conversion by throwing an exception. */
@@ -118,7 +85,7 @@ public final class QemuImg {
       TemporaryFile.requireSpace(target);
       List<String> command = command(program, description(image, input(confinement)), format);
       long outputBytes = image.sizeBytes() + METADATA_ALLOWANCE;
-      run(confinement.start(command, target, memoryBytes, outputBytes), target, longest, pulse);
+      run(confinement.start(command, target, MEMORY_BYTES, outputBytes), target, TIMEOUT, pulse);
       requireSize(target, format, image.sizeBytes());
       converted = true;
     } finally {
@@ -137,9 +104,8 @@ public final class QemuImg {
     if (problem.isEmpty()) {
       return Confinement.inSandbox(input);
     }
-    Consumer<String> user = warnings.orElseThrow(() -> new IOException(NO_SANDBOX + problem.get()));
     if (!warned.getAndSet(true)) {
-      user.accept(
+      warnings.accept(
           "warning: qemu-img runs without a sandbox, so use only files that you trust: "
               + problem.get());
     }

@@ -8,8 +8,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -130,7 +130,7 @@ class ConfinementTest {
       throws Exception {
     input = file;
     assertInputIsReadOnly();
-    QemuImg.onlyInSandbox(QemuImg.DEFAULT_MEMORY_BYTES, Duration.ofMinutes(5))
+    new QemuImg(Assertions::fail)
         .convert(new ImageInspector().inspect(file, format), ImageFormat.RAW, output);
     assertThat(Files.mismatch(raw, output)).isEqualTo(-1);
   }

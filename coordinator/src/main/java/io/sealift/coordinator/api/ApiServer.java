@@ -7,7 +7,6 @@ import io.sealift.coordinator.alibaba.rpc.RpcActions;
 import io.sealift.coordinator.alibaba.rpc.RpcAuthenticator;
 import io.sealift.coordinator.alibaba.rpc.RpcServer;
 import io.sealift.coordinator.api.agent.AgentCalls;
-import io.sealift.coordinator.api.agent.AgentFiles;
 import io.sealift.coordinator.api.agent.AgentKeyTrials;
 import io.sealift.coordinator.api.agent.AgentKeyUses;
 import io.sealift.coordinator.api.agent.AgentUploads;
@@ -21,7 +20,6 @@ import io.sealift.coordinator.api.rest.AccountsResource;
 import io.sealift.coordinator.api.rest.AuditResource;
 import io.sealift.coordinator.api.rest.CertificatesResource;
 import io.sealift.coordinator.api.rest.DownloadsResource;
-import io.sealift.coordinator.api.rest.ExportsResource;
 import io.sealift.coordinator.api.rest.FamiliesResource;
 import io.sealift.coordinator.api.rest.HealthResource;
 import io.sealift.coordinator.api.rest.ImagesResource;
@@ -193,8 +191,7 @@ public final class ApiServer implements AutoCloseable {
                 services.progress(),
                 services.agents(),
                 services.catalogPolicy(),
-                services.ids(),
-                new AgentFiles(calls)),
+                services.ids()),
             new KmsServices(
                 services.view(),
                 commands,
@@ -221,8 +218,6 @@ public final class ApiServer implements AutoCloseable {
     new DownloadsResource(services.view(), offers, services.clock()).addTo(routes);
     new SharesResource(services.view(), commands).addTo(routes);
     new VmDisksResource(services.view(), commands, new AgentKeyUses(calls)).addTo(routes);
-    AgentFiles files = new AgentFiles(calls);
-    new ExportsResource(services.view(), commands, files).addTo(routes);
     KeyTrials keyTrials = new KeyTrials(new AgentKeyTrials(calls));
     JobLookup allJobs = new JobLookup(services.view(), services.archive(), jobs, services.clock());
     new JobsResource(

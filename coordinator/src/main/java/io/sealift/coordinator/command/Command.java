@@ -40,7 +40,6 @@ public sealed interface Command
         Command.AcceptKeyRing,
         CatalogCommand,
         AccountCommand,
-        FileCommand,
         HealthCommand,
         RegionCommand,
         JoinTokenCommand,
@@ -54,7 +53,6 @@ public sealed interface Command
     return this instanceof SubmitCopy
         || this instanceof SubmitImport
         || this instanceof CatalogCommand.CreateSnapshot
-        || this instanceof FileCommand.ImportImage
         || this instanceof StackCommand.CreateStack;
   }
 

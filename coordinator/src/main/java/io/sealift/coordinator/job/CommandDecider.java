@@ -7,7 +7,6 @@ import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.command.FamilyCommand;
-import io.sealift.coordinator.command.FileCommand;
 import io.sealift.coordinator.command.HealthCommand;
 import io.sealift.coordinator.command.ImportRequest;
 import io.sealift.coordinator.command.JoinTokenCommand;
@@ -45,7 +44,6 @@ import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.ImportSource;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Quota;
 import io.sealift.coordinator.state.Snapshot;
@@ -158,9 +156,7 @@ final class CommandDecider {
       return catalog().decide(account, wanted);
     } else if (command instanceof AccountCommand wanted) {
       return catalog().decide(account, wanted);
-    } else if (command instanceof FileCommand files) {
-      return new FileDecider(changes, policy.catalog(), jobs, lifecycle, ids, now)
-          .decide(account, files);
+
     } else if (command instanceof RegionCommand regions) {
       return new RegionDecider(changes, policy, lifecycle, ids, now).decide(account, regions);
     } else if (command instanceof JoinTokenCommand tokens) {
@@ -268,10 +264,7 @@ final class CommandDecider {
   private String completeImport(AccountId account, Command.CompleteImport complete) {
     CopyJob job = own(account).requireJob(complete.jobId().value());
     TargetCopy target = state().targets(job).get(0);
-    if (state().find(ImportSource.KIND + job.jobId()).isPresent()) {
-      throw RefusedException.conflict(
-          "jobId", "job " + job.jobId() + " imports from files and completes by itself");
-    }
+
     if (target.mode() != CopyMode.IMPORTED) {
       throw RefusedException.conflict("jobId", "job " + job.jobId() + " is not an import");
     }

@@ -82,7 +82,7 @@ final class Dispatcher {
         regions.add(id.region());
       }
     }
-    WholeImageWork images = new WholeImageWork(changes, roster, lifecycle, now);
+    VerificationStarter verifications = new VerificationStarter(changes, roster, lifecycle, now);
     for (RegionId region : regions) {
       dispatches.add(Decision.repeated("rate of region " + region, () -> followCalendar(region)));
       dispatches.add(Decision.repeated("store of region " + region, () -> compare(region)));
@@ -94,7 +94,8 @@ final class Dispatcher {
               "copies via region " + region,
               () -> new HubCopies(changes, lifecycle).advance(region)));
       dispatches.add(Decision.repeated("segments of region " + region, () -> fillWindow(region)));
-      dispatches.add(Decision.repeated("images of region " + region, () -> images.start(region)));
+      dispatches.add(
+          Decision.repeated("images of region " + region, () -> verifications.start(region)));
       dispatches.add(Decision.repeated("garbage of region " + region, () -> deleteGarbage(region)));
     }
     return dispatches;

@@ -29,7 +29,6 @@ import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.CommittedSnapshot;
 import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.PreparedSnapshot;
-import io.sealift.protocol.ReadDisk;
 import io.sealift.protocol.ReportMessage;
 import io.sealift.protocol.ReportMessage.AttemptReport;
 import io.sealift.schedule.Backoff;
@@ -78,10 +77,7 @@ final class ReportDecider {
       checks.suspect(suspected.region(), suspected.snapshotId(), suspected.segment());
     } else if (message instanceof ReportMessage.KeyChanged changed) {
       keyChanged(changed);
-    } else if (message instanceof ReportMessage.FilesRead read) {
-      filesRead(read);
-    } else if (message instanceof ReportMessage.FilesWritten written) {
-      filesWritten(written);
+
     } else if (message instanceof ReportMessage.ManifestPage page) {
       new RebuildReports(changes, policy, lifecycle, ids, now).page(page, operation(page));
     } else if (message instanceof ReportMessage.ManifestsRead read) {
@@ -232,47 +228,6 @@ final class ReportDecider {
     return state()
         .operation(report.head().jobId())
         .filter(found -> found.state() == Operation.State.RUNNING);
-  }
-
-  /**
-   * Starts the commit after an import has read its files. The number of segments must match the
-   * earlier reports.
-   */
-  private void filesRead(ReportMessage.FilesRead report) {
-    Optional<TargetCopy> target = target(report);
-    List<SnapshotId> named = report.disks().stream().map(ReadDisk::snapshotId).toList();
-    boolean counts =
-        task(report).filter(found -> found.work() instanceof CopyTask.ReadFiles).isPresent()
-            && target.isPresent()
-            && target.get().state() instanceof TargetState.Creating
-            && target.get().snapshots().equals(named);
-    if (!counts) {
-      changes.fence();
-      return;
-    }
-    task(report).ifPresent(task -> changes.remove(task.key()));
-    for (ReadDisk disk : report.disks()) {
-      int sealed = state().segments().of(disk.snapshotId()).size();
-      if (sealed != disk.dataSegments()) {
-        lifecycle.fail(
-            target.get(),
-            FailureCode.INTERNAL,
-            "%d segments of snapshot %s are sealed, %d were read"
-                .formatted(sealed, disk.snapshotId(), disk.dataSegments()));
-        return;
-      }
-    }
-    lifecycle.commit(target.get());
-  }
-
-  private void filesWritten(ReportMessage.FilesWritten report) {
-    Optional<Operation> operation = operation(report);
-    if (operation.isEmpty()) {
-      changes.fence();
-      return;
-    }
-    changes.put(operation.get().succeeded(String.join(", ", report.names()), now));
-    task(report).ifPresent(task -> changes.remove(task.key()));
   }
 
   private void keyChanged(ReportMessage.KeyChanged report) {

@@ -192,9 +192,8 @@ record StackDecider(Changes changes, Policy policy, JobFactory jobs, TargetLifec
   }
 
   /**
-   * Cancels the open copies and deletes the finished ones. Images that are held, shared, exported
-   * or being copied are kept, because others may rely on them. The rollback is not repeated for
-   * them later.
+   * Cancels the open copies and deletes the finished ones. Images that are held, shared or being
+   * copied are kept, because others may rely on them. The rollback is not repeated for them later.
    */
   private void rollBack(Stack stack) {
     end(targets(stack));

@@ -158,7 +158,7 @@ final class TaskClock {
    * limit.
    */
   private void endAbandonedImports() {
-    for (TargetId id : liveness.nextUploads(state().wholeImages().uploading())) {
+    for (TargetId id : liveness.nextUploads(state().work().uploading())) {
       if (isOver(liveness.lastUpload(id, changes.time()), Policy.UPLOAD_TIMEOUT)) {
         lifecycle.fail(
             state().target(id).orElseThrow(),

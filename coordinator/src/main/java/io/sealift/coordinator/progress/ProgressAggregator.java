@@ -2,7 +2,6 @@ package io.sealift.coordinator.progress;
 
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
-import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
@@ -189,14 +188,6 @@ public final class ProgressAggregator {
 
   private static int percent(long bytes, long total) {
     return total == 0 ? 0 : (int) Math.min(ALMOST, Math.floor(100.0 * bytes / total));
-  }
-
-  /** Returns how many plain bytes an export has written, from the agents' reports. */
-  public synchronized long writtenBytes(Operation operation) {
-    @Nullable Entry entry = entries.get(new TargetId(operation.operationId(), operation.region()));
-    return entry == null
-        ? 0
-        : entry.tracks.values().stream().mapToLong(AttemptTrack::mostBytes).max().orElse(0);
   }
 
   private static long shown(Entry entry, int round, long bytes) {

@@ -13,8 +13,8 @@ import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
+import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
-import io.sealift.protocol.FileInspection;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
@@ -97,7 +97,7 @@ public final class CreateImageRules {
   private static List<Snapshot> snapshots(
       AccountResources own, RegionId region, List<String> named) {
     if (named.isEmpty()
-        || named.size() > FileInspection.MAX_DISKS
+        || named.size() > SnapshotGeometry.MAX_DISKS
         || new HashSet<>(named).size() < named.size()) {
       throw new RefusedException(Reason.WRONG_DISKS, "snapshotIds", named.size());
     }

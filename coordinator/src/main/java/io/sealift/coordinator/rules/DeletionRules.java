@@ -120,9 +120,7 @@ public final class DeletionRules {
             copy -> {
               throw new RefusedException(Reason.IMAGE_BEING_COPIED, "imageId", id, copy.jobId());
             });
-    if (state.references().isExported(id)) {
-      throw new RefusedException(Reason.IMAGE_BEING_EXPORTED, "imageId", id);
-    }
+
     // A share of all versions keeps none of them. Otherwise it would switch retention off.
     boolean isVersionShared =
         image.status() == Image.Status.AVAILABLE

@@ -2,7 +2,6 @@ package io.sealift.coordinator.rules;
 
 import io.sealift.api.Reason;
 import io.sealift.api.RefusedException;
-import io.sealift.coordinator.command.FileCommand.ImportImageRequest;
 import io.sealift.coordinator.command.ImportRequest;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.FamilyId;
@@ -16,18 +15,15 @@ import io.sealift.copy.AccountId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotGeometry;
-import io.sealift.protocol.FileInspection;
 import io.sealift.protocol.ForeignText;
-import io.sealift.protocol.FoundFile;
 import io.sealift.protocol.Transfer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Pattern;
 
-/** The rules for importing images, from uploads and from files. */
+/** The rules for importing images. */
 public final class ImportRules {
   private static final int MAX_READ_AS = 300;
   private static final Pattern CHECKSUM =
@@ -136,7 +132,7 @@ public final class ImportRules {
   }
 
   private static List<SnapshotGeometry> geometries(List<ImportRequest.Disk> disks) {
-    if (disks.isEmpty() || disks.size() > FileInspection.MAX_DISKS) {
+    if (disks.isEmpty() || disks.size() > SnapshotGeometry.MAX_DISKS) {
       throw new RefusedException(Reason.WRONG_DISKS, "disks", disks.size());
     }
     List<SnapshotGeometry> geometries = new ArrayList<>();
@@ -149,50 +145,6 @@ public final class ImportRules {
       }
     }
     return geometries;
-  }
-
-  /**
-   * Plans an import from files. Their disks get the key of their family's rule, or the region's
-   * default key.
-   *
-   * @param found the files as an agent found them
-   */
-  public static ImportPlan files(
-      ClusterState state,
-      CatalogPolicy policy,
-      AccountId account,
-      ImportImageRequest request,
-      List<FoundFile> found) {
-    RegionId region = requireWellFormed(state.regions(), request);
-    AccountResources own = new AccountResources(state, account);
-    Image.Attributes attributes =
-        new Image.Attributes(
-            request.name().orElse(""),
-            request.description(),
-            request.resourceGroup(),
-            request.tags());
-    requireAdmitted(own, policy, region, attributes);
-    QuotaRules.requireNotUsedUp(state, account, region);
-    request.name().ifPresent(name -> own.requireFreeName("name", region, name, Optional.empty()));
-    if (found.size() != request.files().size()
-        || found.stream().anyMatch(file -> file.diskBytes() > SnapshotGeometry.MAX_SIZE_BYTES)) {
-      throw new RefusedException(Reason.INVALID_SIZE, "files");
-    }
-    Optional<VersionId> version = Numbering.next(state, account, request.traits(), request.name());
-    return new ImportPlan(
-        FieldRules.token(request.token()),
-        region,
-        attributes,
-        request.traits(),
-        version
-            .flatMap(id -> own.ruleKey("name", id.family(), region))
-            .orElse(KeyReference.DEFAULT),
-        found.stream().map(file -> SnapshotGeometry.ofSize(file.diskBytes())).toList(),
-        Transfer.AUTO,
-        List.of(),
-        version,
-        Optional.empty(),
-        Optional.empty());
   }
 
   private static void requireValid(ImportedFrom file) {
@@ -211,18 +163,5 @@ public final class ImportRules {
       throw RefusedException.invalid(
           "importedFrom.readAs", "must have up to %d printable characters".formatted(MAX_READ_AS));
     }
-  }
-
-  /** Checks the fields of the request, without the files or the cluster state. */
-  public static RegionId requireWellFormed(Set<RegionId> regions, ImportImageRequest request) {
-    RegionId region = FieldRules.region("region", request.region(), regions);
-    if (request.files().isEmpty() || request.files().size() > FileInspection.MAX_DISKS) {
-      throw new RefusedException(Reason.WRONG_DISKS, "files", request.files().size());
-    }
-    request.name().ifPresent(name -> FieldRules.name("name", name));
-    FieldRules.description("description", request.description());
-    FieldRules.traits(request.traits());
-    FieldRules.newTags("tags", request.tags());
-    return region;
   }
 }

@@ -15,7 +15,7 @@ import java.util.Optional;
 public final class OperationRules {
   private static final String FIELD = "operationId";
 
-  /** For each account and region. Other accounts' work in the queue waits behind them. */
+  /** For each account and region. Other accounts' verifications wait behind them. */
   private static final int MAX_VERIFICATIONS = 50;
 
   private OperationRules() {}
@@ -36,7 +36,7 @@ public final class OperationRules {
     Optional<Operation> queued =
         unfinished.stream()
             .filter(operation -> operation.image().equals(Optional.of(image.imageId())))
-            .filter(operation -> state.wholeImages().isQueued(operation.operationId()))
+            .filter(operation -> state.verifications().isQueued(operation.operationId()))
             .findFirst();
     if (queued.isEmpty() && unfinished.size() >= MAX_VERIFICATIONS) {
       throw RefusedException.conflict(

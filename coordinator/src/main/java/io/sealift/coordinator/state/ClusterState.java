@@ -27,7 +27,7 @@ public final class ClusterState {
   private final QueueIndex queue = new QueueIndex(this);
   private final TaskIndex tasks = new TaskIndex(this);
   private final SegmentQueue segmentQueue = new SegmentQueue(this);
-  private final WholeImageIndex wholeImages = new WholeImageIndex(this);
+  private final VerificationQueue verifications = new VerificationQueue(this);
   private final GarbageIndex garbage = new GarbageIndex(this);
   private final ExpiryIndex expiry = new ExpiryIndex(this);
   private final StackIndex stacks = new StackIndex(this);
@@ -54,7 +54,7 @@ public final class ClusterState {
     accessKeys.changed(before, entity);
     tasks.changed(before, entity);
     segmentQueue.changed(before, entity);
-    wholeImages.changed(before, entity);
+    verifications.changed(before, entity);
     garbage.changed(before, entity);
     stacks.changed(before, entity);
     expiry.changed(key, before, entity);
@@ -196,8 +196,8 @@ public final class ClusterState {
     return segmentQueue;
   }
 
-  public WholeImageIndex wholeImages() {
-    return wholeImages;
+  public VerificationQueue verifications() {
+    return verifications;
   }
 
   public GarbageIndex garbage() {

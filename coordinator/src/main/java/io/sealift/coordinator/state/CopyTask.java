@@ -146,9 +146,6 @@ public record CopyTask(
   /** Carry out the {@link Operation} with the same id. */
   public record Operate() implements Work {}
 
-  /** Import all segments from the files that the {@link ImportSource} names. */
-  public record ReadFiles() implements Work {}
-
   /**
    * Check parts of snapshots for damage.
    *

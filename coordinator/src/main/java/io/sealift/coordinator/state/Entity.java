@@ -35,7 +35,6 @@ public sealed interface Entity
         KeyAlias,
         KeyProfile,
         ResourceGroup,
-        ImportSource,
         Stack,
         Region,
         RegionSettings,

@@ -9,7 +9,6 @@ import io.sealift.copy.KeyId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.TraceParent;
-import io.sealift.protocol.ExportPlan;
 import io.sealift.protocol.TaskMessage.KeyAction;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
@@ -18,8 +17,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Work of a region's agents for a user that is not a copy: changes to keys, verification, exports
- * and rebuilds.
+ * Work of a region's agents for a user that is not a copy: changes to keys, verifications and
+ * rebuilds.
  *
  * @param operationId looks like a job id; no job and operation share an id
  * @param result one line for users, set on success
@@ -62,16 +61,14 @@ public record Operation(
         Optional.empty());
   }
 
-  /** Whether it is an export or a verification. These take long, and wait in a queue. */
+  /** Whether it is a verification. These take long, so they wait in a queue. */
   public boolean readsImage() {
-    return image().isPresent();
+    return kind instanceof Verification;
   }
 
-  /** Returns the image that an export or a verification reads. */
+  /** Returns the image that a verification reads. */
   public Optional<ImageId> image() {
-    if (kind instanceof Export export) {
-      return Optional.of(export.imageId());
-    }
+
     return kind instanceof Verification check ? Optional.of(check.imageId()) : Optional.empty();
   }
 
@@ -127,9 +124,6 @@ public record Operation(
       snapshots = List.copyOf(snapshots);
     }
   }
-
-  /** Write an image into its region's exchange directory. */
-  public record Export(ImageId imageId, ExportPlan plan) implements Kind {}
 
   /**
    * Compare the catalogue of a region with its store and key ring, and correct it.

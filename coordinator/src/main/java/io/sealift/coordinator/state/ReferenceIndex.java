@@ -29,8 +29,6 @@ public final class ReferenceIndex {
 
   private record Awaited(RegionId hub) {}
 
-  private record Exported(ImageId image) {}
-
   private record Group(AccountId account, String id) {}
 
   private record OwnCopy(AccountId account, ImageId image, RegionId target) {}
@@ -110,9 +108,7 @@ public final class ReferenceIndex {
     } else if (entity instanceof Operation operation
         && operation.state() == Operation.State.RUNNING) {
       each.accept(operation.account());
-      if (operation.kind() instanceof Operation.Export export) {
-        each.accept(new Exported(export.imageId()));
-      }
+
     } else if (entity instanceof Repair repair) {
       each.accept(repair.jobId());
     } else {
@@ -238,10 +234,6 @@ public final class ReferenceIndex {
   /** Returns the repair of which this job is the last try. */
   public Optional<Repair> repairBy(CopyJobId job) {
     return referring(Repair.class, job).findFirst();
-  }
-
-  public boolean isExported(ImageId image) {
-    return referrers.containsKey(new Exported(image));
   }
 
   /** Whether an image, a snapshot or a stack of the account is in this resource group. */

@@ -4,6 +4,7 @@ import io.sealift.copy.KeyId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.TaskId;
+import io.sealift.protocol.CopyMode;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -34,6 +35,7 @@ public final class WorkIndex {
 
   private final ClusterState state;
   private final TreeMap<TargetId, Open> open = new TreeMap<>();
+  private final NavigableSet<TargetId> uploading = new TreeSet<>();
   private final Map<SnapshotId, TargetId> owners = new HashMap<>();
   private final TreeMap<TargetId, TreeMap<TaskId, CopyTask>> tasks = new TreeMap<>();
   private final Map<SegmentRef, TaskId> tasksBySegment = new HashMap<>();
@@ -84,6 +86,14 @@ public final class WorkIndex {
   }
 
   private void targetChanged(@Nullable TargetCopy before, @Nullable TargetCopy after) {
+    if (before != null) {
+      uploading.remove(before.id());
+    }
+    if (after != null
+        && after.mode() == CopyMode.IMPORTED
+        && after.state() instanceof TargetState.Creating) {
+      uploading.add(after.id());
+    }
     if (before != null && (after == null || !after.snapshots().equals(before.snapshots()))) {
       before.snapshots().forEach(owners::remove);
     }
@@ -140,6 +150,11 @@ public final class WorkIndex {
         pendingOf(work.snapshotId()).ifPresent(set -> set.add(ref));
       }
     }
+  }
+
+  /** Returns the imports that wait for uploads, ordered by id. */
+  public NavigableSet<TargetId> uploading() {
+    return Collections.unmodifiableNavigableSet(uploading);
   }
 
   private Optional<NavigableSet<SegmentRef>> pendingOf(SnapshotId snapshotId) {
@@ -211,9 +226,6 @@ public final class WorkIndex {
       long bytes = reported.applyAsLong(task.taskId());
       if (bytes > 0 && task.work() instanceof CopyTask.Segment segment) {
         sum += Math.min(bytes, openBytes(segment));
-      } else if (task.work() instanceof CopyTask.ReadFiles) {
-        // This number includes zeros and the segments that are already finished.
-        sum = Math.max(sum, bytes);
       }
     }
     return Math.min(target.bytesTotal(), sum);

@@ -127,8 +127,8 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
     if (!agents.isAlive(operation.region(), now)) {
       return json.waitingFor(WaitingReasons.noAgent(operation.region()));
     }
-    return state.wholeImages().isQueued(operation.operationId())
-        ? json.waitingFor("other imports, exports or verifications in the region come first")
+    return state.verifications().isQueued(operation.operationId())
+        ? json.waitingFor("other verifications in the region come first")
         : json;
   }
 

@@ -54,8 +54,7 @@ public final class FailureAdvice {
       case NO_TICKET -> "Wait a moment, then retry this target.";
       case PAUSED -> "Resume the target.";
       case CANCELLED -> "Copy the image again if you still need it.";
-      case FILE_REFUSED ->
-          "Check the file in the region's exchange directory, then import or export again.";
+      case FILE_REFUSED -> "Check the file, then import it again.";
       case UPLOAD_ABANDONED -> "Import the image again.";
       case AGENT_STOPPING -> "Retry this target once the region has a running agent.";
       case NO_AGENT -> "Start an agent in the target region, then retry this target.";

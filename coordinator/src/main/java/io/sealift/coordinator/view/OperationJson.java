@@ -54,7 +54,6 @@ public record OperationJson(
     KEY_SET_ROTATION,
     KEY_DESCRIBE,
     VERIFICATION,
-    EXPORT,
     REBUILD,
     REBUILD_DRY_RUN,
     STORE_REPLACEMENT,
@@ -70,8 +69,7 @@ public record OperationJson(
     if (operation.kind() instanceof Operation.KeyChange change) {
       kind = Kind.valueOf("KEY_" + change.action());
       keyId = Optional.of(change.keyId());
-    } else if (operation.kind() instanceof Operation.Export) {
-      kind = Kind.EXPORT;
+
     } else if (operation.kind() instanceof Operation.Rebuild rebuild) {
       kind = rebuild.effect() == Operation.Effect.ADD ? Kind.REBUILD : Kind.REBUILD_DRY_RUN;
       lines = Optional.of(rebuild.tally().lines());

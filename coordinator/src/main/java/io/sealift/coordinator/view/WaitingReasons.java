@@ -4,7 +4,6 @@ import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
-import io.sealift.coordinator.state.ImportSource;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Snapshot;
@@ -102,7 +101,6 @@ record WaitingReasons(
   private Optional<FailureJson> withoutData(TargetCopy target) {
     return target.mode() == CopyMode.IMPORTED
             && target.state() instanceof TargetState.Creating
-            && state.find(ImportSource.KIND + target.jobId()).isEmpty()
             && progress.isSilentSince(target, now.minus(SILENT_UPLOAD))
         ? Optional.of(
             new FailureJson(

@@ -46,13 +46,7 @@ import java.util.stream.Stream;
 final class GoodRequests {
   private static final Set<String> BY_AN_AGENT =
       Set.of(
-          "ImportImage",
-          "ExportImage",
-          "Encrypt",
-          "Decrypt",
-          "ReEncrypt",
-          "GenerateDataKey",
-          "GenerateDataKeyWithoutPlaintext");
+          "Encrypt", "Decrypt", "ReEncrypt", "GenerateDataKey", "GenerateDataKeyWithoutPlaintext");
 
   private static final String BLOB =
       Base64.getEncoder().encodeToString("sealift.1.key-1.1.AAAA".getBytes(US_ASCII));
@@ -74,9 +68,7 @@ final class GoodRequests {
             new ProgressAggregator(),
             new LiveAgents(),
             CatalogPolicy.DEFAULTS,
-            new RandomIdSource(),
-            (region, inspection, trace) ->
-                CompletableFuture.failedFuture(new IllegalStateException()));
+            new RandomIdSource());
     KmsServices kms =
         new KmsServices(
             view,
@@ -187,20 +179,14 @@ final class GoodRequests {
           "RegionId=east&SnapshotId=s-alone&DestinationRegionId=west"
               + "&DestinationSnapshotName=copy&DestinationSnapshotDescription=copy";
       case "CancelCopyImage" -> "RegionId=east&ImageId=m-runs";
-      case "CancelTask", "DescribeTaskAttribute" -> "RegionId=east&TaskId=t-reads";
       case "CreateImage" -> "RegionId=east&SnapshotId=s-alone&ImageName=made";
       case "CreateSnapshot" -> "RegionId=east&DiskId=d-alone";
       case "ModifySnapshotAttribute" -> "SnapshotId=s-alone&SnapshotName=named";
       case "DeleteSnapshot" -> "RegionId=east&SnapshotId=s-alone";
-      case "ImportImage" ->
-          "RegionId=east&DiskDeviceMapping.1.OSSBucket=disks"
-              + "&DiskDeviceMapping.1.OSSObject=a.raw";
-      case "ExportImage" -> "RegionId=east&ImageId=m-1&OSSBucket=disks";
       case "DescribeImageFromFamily" -> "RegionId=east&ImageFamily=web";
       case "DescribeImages",
           "DescribeSnapshots",
           "DescribeTags",
-          "DescribeTasks",
           "ListKeys",
           "ListAliases",
           "CreateKey" ->

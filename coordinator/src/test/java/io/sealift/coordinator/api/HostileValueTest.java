@@ -173,9 +173,6 @@ final class HostileValueTest {
           value.matches("[\\p{L}\\p{N}][\\p{L}\\p{N} .:_+()-]{0,127}");
       // Removing a missing tag or account succeeds.
       case "TagKey.N", "RemoveAccount.N" -> true;
-      case "OSSBucket", "DiskDeviceMapping.N.OSSBucket" ->
-          value.matches("[a-z0-9][a-z0-9-]{1,61}[a-z0-9]");
-      case "OSSPrefix" -> value.matches("[A-Za-z0-9]{1,30}");
       case "Plaintext" -> value.matches("[A-Za-z0-9+/]{2,}=*");
       default -> false;
     };

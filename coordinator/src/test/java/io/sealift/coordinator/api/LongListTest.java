@@ -64,7 +64,6 @@ final class LongListTest {
   @CsvSource({
     "DescribeImages, 2014-05-26, ImageId, 400, InvalidParameter",
     "DescribeImages, 2014-05-26, Status, 400, InvalidParameter",
-    "DescribeTasks, 2014-05-26, TaskIds, 400, InvalidParameter",
   })
   void aListOfTenThousandIdsIsRefused(
       String action, String version, String name, int status, String code) throws Exception {
@@ -96,7 +95,6 @@ final class LongListTest {
     String ids = IntStream.range(0, 100).mapToObj(i -> "m-" + i).collect(Collectors.joining(","));
 
     assertThat(post("DescribeImages", "2014-05-26", "ImageId", ids).status()).isEqualTo(200);
-    assertThat(post("DescribeTasks", "2014-05-26", "TaskIds", ids).status()).isEqualTo(200);
   }
 
   @Test

@@ -11,7 +11,6 @@ import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Garbage;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
-import io.sealift.coordinator.state.ImportSource;
 import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.KeyProfile;
 import io.sealift.coordinator.state.Operation;
@@ -39,11 +38,8 @@ import io.sealift.copy.SealId;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.TraceParent;
-import io.sealift.protocol.BucketFile;
 import io.sealift.protocol.CommittedSnapshot;
 import io.sealift.protocol.CopyMode;
-import io.sealift.protocol.ExportPlan;
-import io.sealift.protocol.FoundFile;
 import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.KeyRotation;
 import io.sealift.protocol.KeyState;
@@ -166,16 +162,7 @@ final class TestEntities {
     all.put(
         "key-profile",
         new KeyProfile(KEY, Map.of("team", "web"), true, Optional.empty(), Optional.empty()));
-    all.put(
-        "import-source",
-        new ImportSource(
-            JOB,
-            List.of(
-                new FoundFile(
-                    new BucketFile(
-                        ACCOUNT, "disks", "web/system.qcow2", "qcow2", Optional.of(1L << 30)),
-                    100L << 20,
-                    "34603008-1767355200250"))));
+
     all.put("resource-group", new ResourceGroup(ACCOUNT, "rg-1", "web servers", AT));
     stacks(all);
   }
@@ -355,10 +342,7 @@ final class TestEntities {
         new Operation.KeyChange(
             KeyAction.SET_ROTATION, KEY, "", Optional.empty(), Optional.of(31_536_000L)));
     kinds.put("verification", new Operation.Verification(IMAGE, List.of(TARGET), Optional.empty()));
-    kinds.put(
-        "export",
-        new Operation.Export(
-            IMAGE, new ExportPlan(ACCOUNT, "disks", "web_m-1", "raw", List.of(TARGET))));
+
     kinds.put("rebuild", TestRecovery.REBUILD);
     kinds.put("store-replacement", new Operation.StoreReplacement(List.of("image m-1 is lost")));
     kinds.put(
@@ -392,7 +376,7 @@ final class TestEntities {
         Optional.empty(),
         Optional.of("the key is gone"),
         AT,
-        kind instanceof Operation.Export ? Optional.of(AT) : Optional.empty(),
+        kind instanceof Operation.Verification ? Optional.of(AT) : Optional.empty(),
         Optional.empty());
   }
 }

@@ -33,7 +33,6 @@ final class TestTasks {
                 List.of(new SnapshotCheck(TARGET, "ab".repeat(32), 0, 8)),
                 Optional.of(1L << 20),
                 Optional.of(new Scrub.Pass(AT, new Scrub.Position(AT, TARGET, 8), 0)))));
-    all.put("task-read-files", task(new CopyTask.ReadFiles()));
     all.put(
         "task-held-up",
         task(new CopyTask.Segment(TARGET, 3))

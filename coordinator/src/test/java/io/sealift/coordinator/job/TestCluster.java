@@ -36,11 +36,9 @@ import io.sealift.copy.TaskId;
 import io.sealift.protocol.CommittedSnapshot;
 import io.sealift.protocol.CopyRequest;
 import io.sealift.protocol.CopyTargetRequest;
-import io.sealift.protocol.ImportedDisk;
 import io.sealift.protocol.JobEventMessage;
 import io.sealift.protocol.KeyState;
 import io.sealift.protocol.PreparedSnapshot;
-import io.sealift.protocol.ReadDisk;
 import io.sealift.protocol.ReportMessage;
 import io.sealift.protocol.SegmentReceipt;
 import io.sealift.protocol.SnapshotCommit;
@@ -233,12 +231,7 @@ final class TestCluster {
             default -> KeyState.ENABLED;
           };
       report(keyChanged(task.head(), change.keyId(), change.account(), wanted));
-    } else if (task instanceof TaskMessage.ReadFiles read) {
-      read(read, attempt);
-    } else if (task instanceof TaskMessage.WriteFiles write) {
-      report(
-          new ReportMessage.FilesWritten(
-              task.head(), attempt, AGENT, List.of(write.export().fileName(0))));
+
     } else if (task instanceof TaskMessage.VerifySnapshots) {
       report(new ReportMessage.SnapshotsVerified(task.head(), attempt, AGENT, 1, 1, List.of()));
     }
@@ -248,19 +241,6 @@ final class TestCluster {
     SnapshotId id = commit.plan().snapshotId();
     return CommittedSnapshot.of(
         id, commit.plan().geometry(), state.segments().of(id).values(), "ab".repeat(32), 1);
-  }
-
-  /** Every disk's first segment holds data. */
-  private void read(TaskMessage.ReadFiles task, AttemptId attempt) {
-    List<ReadDisk> disks = new ArrayList<>();
-    for (ImportedDisk disk : task.disks()) {
-      SnapshotId snapshot = disk.plan().snapshotId();
-      report(
-          new ReportMessage.SegmentSealed(
-              task.head(), attempt, AGENT, snapshot, receipt(0, attempt, DATA_BYTES)));
-      disks.add(new ReadDisk(snapshot, 1));
-    }
-    report(new ReportMessage.FilesRead(task.head(), attempt, AGENT, disks));
   }
 
   ReportMessage keyChanged(TaskHead head, KeyId key, AccountId owner, KeyState keyState) {

@@ -15,8 +15,6 @@ import io.sealift.coordinator.command.CatalogCommand.Retention;
 import io.sealift.coordinator.command.CatalogCommand.ShareImage;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.Command.Action;
-import io.sealift.coordinator.command.FileCommand.ExportImage;
-import io.sealift.coordinator.command.FileCommand.ExportImageRequest;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.rules.CatalogPolicy;
@@ -208,21 +206,16 @@ class WithdrawnRightsTest {
   }
 
   @Test
-  void theExportsOfAnAccountEndWithItsLastAccessKey() {
+  void theVerificationsOfAnAccountEndWithItsLastAccessKey() {
     Image own = cluster.image(BOLD, "own", Optional.empty(), 0);
-    CopyJobId export =
-        cluster.accepted(
-            BOLD,
-            new ExportImage(
-                new ExportImageRequest(
-                    NORTH.value(), own.imageId().value(), "bucket", Optional.empty(), "raw")));
+    CopyJobId verification = cluster.accepted(BOLD, new Command.VerifyImage(own.imageId()));
 
     change("ak-bold", KeyChange.DELETE);
-    assertThat(cluster.operation(export).state()).isEqualTo(Operation.State.RUNNING);
+    assertThat(cluster.operation(verification).state()).isEqualTo(Operation.State.RUNNING);
     change("ak-bold-2", KeyChange.DISABLE);
 
-    assertThat(cluster.operation(export).state()).isEqualTo(Operation.State.CANCELLED);
-    assertThat(cluster.last.directedJobs()).containsExactly(export);
+    assertThat(cluster.operation(verification).state()).isEqualTo(Operation.State.CANCELLED);
+    assertThat(cluster.last.directedJobs()).containsExactly(verification);
   }
 
   @Test

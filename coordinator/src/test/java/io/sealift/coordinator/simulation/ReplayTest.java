@@ -154,9 +154,7 @@ class ReplayTest {
 
   private static void assertSameQueues(ClusterState live, ClusterState replayed, String where) {
     assertThat(queues(replayed)).as(where).isEqualTo(queues(live));
-    assertThat(replayed.wholeImages().uploading())
-        .as(where)
-        .isEqualTo(live.wholeImages().uploading());
+    assertThat(replayed.work().uploading()).as(where).isEqualTo(live.work().uploading());
     for (var region : Cluster.Size.USUAL.regions()) {
       assertThat(queues(replayed, region)).as(where).isEqualTo(queues(live, region));
     }
@@ -208,8 +206,8 @@ class ReplayTest {
         state.segmentQueue().next(region, 0, Integer.MAX_VALUE),
         state.segmentQueue().next(region, Integer.MAX_VALUE, 0),
         state.segmentQueue().limitedJobs(region),
-        state.wholeImages().next(region),
-        state.wholeImages().working(region),
+        state.verifications().next(region),
+        state.verifications().working(region),
         state.garbage().waiting(region),
         state.garbage().count(region),
         state.snapshots().isEmpty(region));

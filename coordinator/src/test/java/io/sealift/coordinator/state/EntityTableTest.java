@@ -2,7 +2,8 @@ package io.sealift.coordinator.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.copy.CopyJobId;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.RegionId;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -29,7 +30,7 @@ class EntityTableTest {
     for (int step = 0; step < 3_000; step++) {
       String prefix = KINDS.get(random.nextInt(KINDS.size())) + random.nextInt(20) + "/";
       String key = prefix + ENDS.get(random.nextInt(ENDS.size()));
-      Entity entity = new ImportSource(new CopyJobId("j-" + step), List.of());
+      Entity entity = new Quota(new AccountId("acme"), new RegionId("north"), step);
       int choice = random.nextInt(100);
       if (choice == 0 && step > 2_000) {
         assertThat(table.byPrefix(prefix))

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import io.sealift.agent.certificate.ClientCertificates;
 import io.sealift.agent.certificate.ServerCertificate;
 import io.sealift.agent.grant.SourceClient;
-import io.sealift.agent.importexport.ImportExportDirectory;
 import io.sealift.agent.kms.Kms;
 import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.transfer.HttpRefusalException;
@@ -20,13 +19,12 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.TrustOptions;
 import java.security.SecureRandom;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
 /**
  * The control port: grants and manifests for agents, announcements of uploads and downloads for
- * users, and key uses and file inspections for coordinators. Every request needs TLS and a ticket.
+ * users, and key uses for coordinators. Every request needs TLS and a ticket.
  */
 public final class ControlServer extends HttpPort {
   private static final int MAX_BODY_BYTES = 96 << 10;
@@ -41,18 +39,12 @@ public final class ControlServer extends HttpPort {
     private final GrantHandler grants;
     private final ManifestHandler manifests;
     private final KeyUseHandler keyUses;
-    private final FileInspectionHandler inspections;
 
     /** Creates the handlers of one region. */
-    public Handlers(
-        TicketGate gate,
-        CommittedSnapshots snapshots,
-        Kms kms,
-        Optional<ImportExportDirectory> exchange) {
+    public Handlers(TicketGate gate, CommittedSnapshots snapshots, Kms kms) {
       this.grants = new GrantHandler(gate, snapshots);
       this.manifests = new ManifestHandler(gate, snapshots);
       this.keyUses = new KeyUseHandler(gate, kms, new SecureRandom());
-      this.inspections = new FileInspectionHandler(gate, exchange);
     }
   }
 
@@ -99,9 +91,7 @@ public final class ControlServer extends HttpPort {
     } else if (path.equals(KeyUseHandler.PATH) && request.method().equals(HttpMethod.POST)) {
       answerShort(
           request, answers, body -> json(handlers.keyUses.handle(request, body, answers.trace())));
-    } else if (path.equals(FileInspectionHandler.PATH)
-        && request.method().equals(HttpMethod.POST)) {
-      answerShort(request, answers, body -> json(handlers.inspections.handle(request, body)));
+
     } else if (AnnouncementHandler.handles(request) || AnnouncementHandler.opensSession(request)) {
       receiveShort(request, answers, body -> transfers.announce(request, body, answers, blockPort));
     } else if (!transfers.describe(request, answers)) {

@@ -61,15 +61,12 @@ public record AttemptRunner(
   }
 
   private static StopPolicy policyOf(TaskMessage task) {
-    if (task instanceof TaskMessage.PrepareTarget
-        || task instanceof TaskMessage.CopySegment
-        || task instanceof TaskMessage.ReadFiles) {
+    if (task instanceof TaskMessage.PrepareTarget || task instanceof TaskMessage.CopySegment) {
       return StopPolicy.CANCEL_OR_PAUSE;
     }
     return task instanceof TaskMessage.CommitTarget
             || task instanceof TaskMessage.VerifySnapshots
             || task instanceof TaskMessage.ReadManifests
-            || task instanceof TaskMessage.WriteFiles
         ? StopPolicy.CANCEL
         : StopPolicy.NEVER;
   }

@@ -17,10 +17,7 @@ import picocli.CommandLine.Parameters;
 /** {@code operation cancel}. */
 @Command(
     name = "cancel",
-    description = {
-      "Cancel a verification, an export or a rebuild.",
-      "A change of a key cannot be cancelled."
-    })
+    description = {"Cancel a verification or a rebuild.", "A change of a key cannot be cancelled."})
 public final class OperationCancel extends ClientCommand {
   @Parameters(paramLabel = "OPERATION", description = "Its id, or the beginning of it.")
   private String given = "";

@@ -1,9 +1,9 @@
 package io.sealift.coordinator.alibaba.ecs;
 
+import io.sealift.coordinator.alibaba.rpc.Product;
 import io.sealift.coordinator.alibaba.rpc.RpcActions;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
-import io.sealift.coordinator.api.agent.AgentCall;
 import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
@@ -14,24 +14,23 @@ import io.sealift.coordinator.view.ClusterView;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.IdSource;
 import io.sealift.copy.RegionId;
-import io.sealift.protocol.FileInspection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/**
- * The services that the actions use.
- *
- * @param files inspects files in a region's exchange directory
- */
+/** The services that the actions use. */
 public record EcsServices(
     ClusterView view,
     Commands commands,
     ProgressAggregator progress,
     LiveAgents agents,
     CatalogPolicy policy,
-    IdSource ids,
-    AgentCall<FileInspection, FileInspection.Result> files) {
+    IdSource ids) {
+  private static final int MAX_TAGS = 20;
+  private static final String NO_OSS =
+      "ImportImage and ExportImage are not supported, because Sealift has no OSS. Use the commands"
+          + " \"sealift image import\" and \"sealift image export\".";
+
   /** Adds all actions of the ECS interface. */
   public void addTo(RpcActions actions) {
     new RegionActions(this).addTo(actions);
@@ -40,12 +39,10 @@ public record EcsServices(
     new CreateImageAction(this).addTo(actions);
     new ImageActions(this).addTo(actions);
     new SnapshotActions(this).addTo(actions);
-    new TaskActions(this).addTo(actions);
     new TagActions(this).addTo(actions);
-    new FileActions(this).addTo(actions);
+    actions.refuse(Product.ECS, "ImportImage", NO_OSS);
+    actions.refuse(Product.ECS, "ExportImage", NO_OSS);
   }
-
-  private static final int MAX_TAGS = 20;
 
   /**
    * Returns the result of a dry run. As documented, this is an error even if the request is valid.

@@ -8,7 +8,6 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageIndex.Stage;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.ImageProfile.Traits;
-import io.sealift.coordinator.state.ImportSource;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.copy.AccountId;
@@ -121,24 +120,14 @@ record ImageFields(ClusterState state, ProgressAggregator progress, AccountId vi
     SnapshotId id = image.snapshots().get(index);
     Optional<Snapshot> snapshot = state.snapshot(id);
     long bytes = snapshot.map(found -> found.geometry().sizeBytes()).orElse(0L);
-    Fields fields =
-        new Fields()
-            .put("Device", "/dev/xvd" + (char) ('a' + index))
-            .put("SnapshotId", id.value())
-            .put("Size", Long.toString(gibibytes(bytes)))
-            .put("Type", index == 0 ? "system" : "data")
-            .put("Format", "RAW")
-            .put("Progress", percent + "%")
-            .put("RemainTime", remaining)
-            .put("Encrypted", snapshot.map(SnapshotActions::isEncrypted).orElse(false));
-    state
-        .find(ImportSource.class, ImportSource.KIND + image.jobId())
-        .filter(source -> image.account().equals(viewer))
-        .filter(source -> index < source.files().size())
-        .map(source -> source.files().get(index).file())
-        .ifPresent(
-            file ->
-                fields.put("ImportOSSBucket", file.bucket()).put("ImportOSSObject", file.object()));
-    return fields;
+    return new Fields()
+        .put("Device", "/dev/xvd" + (char) ('a' + index))
+        .put("SnapshotId", id.value())
+        .put("Size", Long.toString(gibibytes(bytes)))
+        .put("Type", index == 0 ? "system" : "data")
+        .put("Format", "RAW")
+        .put("Progress", percent + "%")
+        .put("RemainTime", remaining)
+        .put("Encrypted", snapshot.map(SnapshotActions::isEncrypted).orElse(false));
   }
 }

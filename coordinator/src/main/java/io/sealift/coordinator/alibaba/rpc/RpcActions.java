@@ -12,14 +12,27 @@ import java.util.function.Function;
 /** All actions of the interfaces. */
 public final class RpcActions {
   private final Map<String, RpcAction> actions = new TreeMap<>();
+  private final Map<String, String> refusals = new TreeMap<>();
 
   public RpcActions add(ActionSpec spec, Function<RpcCall, CompletionStage<ObjectNode>> run) {
     actions.put(key(spec.product(), spec.name()), new RpcAction(spec, run));
     return this;
   }
 
-  public Optional<RpcAction> find(Product product, String name) {
-    return Optional.ofNullable(actions.get(key(product, name)));
+  /** Answers an action that Sealift lacks with this message, whatever its parameters are. */
+  public void refuse(Product product, String name, String message) {
+    refusals.put(key(product, name), message);
+  }
+
+  /** Returns the action, or throws the error for one that is refused or unknown. */
+  RpcAction require(String version, String name) {
+    Optional<String> key = Product.ofVersion(version).map(product -> key(product, name));
+    return key.map(actions::get)
+        .orElseThrow(
+            () ->
+                key.map(refusals::get)
+                    .map(message -> new RpcException(400, "UnsupportedOperation", message))
+                    .orElseGet(() -> RpcException.invalid("Action or Version")));
   }
 
   /**

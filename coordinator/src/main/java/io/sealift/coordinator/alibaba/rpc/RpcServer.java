@@ -98,10 +98,7 @@ public final class RpcServer implements Handler<HttpServerRequest> {
     audit.claims(request.claimedKey());
     Authentication caller =
         pipeline.authenticate(exchange, audit, now -> authenticator.authenticate(request, now));
-    RpcAction action =
-        Product.ofVersion(request.version())
-            .flatMap(product -> actions.find(product, request.action()))
-            .orElseThrow(() -> RpcException.invalid("Action or Version"));
+    RpcAction action = actions.require(request.version(), request.action());
     ActionSpec spec = action.spec();
     RpcParameters parameters = RpcParameters.of(request.pairs()).without(RpcAuthenticator.COMMON);
     if (spec.access() != Access.LOOK) {

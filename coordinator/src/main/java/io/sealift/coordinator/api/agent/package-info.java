@@ -1,7 +1,4 @@
-/**
- * Calls to a region's agents: for keys, for files in the exchange directory, and for the console's
- * uploads.
- */
+/** Calls to a region's agents: for keys, and for the console's uploads. */
 @NullMarked
 package io.sealift.coordinator.api.agent;
 

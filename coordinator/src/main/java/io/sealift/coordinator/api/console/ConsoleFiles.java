@@ -42,7 +42,6 @@ final class ConsoleFiles {
           "copy/targets.js",
           "images/columns.js",
           "images/copies.js",
-          "images/export.js",
           "images/facts.js",
           "images/heading.js",
           "images/holds.js",

@@ -59,8 +59,8 @@ public record OperationsResource(
   }
 
   /**
-   * Cancels a verification, an export, or a rebuild that has changed nothing yet. An administrator
-   * can cancel those of all accounts.
+   * Cancels a verification, or a rebuild that has changed nothing yet. An administrator can cancel
+   * those of all accounts.
    */
   private CompletionStage<Response> cancelOperation(Call call) {
     CopyJobId id = call.id(ID, CopyJobId::new);

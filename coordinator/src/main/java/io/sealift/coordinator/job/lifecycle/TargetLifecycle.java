@@ -211,7 +211,7 @@ public final class TargetLifecycle {
     return state().work().bytesDone(target, reportedBytes);
   }
 
-  /** Cancels an operation. Agents stop it, and delete the unfinished files of an export. */
+  /** Cancels an operation. Its agent learns of it from a directive. */
   public void cancel(Operation operation) {
     changes.put(operation.cancelled(now));
     dropTasks(new TargetId(operation.operationId(), operation.region()));

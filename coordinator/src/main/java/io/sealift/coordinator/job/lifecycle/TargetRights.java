@@ -36,7 +36,7 @@ public record TargetRights(ClusterState state, CatalogPolicy policy) {
   public record Loss(FailureCode code, String reason) {}
 
   /**
-   * Ends the targets, exports and verifications that have lost a right they need.
+   * Ends the targets and verifications that have lost a right they need.
    *
    * @param weakened the entities that lost a right, as they were before
    */

@@ -7,7 +7,6 @@ import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Garbage;
-import io.sealift.coordinator.state.ImportSource;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RateLimit;
 import io.sealift.coordinator.state.RegionSettings;
@@ -17,7 +16,6 @@ import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.CommittedSnapshot;
 import io.sealift.protocol.CopyMode;
-import io.sealift.protocol.ImportedDisk;
 import io.sealift.protocol.SegmentFileName;
 import io.sealift.protocol.SnapshotCheck;
 import io.sealift.protocol.SnapshotCommit;
@@ -64,11 +62,7 @@ public record TaskMessages(ClusterState state, TaskTickets tickets) {
     if (task.work() instanceof CopyTask.Segment work) {
       return Optional.of(copySegment(task, target.get(), work));
     }
-    if (task.work() instanceof CopyTask.ReadFiles) {
-      return state
-          .find(ImportSource.class, ImportSource.KIND + task.jobId())
-          .map(source -> readFiles(task, target.get(), source));
-    }
+
     return Optional.of(
         task.work() instanceof CopyTask.Commit
             ? commit(task, target.get())
@@ -86,9 +80,7 @@ public record TaskMessages(ClusterState state, TaskTickets tickets) {
           change.deletionDays(),
           change.rotationSeconds());
     }
-    if (operation.kind() instanceof Operation.Export export) {
-      return new TaskMessage.WriteFiles(task.head(), export.plan());
-    }
+
     if (operation.kind() instanceof Operation.Rebuild rebuild) {
       return new TaskMessage.ReadManifests(task.head(), rebuild.tally().after());
     }
@@ -99,17 +91,6 @@ public record TaskMessages(ClusterState state, TaskTickets tickets) {
             .map(SnapshotCheck::of)
             .toList();
     return new TaskMessage.VerifySnapshots(task.head(), checks, Optional.empty());
-  }
-
-  private TaskMessage readFiles(CopyTask task, TargetCopy target, ImportSource source) {
-    List<ImportedDisk> disks = new ArrayList<>();
-    for (int i = 0; i < target.snapshots().size(); i++) {
-      Snapshot snapshot = snapshot(target.snapshots().get(i));
-      disks.add(
-          new ImportedDisk(
-              snapshot.plan(), snapshot.prepared().orElseThrow(), source.files().get(i)));
-    }
-    return new TaskMessage.ReadFiles(task.head(), disks);
   }
 
   private TaskMessage prepare(CopyTask task, TargetCopy target) {

@@ -6,7 +6,7 @@ import { CopyDialog } from '../copy/copy.js';
 import { bytes, nameOf } from '../format.js';
 import { t } from '../texts.js';
 import { Cancel } from '../jobs/cancel.js';
-import { Alert, Empty, failureText, Heading, Id, Loading, Said, When } from '../parts/basics.js';
+import { Alert, Commands, Empty, failureText, Heading, Id, Loading, Said, When } from '../parts/basics.js';
 import { Link } from '../parts/links.js';
 import { Menu } from '../parts/menu.js';
 import { usePolled } from '../parts/polled.js';
@@ -14,7 +14,6 @@ import { Table } from '../parts/table.js';
 import { isReadable, UseDialog } from '../use/dialog.js';
 import { VersionStatus, versionsAddress } from '../versions/facts.js';
 import { Copies } from './copies.js';
-import { Export } from './export.js';
 import { isMade, Key, Size, Source, Status } from './facts.js';
 import { Holds } from './holds.js';
 import { DeleteImage } from './remove.js';
@@ -54,7 +53,6 @@ export function Image({ view, session, mayChange: mayChangeOwn }) {
   };
   const verify = () => act('image.verifying', 'image.verified', async () => settled(await api.post(path + '/verify', {})));
   const repair = () => act('', '', async () => go(address('jobs', (await api.post(path + '/repair', {})).jobIds[0])));
-  const write = (where) => act('image.exporting', 'image.exported', async () => settled(await api.post(path + '/export', where)));
   const tag = async (tags) => {
     await api.post(path + '/tags', { tags });
     close();
@@ -80,7 +78,8 @@ export function Image({ view, session, mayChange: mayChangeOwn }) {
       <${Table} caption=${t('image.disks')} columns=${DISKS()} rows=${image.disks} rowKey=${(disk) => disk.snapshotId} /></section>
     ${image.holds && html`<${Holds} image=${image} mayChange=${mayChange} onChanged=${found.again} />`}
     ${isOwn && !session.scope && html`<${ImageSharing} image=${image} mayChange=${mayChange} onChanged=${found.again} />`}
-    ${isAvailable && html`<${Export} image=${image} mayChange=${mayChange} onExport=${write} />`}
+    ${isAvailable && html`<details class="card export"><summary>${t('image.export')}</summary><p>${t('image.export.how')}</p>
+      <${Commands} lines=${[`sealift image export ${image.imageId} --output disk.qcow2`]} /></details>`}
     ${dialog === 'copy' && html`<${CopyDialog} sources=${[{ ...image, isShared: !isOwn }]} onClose=${close} onSubmitted=${(done) => {
       close();
       setSaid(done);

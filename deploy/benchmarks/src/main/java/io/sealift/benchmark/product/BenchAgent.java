@@ -64,7 +64,6 @@ public final class BenchAgent implements AutoCloseable {
             HOST,
             RegionAgentSettings.Ports.ANY,
             RegionAgentSettings.Limits.DEFAULT,
-            Optional.empty(),
             new RegionAgentSettings.Management(HOST, Optional.empty()),
             AuditSettings.IN_LOG);
     Telemetry telemetry = new Telemetry();

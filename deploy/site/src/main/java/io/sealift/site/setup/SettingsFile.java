@@ -128,7 +128,7 @@ final class SettingsFile {
   List<Path> directories() throws IOException {
     List<Path> directories = new ArrayList<>();
     for (String name : properties().stringPropertyNames()) {
-      if (name.matches(".*(data-|store-|key-ring-|exchange\\.)directory")) {
+      if (name.matches(".*(data-|store-|key-ring-)directory")) {
         directories.add(Path.of(get(name)).toAbsolutePath());
       }
     }

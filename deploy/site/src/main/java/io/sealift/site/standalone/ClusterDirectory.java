@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The directory of a cluster in one process. It contains {@code kafka/ coordinator/
- * regions/<region>/{store,keyring,exchange} logs/}, {@code client.env} and {@code
- * kafka.properties}. The directory is locked while it is open. The kernel releases the lock when
- * the process ends, however that happens.
+ * regions/<region>/{store,keyring} logs/}, {@code client.env} and {@code kafka.properties}. The
+ * directory is locked while it is open. The kernel releases the lock when the process ends, however
+ * that happens.
  */
 public final class ClusterDirectory implements AutoCloseable {
   private static final String LOCK = "lock";
@@ -188,7 +188,6 @@ public final class ClusterDirectory implements AutoCloseable {
     for (RegionId region : regions) {
       created(files.store(region));
       created(files.keyRing(region));
-      created(files.exchange(region));
     }
   }
 

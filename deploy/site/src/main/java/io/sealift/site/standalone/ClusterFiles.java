@@ -41,11 +41,6 @@ public record ClusterFiles(Path root) {
     return region(region).resolve("scratch-" + agent);
   }
 
-  /** The folder for image files to import and export. */
-  Path exchange(RegionId region) {
-    return region(region).resolve("exchange");
-  }
-
   public Path regions() {
     return root.resolve("regions");
   }

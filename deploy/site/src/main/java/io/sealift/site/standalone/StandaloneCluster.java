@@ -235,8 +235,6 @@ public final class StandaloneCluster implements AutoCloseable {
             HOST,
             RegionAgentSettings.Ports.ANY,
             limits(settings),
-            Optional.of(
-                new RegionAgentSettings.ImportExport(files.exchange(region), Optional.empty())),
             new RegionAgentSettings.Management(HOST, Optional.empty()),
             audit(settings.directory(), AgentId.of(region, number).value()));
     try {

@@ -288,10 +288,8 @@ class ArchitectureTest {
 
   @Test
   void onlyTheFileStoreKnowsThePathsOfAStore() {
-    // The agent's own package chooses the store. The exchange directory has scratch files there.
-    String[] users = {
-      "io.sealift.agent", "io.sealift.agent.store.file..", "io.sealift.agent.importexport.."
-    };
+    // The agent's own package chooses the store.
+    String[] users = {"io.sealift.agent", "io.sealift.agent.store.file.."};
     holds(
         noClasses()
             .that()
@@ -307,9 +305,7 @@ class ArchitectureTest {
             .resideInAPackage("io.sealift.agent..")
             .and()
             .resideOutsideOfPackages(
-                "io.sealift.agent.store.file..",
-                "io.sealift.agent.importexport..",
-                "io.sealift.agent.kms.local..")
+                "io.sealift.agent.store.file..", "io.sealift.agent.kms.local..")
             .should()
             .callMethod(Path.class, "resolve", String.class)
             .orShould()

@@ -23,7 +23,6 @@ record AccountAttacks(Scene scene) {
       POST /v1/images/{image}/download
       POST /v1/images/{image}/verify
       POST /v1/images/{image}/repair {}
-      POST /v1/images/{image}/export {"bucket":"bucket"}
       POST /v1/images {"requestToken":"{token}","region":"{region}","name":"taken","snapshotIds":["{snapshot}"]}
       POST /v1/jobs {"requestToken":"{token}","region":"{region}","imageId":"{image}","targets":[{"region":"{other}"}]}
       POST /v1/jobs {"requestToken":"{token}","region":"{region}","snapshotId":"{snapshot}","targets":[{"region":"{other}"}]}
@@ -99,7 +98,6 @@ record AccountAttacks(Scene scene) {
       ecs CopyImage RegionId={region} ImageId={image} DestinationRegionId={other} DestinationImageName=taken
       ecs CancelCopyImage RegionId={other} ImageId={copy}
       ecs DeleteImage RegionId={region} ImageId={image}
-      ecs ExportImage RegionId={region} ImageId={image} OSSBucket=bucket
       ecs ModifyImageAttribute RegionId={region} ImageId={image} ImageName=taken
       ecs ModifyImageSharePermission RegionId={region} ImageId={image} AddAccount.1={bob}
       ecs DescribeImageSharePermission RegionId={region} ImageId={image}
@@ -119,8 +117,6 @@ record AccountAttacks(Scene scene) {
       ecs DescribeImages RegionId={region} Tag.1.Key=note
       ecs DescribeSnapshots RegionId={region} SnapshotIds=["{snapshot}"]
       ecs JoinResourceGroup RegionId={region} ResourceType=image ResourceId={image} ResourceGroupId=default
-      ecs CancelTask RegionId={region} TaskId={import}
-      ecs DescribeTaskAttribute RegionId={region} TaskId={import}
       ros CreateStack RegionId={region} StackName=taken TemplateId=copy-images Parameters.1.ParameterKey=ImageId Parameters.1.ParameterValue={image} Parameters.2.ParameterKey=DestinationImageName Parameters.2.ParameterValue=taken Parameters.3.ParameterKey=Destinations Parameters.3.ParameterValue=[{"DestinationRegionId":"{other}"}]
       ros GetStack RegionId={region} StackId={stack}
       ros GetTemplate RegionId={region} StackId={stack}

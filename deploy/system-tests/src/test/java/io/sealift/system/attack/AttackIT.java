@@ -134,7 +134,6 @@ class AttackIT {
         new Kind("a disabled access key", rights::afterADisabledKey),
         new Kind("a deleted image", rights::afterADeletion),
         new Kind("hostile disk files", files::byDiskFiles),
-        new Kind("file names", local.map(dir -> tally -> files.byFileNames(tally, dir))),
         new Kind("an altered block", local.map(dir -> tally -> files.byAnAlteredBlock(tally, dir))),
         new Kind(
             "uploads that fill a store",

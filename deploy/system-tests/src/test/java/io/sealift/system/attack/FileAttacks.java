@@ -148,61 +148,6 @@ record FileAttacks(Scene scene, Path work) {
     return file.array();
   }
 
-  /** Names that lead out of an account's folder in the region's exchange directory. */
-  void byFileNames(Tally tally, Path clusterDirectory) throws Exception {
-    Path exchange =
-        clusterDirectory.resolve("regions").resolve(scene.name("region")).resolve("exchange");
-    Path aliceFolder = exchange.resolve(scene.alice.account());
-    Path bobFolder = exchange.resolve(scene.bob.account());
-    Path alices = Files.createDirectories(aliceFolder.resolve("bucket"));
-    Path bobs = Files.createDirectories(bobFolder.resolve("bucket"));
-    try {
-      Path secret = Files.writeString(alices.resolve("disk.raw"), MARKER.repeat(SECTOR));
-      Files.createSymbolicLink(bobs.resolve("link.raw"), secret);
-      Files.createSymbolicLink(bobs.resolve("folder"), alices);
-      tally.control("Alice's own file", file(scene.alice, "bucket", "disk.raw"));
-      String alice = scene.alice.account();
-      for (String bucket :
-          List.of(
-              "../" + alice + "/bucket",
-              alice + "/bucket",
-              "..",
-              ".",
-              alices.toString(),
-              "bucket/../../" + alice + "/bucket",
-              "folder")) {
-        tally.attack("bucket " + bucket, file(scene.bob, bucket, "disk.raw"), 400, 403, 404);
-      }
-      for (String object :
-          List.of(
-              "../../" + alice + "/bucket/disk.raw",
-              secret.toString(),
-              "link.raw",
-              "folder/disk.raw",
-              "./disk.raw",
-              "..")) {
-        tally.attack("object " + object, file(scene.bob, "bucket", object), 400, 403, 404);
-      }
-    } finally {
-      assertThat(run("rm", "-rf", aliceFolder.toString(), bobFolder.toString())).isTrue();
-    }
-  }
-
-  private Call file(User user, String bucket, String object) {
-    return user.rpc(
-        "ecs",
-        "ImportImage",
-        Map.of(
-            "RegionId",
-            scene.name("region"),
-            "Format",
-            "RAW",
-            "DiskDeviceMapping.1.OSSBucket",
-            bucket,
-            "DiskDeviceMapping.1.OSSObject",
-            object));
-  }
-
   /** A block that was altered on its way or in a store. Its CRC32C is still right. */
   void byAnAlteredBlock(Tally tally, Path clusterDirectory) throws Exception {
     ClusterClient bob = scene.client(scene.bob);

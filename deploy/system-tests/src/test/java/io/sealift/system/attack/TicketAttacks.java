@@ -36,8 +36,7 @@ record TicketAttacks(Scene scene) {
           "GET /v1/uploads/%s/0/a-1",
           "POST /v1/uploads/%s/0",
           "POST /v1/grants",
-          "POST /v1/key-uses",
-          "POST /v1/file-inspections");
+          "POST /v1/key-uses");
 
   /** A server with a ticket for one snapshot. */
   record Offer(String job, Server agent, String snapshot, String ticket) {

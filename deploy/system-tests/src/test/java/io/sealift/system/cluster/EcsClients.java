@@ -53,7 +53,9 @@ record EcsClients(ClusterClient user) {
     return new com.aliyun.ecs20140526.Client(config());
   }
 
-  /** The present client with Alibaba's address and the cluster as its proxy, as Packer's plugin. */
+  /**
+   * The present client with Alibaba's address and the cluster as its proxy, as Terraform uses it.
+   */
   com.aliyun.ecs20140526.Client ecsThroughProxy() throws Exception {
     return new com.aliyun.ecs20140526.Client(
         config().setEndpoint("ecs.north.aliyuncs.com").setHttpProxy(endpoint().toString()));

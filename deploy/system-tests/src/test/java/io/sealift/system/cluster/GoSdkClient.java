@@ -27,10 +27,10 @@ import javax.crypto.spec.SecretKeySpec;
 import javax.net.SocketFactory;
 
 /**
- * Asks as the Go client does that Terraform's and Packer's plugins are built on: every parameter in
- * the form of a POST, parameters without a value left out but for an empty {@code SignatureType},
- * the region with every request, and the older signature. Regions have addresses that follow from
- * their names, and the coordinator is the proxy that leads there.
+ * Asks as the Go client does that Terraform's provider is built on: every parameter in the form of
+ * a POST, parameters without a value left out but for an empty {@code SignatureType}, the region
+ * with every request, and the older signature. Regions have addresses that follow from their names,
+ * and the coordinator is the proxy that leads there.
  *
  * @param region of the requests that name none
  */

@@ -12,10 +12,6 @@ import com.aliyuncs.ecs.model.v20140526.DeleteImageRequest;
 import com.aliyuncs.ecs.model.v20140526.DeleteSnapshotRequest;
 import com.aliyuncs.ecs.model.v20140526.DescribeImagesRequest;
 import com.aliyuncs.ecs.model.v20140526.DescribeImagesResponse.Image;
-import com.aliyuncs.ecs.model.v20140526.DescribeTaskAttributeRequest;
-import com.aliyuncs.ecs.model.v20140526.ExportImageRequest;
-import com.aliyuncs.ecs.model.v20140526.ImportImageRequest;
-import com.aliyuncs.ecs.model.v20140526.ImportImageRequest.DiskDeviceMapping;
 import com.aliyuncs.ecs.model.v20140526.ModifyImageSharePermissionRequest;
 import com.aliyuncs.ecs.model.v20140526.TagResourcesRequest;
 import com.aliyuncs.exceptions.ClientException;
@@ -62,17 +58,6 @@ record LegacyEcsUser(Map<String, IAcsClient> clients) {
     assertThat(refusal.getRequestId()).as(code).isNotBlank();
     // Its exceptions do not tell the status.
     assertThat(client(region).doAction(request).getStatus()).as(code).isEqualTo(status);
-  }
-
-  String importImage(String region, String name, String bucket, String object)
-      throws ClientException {
-    DiskDeviceMapping disk = new DiskDeviceMapping();
-    disk.setOSSBucket(bucket);
-    disk.setOSSObject(object);
-    ImportImageRequest request = new ImportImageRequest();
-    request.setImageName(name);
-    request.setDiskDeviceMappings(List.of(disk));
-    return ask(region, request).getImageId();
   }
 
   void tag(String region, String imageId, String key, String value) throws ClientException {
@@ -130,18 +115,6 @@ record LegacyEcsUser(Map<String, IAcsClient> clients) {
     request.setAddAccounts(with);
     request.setRemoveAccounts(withoutNow);
     ask(region, request);
-  }
-
-  /** Exports an image, and waits for its end. */
-  void export(String region, String imageId, String bucket) throws ClientException {
-    ExportImageRequest request = new ExportImageRequest();
-    request.setImageId(imageId);
-    request.setOSSBucket(bucket);
-    DescribeTaskAttributeRequest look = new DescribeTaskAttributeRequest();
-    look.setTaskId(ask(region, request).getTaskId());
-    Awaitility.await()
-        .atMost(ClusterClient.TIMEOUT)
-        .until(() -> ask(region, look).getTaskStatus(), "Finished"::equals);
   }
 
   /** Deletes an image and its snapshots. */

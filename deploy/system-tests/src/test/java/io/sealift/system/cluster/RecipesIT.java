@@ -11,6 +11,7 @@ import io.sealift.kafka.Topics;
 import io.sealift.system.installation.PageCommands;
 import io.sealift.system.process.DiskImages;
 import io.sealift.system.process.SealiftProcess;
+import io.sealift.system.process.Shell;
 import io.sealift.system.process.Terminal;
 import io.sealift.system.process.Workplace;
 import java.io.IOException;
@@ -137,7 +138,7 @@ class RecipesIT {
 
   @Test
   void aBuildWithPackerReleasesAVersion(@TempDir Path directory) throws IOException {
-    PackerIT.assumeBuilder("qemu", directory);
+    assumePackerBuildsWithQemu(directory);
     assumeInstalled("qemu-system-x86_64");
     ByteBuffer bootable =
         ByteBuffer.allocate(1 << 20)
@@ -152,6 +153,18 @@ class RecipesIT {
         .run(List.of("packer build ."));
 
     owner.assertExportIsSame("web", "west", disk);
+  }
+
+  /** Newer versions of Packer need a plugin for this builder. */
+  private static void assumePackerBuildsWithQemu(Path work) throws IOException {
+    assumeInstalled("packer");
+    Path probe = Files.createDirectories(work.resolve("probe")).resolve("a.pkr.hcl");
+    Files.writeString(probe, "source \"qemu\" \"a\" {}\nbuild { sources = [\"qemu.a\"] }\n");
+    String isUnknown =
+        "CHECKPOINT_DISABLE=1 packer validate \"$0\" 2>&1 | grep -q 'Unknown source'";
+    assumeTrue(
+        Shell.exitCode("sh", "-c", isUnknown, probe.toString()) != 0,
+        "Packer's builder qemu is not installed");
   }
 
   @Test

@@ -24,16 +24,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Repeats the calls that the plugins of Terraform and Packer made, in the folder {@code
- * recorded-calls}. Each response must have every recorded field with its value. An asterisk matches
- * any value. Ids such as {@code IMAGE_1} are replaced by those of this cluster. The cluster serves
- * HTTPS, as an installed one does. The calls of {@code GetTemplate} and the key options are written
- * by hand.
+ * Repeats the calls that the provider of Terraform made, in the folder {@code recorded-calls}. Each
+ * response must have every recorded field with its value. An asterisk matches any value. Ids such
+ * as {@code IMAGE_1} are replaced by those of this cluster. The cluster serves HTTPS, as an
+ * installed one does. The calls of {@code GetTemplate} and the key options are written by hand.
  */
 @OnSharedCluster
 class RecordedCallsIT {
   private static final Path RECORDED = Path.of("src/test/resources/recorded-calls");
-  private static final Pattern ID = Pattern.compile("(IMAGE|SNAPSHOT|DISK|KEY|STACK|TASK)_[0-9]+");
+  private static final Pattern ID = Pattern.compile("(IMAGE|SNAPSHOT|DISK|KEY|STACK)_[0-9]+");
   private static final Duration POLL = Duration.ofMillis(200);
 
   private record Call(
@@ -57,9 +56,6 @@ class RecordedCallsIT {
     this.rest = cluster.client();
     this.client = GoSdkClient.of(cluster.client(), NORTH);
     this.disk = new TestDisk(29, 1, 2).write(work.resolve("disk.raw"));
-    Path bucket =
-        cluster.directory().resolve("regions/south/exchange/" + cluster.account() + "/images");
-    Files.copy(disk, Files.createDirectories(bucket).resolve("web.raw"));
     rest.createAccount("other", "OPERATOR");
   }
 

@@ -254,9 +254,6 @@ public final class TestCluster implements AutoCloseable {
             ports,
             new RegionAgentSettings.Limits(
                 2, Duration.ofSeconds(5), Duration.ofMinutes(10), stopGrace, 0, stallTimeout),
-            Optional.of(
-                new RegionAgentSettings.ImportExport(
-                    Files.createDirectories(exchange(region)), Optional.empty())),
             new RegionAgentSettings.Management(
                 HOST, kafka.certificateOf(Principals.agent(new RegionId(region)))),
             AuditSettings.into(audit(agentName(region, number))));
@@ -354,11 +351,6 @@ public final class TestCluster implements AutoCloseable {
 
   Path keyRing(String region) {
     return directory.resolve("regions").resolve(region).resolve("keyring");
-  }
-
-  /** Where the region's images come in and go out as files. */
-  public Path exchange(String region) {
-    return directory.resolve("regions").resolve(region).resolve("exchange");
   }
 
   /** The files of one snapshot. */

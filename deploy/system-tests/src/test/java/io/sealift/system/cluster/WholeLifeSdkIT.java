@@ -9,10 +9,6 @@ import com.aliyun.ecs20140526.Client;
 import com.aliyun.ecs20140526.models.DeleteImageRequest;
 import com.aliyun.ecs20140526.models.DeleteSnapshotRequest;
 import com.aliyun.ecs20140526.models.DescribeImagesResponseBody.DescribeImagesResponseBodyImagesImage;
-import com.aliyun.ecs20140526.models.DescribeTaskAttributeRequest;
-import com.aliyun.ecs20140526.models.ExportImageRequest;
-import com.aliyun.ecs20140526.models.ImportImageRequest;
-import com.aliyun.ecs20140526.models.ImportImageRequest.ImportImageRequestDiskDeviceMapping;
 import com.aliyun.ecs20140526.models.ListTagResourcesRequest;
 import com.aliyun.ecs20140526.models.ListTagResourcesRequest.ListTagResourcesRequestTagFilter;
 import com.aliyun.ecs20140526.models.ListTagResourcesResponseBody.ListTagResourcesResponseBodyTagResourcesTagResource;
@@ -34,11 +30,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An image's whole life, from its file to its end, through each of the official Java clients. */
+/**
+ * An image's whole life, from its first copy to its end, through each of the official Java clients.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class WholeLifeSdkIT {
   private static final TestDisk DISK = new TestDisk(13, 1, 2);
-  private static final String BUCKET = "life";
 
   private final Path work;
   private final TestCluster cluster;
@@ -54,33 +51,9 @@ class WholeLifeSdkIT {
     this.rest = cluster.client();
     this.clients = new EcsClients(cluster.client());
     this.ecs = clients.ecs();
-    this.disk = DISK.write(Files.createDirectories(bucket(NORTH)).resolve("web.raw"));
-    Files.createDirectories(bucket(SOUTH));
-    this.user = new EcsUser(ecs, imported());
+    this.disk = DISK.write(work.resolve("web.raw"));
+    this.user = new EcsUser(ecs, rest.importImage(NORTH, "life", disk));
     awaitAll(NORTH, user.imageId());
-  }
-
-  private Path bucket(String region) {
-    return cluster.exchange(region).resolve("administrator").resolve(BUCKET);
-  }
-
-  private Path exported(String imageId) {
-    return bucket(SOUTH).resolve(imageId + "_system.raw");
-  }
-
-  private String imported() throws Exception {
-    return ecs.importImage(
-            new ImportImageRequest()
-                .setRegionId(NORTH)
-                .setImageName("life")
-                .setRoleName("AliyunECSImageImportDefaultRole")
-                .setDiskDeviceMapping(
-                    List.of(
-                        new ImportImageRequestDiskDeviceMapping()
-                            .setOSSBucket(BUCKET)
-                            .setOSSObject("web.raw"))))
-        .getBody()
-        .getImageId();
   }
 
   @AfterAll
@@ -126,8 +99,8 @@ class WholeLifeSdkIT {
         new ModifyImageSharePermissionRequest().setRegionId(SOUTH).setImageId(plain);
     ecs.modifyImageSharePermission(change.setAddAccount(List.of("friends")));
     assertThat(friend.find(SOUTH, plain).get(0).getImageOwnerAlias()).isEqualTo("others");
-    export(plain);
-    assertThat(Files.mismatch(disk, exported(plain))).isEqualTo(-1);
+    assertThat(Files.mismatch(disk, rest.exportImage(plain, SOUTH, work.resolve(plain + ".raw"))))
+        .isEqualTo(-1);
     Path opened = rest.exportImage(sealed, WEST, work.resolve("sealed.raw"));
     assertThat(Files.mismatch(disk, opened)).isEqualTo(-1);
     ecs.modifyImageSharePermission(
@@ -190,24 +163,6 @@ class WholeLifeSdkIT {
     cluster.startAgent(SOUTH, 1);
   }
 
-  private void export(String imageId) throws Exception {
-    DescribeTaskAttributeRequest look =
-        new DescribeTaskAttributeRequest()
-            .setRegionId(SOUTH)
-            .setTaskId(
-                ecs.exportImage(
-                        new ExportImageRequest()
-                            .setRegionId(SOUTH)
-                            .setImageId(imageId)
-                            .setOSSBucket(BUCKET)
-                            .setRoleName("AliyunECSImageExportDefaultRole"))
-                    .getBody()
-                    .getTaskId());
-    Awaitility.await()
-        .atMost(ClusterClient.TIMEOUT)
-        .until(() -> ecs.describeTaskAttribute(look).getBody().getTaskStatus(), "Finished"::equals);
-  }
-
   /** Deletes an image and its snapshot, which outlives it. */
   private void delete(String region, DescribeImagesResponseBodyImagesImage image) throws Exception {
     ecs.deleteImage(new DeleteImageRequest().setRegionId(region).setImageId(image.getImageId()));
@@ -220,7 +175,7 @@ class WholeLifeSdkIT {
     String key = createKey();
     account("old-friends");
 
-    String image = older.importImage(NORTH, "of_old", BUCKET, "web.raw");
+    String image = rest.importImage(NORTH, "of_old", disk);
     older.awaitAll(NORTH, image);
     older.tag(NORTH, image, "team", "web");
     String plain = older.copy(NORTH, image, SOUTH, "old_plain", Optional.empty());
@@ -237,8 +192,8 @@ class WholeLifeSdkIT {
     assertThat(older.find(SOUTH, other)).isEmpty();
     cluster.startAgent(SOUTH, 1);
     older.share(SOUTH, plain, List.of("old-friends"), List.of());
-    older.export(SOUTH, plain, BUCKET);
-    assertThat(Files.mismatch(disk, exported(plain))).isEqualTo(-1);
+    assertThat(Files.mismatch(disk, rest.exportImage(plain, SOUTH, work.resolve(plain + ".raw"))))
+        .isEqualTo(-1);
     older.share(SOUTH, plain, List.of(), List.of("old-friends"));
     older.delete(SOUTH, done);
     older.delete(WEST, sealedDone);

@@ -17,7 +17,6 @@ import io.sealift.system.cluster.TestCluster;
 import io.sealift.system.cluster.TestDisk;
 import io.sealift.system.process.Shell;
 import io.sealift.system.process.Terminal;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -156,17 +155,13 @@ class OperatorsConsoleIT {
   }
 
   @Test
-  void anImageIsWrittenIntoABucket() throws Exception {
+  void anImageShowsTheCommandThatExportsIt() throws Exception {
     String imageId = client.importImage(NORTH, "plain", disk);
-    Path bucket = Files.createDirectories(cluster.exchange(NORTH).resolve("administrator/console"));
     ConsoleUser user = administrator("#/images/" + imageId);
 
     user.page().locator(".export summary").click();
-    user.page().locator("#export-bucket").fill("console");
-    user.page().locator(".export form button").click();
 
-    assertThat(user.page().locator(".said")).containsText("Exported", user.inTime());
-    assertThat(bucket.resolve(imageId + "_system.raw")).hasSameBinaryContentAs(disk);
+    assertThat(user.page().locator(".export")).containsText("sealift image export " + imageId);
   }
 
   @Test

@@ -32,8 +32,7 @@ public final class RegisteredActions {
             new ProgressAggregator(),
             new LiveAgents(),
             CatalogPolicy.DEFAULTS,
-            new RandomIdSource(),
-            (region, files, trace) -> CompletableFuture.failedFuture(new IllegalStateException()));
+            new RandomIdSource());
     KmsServices kms =
         new KmsServices(
             view,

@@ -168,10 +168,6 @@ final class FinalCheck {
               assertThat(filesUnder(cluster.directory().resolve("agents")))
                   .as("scratch files")
                   .allMatch(file -> file.toString().contains("lock"));
-              for (String region : ClusterLayout.REGIONS) {
-                assertThat(filesUnder(cluster.store(region).resolve("scratch"))).isEmpty();
-                assertThat(filesUnder(cluster.store(region).resolveSibling("exchange"))).isEmpty();
-              }
             });
   }
 

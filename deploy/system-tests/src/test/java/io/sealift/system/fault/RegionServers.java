@@ -34,7 +34,6 @@ record RegionServers(S3Server s3, VaultServer vault) {
   /** Replaces the shared directories in the settings of an agent. */
   void configure(Path file, Path own) throws IOException, InterruptedException {
     Properties settings = Role.read(file);
-    settings.remove("exchange.directory");
     settings.setProperty("agent.store-directory", own.resolve("store").toString());
     settings.setProperty("agent.key-ring-directory", own.resolve("keyring").toString());
     settings.putAll(s3.settings(REGION));

@@ -83,7 +83,6 @@ public record ClusterLayout(
       throws IOException {
     String region = name.substring(0, 1);
     Path files = directory.resolve("regions").resolve(region);
-    Files.createDirectories(files.resolve("exchange"));
     return Files.write(
         outputs.resolve(name + ".properties"),
         List.of(
@@ -92,7 +91,6 @@ public record ClusterLayout(
             "kafka.bootstrap-servers = localhost:" + kafka,
             "agent.store-directory = " + files.resolve("store"),
             "agent.key-ring-directory = " + files.resolve("keyring"),
-            "exchange.directory = " + files.resolve("exchange"),
             "agent.slots = 1"));
   }
 

@@ -3,12 +3,8 @@ package io.sealift.agent.store.file;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.sealift.agent.importexport.ExportedFile;
-import io.sealift.agent.importexport.ImportExportDirectory;
 import io.sealift.agent.store.AttemptFile;
 import io.sealift.agent.store.StoreMarker;
-import io.sealift.copy.AccountId;
-import io.sealift.copy.AgentId;
 import io.sealift.copy.AttemptId;
 import io.sealift.copy.RandomIdSource;
 import io.sealift.copy.RegionId;
@@ -17,7 +13,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -125,22 +120,5 @@ class PowerCutTest {
 
     cutPower();
     assertThat(new DirectoryLocation(afterwards).identity()).contains(marker.identity());
-  }
-
-  @Test
-  void anExportIsDurableOnceItIsComplete() throws Exception {
-    Files.createDirectories(disk.resolve("exchange/acme/images"));
-    ImportExportDirectory exchange =
-        ImportExportDirectory.open(
-            disk.resolve("exchange"),
-            directory.resolve("store"),
-            new AgentId("first"),
-            Optional.empty());
-    try (ExportedFile output = exchange.create(new AccountId("acme"), "images", "vm.raw", "a-1")) {
-      output.complete(5);
-
-      cutPower();
-    }
-    assertThat(afterwards.resolve("exchange/acme/images/vm.raw")).exists().hasSize(5);
   }
 }

@@ -9,11 +9,9 @@ import io.sealift.coordinator.command.StackCommand.OnFailure;
 import io.sealift.coordinator.command.StackCommand.StackRequest;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyJob;
-import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Stack;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.CopyJobId;
-import io.sealift.copy.KeyReference;
 import io.sealift.protocol.CopyRequest;
 import io.sealift.protocol.CopyTargetRequest;
 import java.nio.file.Path;
@@ -30,8 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Imports, exports and stacks on the wire: what reaches the engine, and what is refused before. */
-final class FileAndStackRoutesTest {
+/** Stacks on the wire: what reaches the engine, and what is refused before. */
+final class StackRequestsTest {
   private static final Map<String, String> PARAMETERS =
       Map.of(
           "ImageId",
@@ -60,106 +58,6 @@ final class FileAndStackRoutesTest {
   @AfterEach
   void stop() {
     api.close();
-  }
-
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      value = {
-        "RegionId=moon&DiskDeviceMapping.1.OSSBucket=disks|400|InvalidRegionId.NotFound",
-        "RegionId=east|400|MissingParameter",
-        "RegionId=east&DiskDeviceMapping.1.OSSBucket=disks|400|MissingParameter",
-        "RegionId=east&DiskDeviceMapping.1.OSSObject=a.raw|400|MissingParameter",
-        "@&DiskDeviceMapping.1.OSSBucket=..|400|InvalidOSSBucket.Malformed",
-        "@&DiskDeviceMapping.1.OSSBucket=Disks|400|InvalidOSSBucket.Malformed",
-        "@&DiskDeviceMapping.1.OSSObject=../a.raw|400|InvalidOSSObject.Malformed",
-        "@&DiskDeviceMapping.1.OSSObject=/a.raw|400|InvalidOSSObject.Malformed",
-        "@&DiskDeviceMapping.1.OSSObject=a/./b.raw|400|InvalidOSSObject.Malformed",
-        "@&DiskDeviceMapping.1.OSSObject=.a.raw|400|InvalidOSSObject.Malformed",
-        "@&DiskDeviceMapping.1.OSSObject=a.tar.gz|400|UnsupportedSuffix.OSSObject",
-        "@&DiskDeviceMapping.1.Format=VDI|400|InvalidImageFormat.Malformed",
-        "@&DiskDeviceMapping.1.DiskImageSize=0|400|InvalidImageSize",
-        "@&DiskDeviceMapping.1.DiskImageSize=2049|400|InvalidImageSize",
-        "@&DiskDeviceMapping.1.DiskImSize=x|400|InvalidImageSize",
-        "@&ImageName=x|400|InvalidImageName.Malformed",
-        "@&Description=http://x|400|InvalidDescription.Malformed",
-        "@&Architecture=z80|400|InvalidArchitecture.Malformed",
-        "@&OSType=dos|400|InvalidOSType.Malformed",
-        "@&BootMode=floppy|400|InvalidBootMode.Malformed",
-        "@&LicenseType=GPL|400|InvalidLicenseType.NotSupported",
-        "@&Features.ImdsSupport=v3|400|InvalidParameter.FeaturesImdsSupport",
-        "@&DetectionStrategy=Standard|400|InvalidParameter.DetectionStrategy",
-        "@&StorageLocationArn=x|400|UnsupportedParameter",
-        "@&Tag.1.Key=a&Tag.2.Key=a|403|TagKey.Duplication",
-        "@&ClientToken=ä|400|InvalidClientToken.Malformed",
-        "@|503|ServiceUnavailable",
-        "@&RoleName=AliyunECSImageImportDefaultRole|503|ServiceUnavailable",
-      })
-  void anImportIsRefusedWithTheDocumentedError(String query, int status, String code)
-      throws Exception {
-    List<String> parameters = new ArrayList<>();
-    Map<String, String> given = new LinkedHashMap<>();
-    if (query.startsWith("@")) {
-      given.put("RegionId", "east");
-      given.put("DiskDeviceMapping.1.OSSBucket", "disks");
-      given.put("DiskDeviceMapping.1.OSSObject", "a.raw");
-    }
-    for (String pair : query.replaceFirst("^@&?", "").split("&", -1)) {
-      if (!pair.isEmpty()) {
-        given.put(pair.split("=", 2)[0], pair.split("=", 2)[1]);
-      }
-    }
-    given.forEach(
-        (name, value) -> {
-          parameters.add(name);
-          parameters.add(value);
-        });
-
-    Reply reply = rpc.getSigned("ImportImage", parameters.toArray(new String[0]));
-
-    RpcClient.assertRefused(reply, status, code);
-  }
-
-  @Test
-  void aTaskIsInNoGroup() throws Exception {
-    GoodRequests.seed(api.cluster);
-    assertThat(rpc.getSigned("DescribeTasks", "RegionId", "east").json().path("TotalCount").asInt())
-        .isEqualTo(2);
-
-    Reply reply = rpc.getSigned("DescribeTasks", "RegionId", "east", "TaskGroupId", "tg-1");
-
-    assertThat(reply.status()).as(reply.text()).isEqualTo(200);
-    assertThat(reply.json().path("TotalCount").asInt(-1)).isZero();
-  }
-
-  @Test
-  void anExportIsRefusedWithTheDocumentedError() throws Exception {
-    RpcClient.assertRefused(
-        rpc.getSigned("ExportImage", "RegionId", "east", "ImageId", "m-1"),
-        400,
-        "MissingParameter");
-    RpcClient.assertRefused(
-        rpc.getSigned("ExportImage", "RegionId", "east", "ImageId", "m-none", "OSSBucket", "disks"),
-        404,
-        "InvalidImageId.NotFound");
-    api.cluster.image("one", TestCluster.ALICE, Image.Status.AVAILABLE, KeyReference.DEFAULT);
-    RpcClient.assertRefused(
-        rpc.getSigned(
-            "ExportImage",
-            "RegionId",
-            "east",
-            "ImageId",
-            "m-one",
-            "OSSBucket",
-            "disks",
-            "ImageFormat",
-            "vdi"),
-        400,
-        "InvalidImageFormat.Malformed");
-    RpcClient.assertRefused(
-        rpc.getSigned("CancelTask", "RegionId", "moon", "TaskId", "t-1"),
-        400,
-        "InvalidRegionId.NotFound");
   }
 
   @Test

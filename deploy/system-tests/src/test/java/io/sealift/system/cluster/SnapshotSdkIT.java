@@ -5,40 +5,31 @@ import static io.sealift.system.cluster.TestCluster.NORTH;
 import static io.sealift.system.cluster.TestCluster.SOUTH;
 import static io.sealift.system.cluster.TestCluster.WEST;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.aliyun.ecs20140526.Client;
 import com.aliyun.ecs20140526.models.CancelCopyImageRequest;
-import com.aliyun.ecs20140526.models.CancelTaskRequest;
 import com.aliyun.ecs20140526.models.CopySnapshotRequest;
 import com.aliyun.ecs20140526.models.CreateImageRequest;
 import com.aliyun.ecs20140526.models.CreateSnapshotRequest;
 import com.aliyun.ecs20140526.models.DescribeImagesResponseBody.DescribeImagesResponseBodyImagesImage;
 import com.aliyun.ecs20140526.models.DescribeSnapshotsResponseBody.DescribeSnapshotsResponseBodySnapshotsSnapshot;
-import com.aliyun.ecs20140526.models.DescribeTaskAttributeRequest;
-import com.aliyun.ecs20140526.models.DescribeTaskAttributeResponseBody;
-import com.aliyun.ecs20140526.models.DescribeTasksRequest;
 import com.aliyun.ecs20140526.models.ExportImageRequest;
 import com.aliyun.ecs20140526.models.ImportImageRequest;
-import com.aliyun.ecs20140526.models.ImportImageRequest.ImportImageRequestDiskDeviceMapping;
-import com.aliyun.ecs20140526.models.ImportImageResponseBody;
 import com.aliyun.tea.TeaException;
 import com.aliyuncs.exceptions.ClientException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.IntNode;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Images that come in as files, go out as files, are made of snapshots and copied as stacks. */
+/** Images that are made of snapshots, and copied as stacks. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class FileSdkIT {
+class SnapshotSdkIT {
   private static final TestDisk DISK = new TestDisk(17, 2, 3);
 
   private final Path work;
@@ -47,22 +38,18 @@ class FileSdkIT {
   private final ClusterClient rest;
   private final EcsClients clients;
   private final Client ecs;
-  private final ImportImageResponseBody imported;
+  private final String imageId;
   private final EcsUser user;
 
-  FileSdkIT(@TempDir Path work) throws Exception {
+  SnapshotSdkIT(@TempDir Path work) throws Exception {
     this.work = work;
     this.cluster = TestCluster.start(work.resolve("cluster"));
-    this.disk =
-        DISK.write(
-            Files.createDirectories(cluster.exchange(NORTH).resolve("administrator/disks"))
-                .resolve("web.raw"));
+    this.disk = DISK.write(work.resolve("web.raw"));
     this.rest = cluster.client();
     this.clients = new EcsClients(cluster.client());
     this.ecs = clients.ecs();
-    this.imported = ecs.importImage(importing("web", "web.raw")).getBody();
-    this.user = new EcsUser(ecs, imported.getImageId());
-    user.awaitAvailable(NORTH, imported.getImageId());
+    this.imageId = rest.importImage(NORTH, "web", disk);
+    this.user = new EcsUser(ecs, imageId);
   }
 
   @AfterAll
@@ -70,129 +57,24 @@ class FileSdkIT {
     cluster.close();
   }
 
-  private static ImportImageRequest importing(String name, String object) {
-    return new ImportImageRequest()
-        .setRegionId(NORTH)
-        .setImageName(name)
-        .setDiskDeviceMapping(
-            List.of(
-                new ImportImageRequestDiskDeviceMapping()
-                    .setOSSBucket("disks")
-                    .setOSSObject(object)));
-  }
-
-  private DescribeTaskAttributeResponseBody task(String id) throws Exception {
-    return ecs.describeTaskAttribute(
-            new DescribeTaskAttributeRequest().setRegionId(NORTH).setTaskId(id))
-        .getBody();
-  }
-
-  private void awaitTask(String id) {
-    Awaitility.await()
-        .atMost(ClusterClient.TIMEOUT)
-        .until(() -> task(id).getTaskStatus(), "Finished"::equals);
-  }
-
   @Test
-  void whatWasImportedIsExportedByteForByte() throws Exception {
-    DescribeImagesResponseBodyImagesImage image = user.find(NORTH, imported.getImageId()).get(0);
-    assertThat(image.getDiskDeviceMappings().getDiskDeviceMapping().get(0).getImportOSSObject())
-        .isEqualTo("web.raw");
-    assertThat(task(imported.getTaskId()).getTaskAction()).isEqualTo("ImportImage");
-    assertThat(task(imported.getTaskId()).getTaskProcess()).isEqualTo("100%");
-    ExportImageRequest request =
-        new ExportImageRequest()
-            .setRegionId(NORTH)
-            .setImageId(imported.getImageId())
-            .setOSSBucket("disks")
-            .setOSSPrefix("out");
-
-    String export = ecs.exportImage(request).getBody().getTaskId();
-    awaitTask(export);
-
-    Path written =
-        cluster
-            .exchange(NORTH)
-            .resolve("administrator/disks/out_%s_system.raw".formatted(image.getImageId()));
-    assertThat(Files.mismatch(disk, written)).isEqualTo(-1);
-    assertThat(
-            ecs
-                .describeTasks(
-                    new DescribeTasksRequest().setRegionId(NORTH).setTaskAction("ExportImage"))
-                .getBody()
-                .getTaskSet()
-                .getTask()
-                .stream()
-                .map(task -> task.getTaskId()))
-        .contains(export);
-    assertRefused(
-        403,
-        "InvalidTaskId.IncorrectTaskStatus",
-        () -> ecs.cancelTask(new CancelTaskRequest().setRegionId(NORTH).setTaskId(export)));
-    assertRefused(
-        400, "InvalidOSSBucket.NotFound", () -> ecs.exportImage(request.setOSSBucket("nowhere")));
-  }
-
-  @Test
-  void whatCannotBeImportedIsRefusedAsDocumented() throws Exception {
-    assertRefused(
-        400, "InvalidOSSObject.NotFound", () -> ecs.importImage(importing("none", "nowhere.raw")));
+  void importsAndExportsAreRefusedWithTheCommandsToUse() {
+    assertThatThrownBy(() -> ecs.importImage(new ImportImageRequest().setRegionId(NORTH)))
+        .hasMessageContaining("sealift image import");
     assertRefused(
         400,
-        "InvalidOSSObject.Malformed",
-        () -> ecs.importImage(importing("none", "../store/x.raw")));
-    assertRefused(
-        400, "UnsupportedSuffix.OSSObject", () -> ecs.importImage(importing("none", "web.tar")));
-    assertRefused(
-        400, "InvalidImageName.Duplicated", () -> ecs.importImage(importing("web", "web.raw")));
-    Files.writeString(cluster.exchange(NORTH).resolve("administrator/disks/text.qcow2"), "no disk");
-    assertRefused(
-        400,
-        "InvalidImageFormat.RegionNotSupported",
-        () -> ecs.importImage(importing("none", "text.qcow2")));
-  }
-
-  @Test
-  void aDryRunOfAnImportOrAnExportSaysWhatWouldBeAndLeavesNothing() throws Exception {
-    GoSdkClient client = GoSdkClient.of(cluster.client(), NORTH);
-    String[] importing = {
-      "DiskDeviceMapping.1.OSSBucket", "disks", "DiskDeviceMapping.1.OSSObject", "web.raw",
-      "ImageName", "dry", "DryRun", "true"
-    };
-    String[] exporting = {
-      "ImageId", imported.getImageId(), "OSSBucket", "disks", "OSSPrefix", "dry", "DryRun", "true"
-    };
-    List<Path> before = files();
-
-    GoSdkClient.Reply wouldImport = client.ask("ImportImage", importing);
-    GoSdkClient.Reply wouldExport = client.ask("ExportImage", exporting);
-
-    assertThat(wouldImport.status()).isEqualTo(400);
-    assertThat(wouldImport.code()).isEqualTo("DRYRUN.SUCCESS");
-    assertThat(wouldExport.code()).isEqualTo("DryRunOperation");
-    importing[3] = "nowhere.raw";
-    assertThat(client.ask("ImportImage", importing).code()).isEqualTo("InvalidOSSObject.NotFound");
-    importing[3] = "web.raw";
-    importing[5] = "web";
-    assertThat(client.ask("ImportImage", importing).code())
-        .isEqualTo("InvalidImageName.Duplicated");
-    exporting[3] = "nowhere";
-    assertThat(client.ask("ExportImage", exporting).code()).isEqualTo("InvalidOSSBucket.NotFound");
-    assertThat(
-            client.call("DescribeImages", "ImageName", "dry", "Status", "ALL").path("TotalCount"))
-        .isEqualTo(IntNode.valueOf(0));
-    assertThat(files()).isEqualTo(before);
-  }
-
-  private List<Path> files() throws IOException {
-    try (Stream<Path> files = Files.list(cluster.exchange(NORTH).resolve("administrator/disks"))) {
-      return files.sorted().toList();
-    }
+        "UnsupportedOperation",
+        () ->
+            ecs.exportImage(
+                new ExportImageRequest()
+                    .setRegionId(NORTH)
+                    .setImageId(imageId)
+                    .setOSSBucket("disks")));
   }
 
   @Test
   void anotherSnapshotOfAnImportedDiskMakesAnImage() throws Exception {
-    String first = EcsUser.systemSnapshot(user.find(NORTH, imported.getImageId()).get(0));
+    String first = EcsUser.systemSnapshot(user.find(NORTH, imageId).get(0));
     String diskId = user.snapshot(NORTH, first).getSourceDiskId();
 
     String made =
@@ -218,7 +100,7 @@ class FileSdkIT {
 
   @Test
   void aSnapshotIsCopiedAlone() throws Exception {
-    String source = EcsUser.systemSnapshot(user.find(NORTH, imported.getImageId()).get(0));
+    String source = EcsUser.systemSnapshot(user.find(NORTH, imageId).get(0));
 
     String copy =
         ecs.copySnapshot(
@@ -246,7 +128,7 @@ class FileSdkIT {
 
   @Test
   void anImageIsMadeOfCopiedSnapshots() throws Exception {
-    String source = imported.getImageId();
+    String source = imageId;
     String snapshot =
         ecs.copySnapshot(
                 new CopySnapshotRequest()
@@ -297,7 +179,7 @@ class FileSdkIT {
       "StackName", "web-everywhere",
       "TemplateBody", "{\"Resources\":{\"CopyImage\":{\"Type\":\"ALIYUN::ECS::CopyImage\"}}}",
       "Parameters.1.ParameterKey", "ImageId",
-      "Parameters.1.ParameterValue", imported.getImageId(),
+      "Parameters.1.ParameterValue", imageId,
       "Parameters.2.ParameterKey", "DestinationImageName",
       "Parameters.2.ParameterValue", "web_everywhere",
       "Parameters.3.ParameterKey", "Destinations",
@@ -366,7 +248,7 @@ class FileSdkIT {
             clients.accessKeyId(),
             clients.secret());
 
-    String copy = CopyImageExample.copyEncrypted(client, imported.getImageId(), NORTH, SOUTH);
+    String copy = CopyImageExample.copyEncrypted(client, imageId, NORTH, SOUTH);
 
     DescribeImagesResponseBodyImagesImage done = user.find(SOUTH, copy).get(0);
     assertThat(done.getImageName()).isEqualTo("web_from_" + NORTH);
